@@ -4,7 +4,7 @@ RELEASE = STAND_IN=.build/static-libraries/FoundationEssentials.o $(SWIFT) build
 SOURCES = Package.swift Sources Tests benchmarks scripts
 
 .DEFAULT_GOAL := help
-.PHONY: help run build release test microbench unit lint format generate docs simulate compat containers conformance fuzz million churn bank tier faults bench bench-full package package-test install dependencies clean
+.PHONY: help run build release test microbench unit lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults bench bench-full package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-14s %s\n", $$1, $$2}'
@@ -66,6 +66,9 @@ bank: ## Tests transactions for DURATION seconds (60) while the broker and clien
 
 tier: ## Tests object storage with Ceph's S3 gateway, which it installs.
 	compat-tests/tier/run --server ceph --large
+
+kernel-tls: ## Tests encryption by the kernel; in a virtual machine, which it installs, if this kernel has no TLS.
+	compat-tests/security/kernel
 
 faults: ## Tests three brokers for MINUTES (2) while they are killed, paused and cut off, and their disks fail.
 	compat-tests/faults/run --minutes $${MINUTES:-2} $(ARGS)

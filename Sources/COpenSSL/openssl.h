@@ -64,6 +64,8 @@ typedef int PASSWORD(char *room, int size, int is_writing, void *context);
     F(SSL *, SSL_new, (SSL_CTX *context)) \
     F(void, SSL_free, (SSL *session)) \
     F(void, SSL_set_bio, (SSL *session, BIO *input, BIO *output)) \
+    F(void, SSL_set0_wbio, (SSL *session, BIO *output)) \
+    F(uint64_t, SSL_set_options, (SSL *session, uint64_t options)) \
     F(void, SSL_set_accept_state, (SSL *session)) \
     F(void, SSL_set_connect_state, (SSL *session)) \
     F(long, SSL_ctrl, (SSL *session, int command, long value, void *pointer)) \
@@ -86,6 +88,8 @@ typedef int PASSWORD(char *room, int size, int is_writing, void *context);
     F(int, BIO_meth_set_ctrl, (BIO_METHOD *method, long (*control)(BIO *, int, long, void *))) \
     F(BIO *, BIO_new, (const BIO_METHOD *method)) \
     F(BIO *, BIO_new_mem_buf, (const void *bytes, int count)) \
+    F(BIO *, BIO_new_socket, (int descriptor, int closes)) \
+    F(uint64_t, BIO_number_written, (BIO *stream)) \
     F(int, BIO_free, (BIO *stream)) \
     F(void, BIO_set_data, (BIO *stream, void *context)) \
     F(void *, BIO_get_data, (BIO *stream)) \

@@ -3,6 +3,8 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <netinet/tcp.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +12,8 @@
 
 struct tls_session {
     SSL *ssl;
+    /// What the session writes to; it belongs to `ssl`.
+    BIO *output;
     int descriptor;
     /// Whether more bytes follow those that are being written.
     int more;
@@ -18,8 +22,8 @@ struct tls_session {
     /// The errno of the last call that failed; 0 if none did.
     int error;
     int holds_more;
-    /// Whether the handshake has written anything in this call, and read nothing since.
-    int has_written;
+    /// How many bytes were written when this call of the handshake began, or last read anything.
+    uint64_t written_before;
     int is_server;
     /// Whether OpenSSL has begun the handshake.
     int has_begun;
@@ -57,7 +61,6 @@ static int write_socket(BIO *stream, const char *bytes, int count) {
         sent = send(session->descriptor, bytes, (size_t)count,
                     MSG_NOSIGNAL | (session->more ? MSG_MORE : 0));
     } while (sent < 0 && errno == EINTR);
-    session->has_written = sent > 0;
     return finish(stream, session, sent, FLAG_WRITE);
 }
 
@@ -67,7 +70,7 @@ static ssize_t receive(tls_session *session, void *room, size_t size) {
         count = recv(session->descriptor, room, size, 0);
     } while (count < 0 && errno == EINTR);
     if (!count) session->has_ended = 1;
-    if (count > 0) session->has_written = 0;
+    if (count > 0) session->written_before = openssl.BIO_number_written(session->output);
     return count;
 }
 
@@ -135,6 +138,7 @@ tls_session *tls_session_new(tls_context *context, int descriptor, const char *h
     openssl.BIO_set_data(stream, session);
     openssl.BIO_set_init(stream, 1);
     openssl.SSL_set_bio(session->ssl, stream, stream);
+    session->output = stream;
     (host ? openssl.SSL_set_connect_state : openssl.SSL_set_accept_state)(session->ssl);
     return session;
 }
@@ -143,6 +147,29 @@ void tls_session_free(tls_session *session) {
     if (session->ssl) openssl.SSL_free(session->ssl);
     free(session->hello);
     free(session);
+}
+
+// MARK: The kernel
+
+void tls_offer_to_kernel(tls_session *session) {
+    enum { ENABLE_KTLS = 1 << 3 };
+    // Each attempt in vain may have the kernel look for its module.
+    static atomic_int is_missing;
+    if (is_missing) return;
+    if (setsockopt(session->descriptor, IPPROTO_TCP, TCP_ULP, "tls", sizeof "tls")) {
+        if (errno == ENOENT || errno == ENOPROTOOPT) is_missing = 1;
+        return;
+    }
+    // OpenSSL gives keys only to the sockets of its own streams. So it goes on decrypting what ours reads.
+    BIO *output = openssl.BIO_new_socket(session->descriptor, 0);
+    if (!output) return;
+    openssl.SSL_set0_wbio(session->ssl, session->output = output);
+    openssl.SSL_set_options(session->ssl, ENABLE_KTLS);
+}
+
+int tls_kernel_encrypts(const tls_session *session) {
+    enum { CTRL_GET_KTLS_SEND = 73 };
+    return openssl.BIO_ctrl(session->output, CTRL_GET_KTLS_SEND, 0, NULL) > 0;
 }
 
 // MARK: Failures
@@ -189,16 +216,22 @@ static void explain(tls_session *session) {
 
 const tls_failure *tls_failure_of(const tls_session *session) { return &session->failure; }
 
-enum { WANTS_READ = 2, WANTS_WRITE = 3, HAS_ENDED = 6 };
+enum { WANTS_READ = 2, WANTS_WRITE = 3, IN_ERRNO = 5, HAS_ENDED = 6 };
 
 /// What a call that moved nothing means: 0 at the end, else one of the negative numbers.
 static int outcome(tls_session *session, int result) {
+    int error = errno;
     switch (openssl.SSL_get_error(session->ssl, result)) {
     case WANTS_READ: return TLS_WAIT_TO_READ;
     case WANTS_WRITE: return TLS_WAIT_TO_WRITE;
     case HAS_ENDED: return 0;
-    default: explain(session); return TLS_FAILED;
+    case IN_ERRNO:
+        // A stream of OpenSSL's own has failed.
+        if (!session->error && !session->has_ended) session->error = error;
+        break;
     }
+    explain(session);
+    return TLS_FAILED;
 }
 
 // MARK: The handshake
@@ -253,16 +286,18 @@ int tls_shake_hands(tls_session *session) {
     if (hello == HELLO_PARTIAL) return TLS_WAIT_TO_READ;
     if (hello == HELLO_TOO_LARGE) return fail(session, TLS_OTHER, "the ClientHello is too large");
     openssl.ERR_clear_error();
-    session->more = session->has_written = 0;
+    session->more = 0;
+    session->written_before = openssl.BIO_number_written(session->output);
     session->has_begun = 1;
     // The buffers come from the first call. Later blocks of the same sizes hold what is still needed.
     if (is_first) tls_begin_handshake();
     int result = openssl.SSL_do_handshake(session->ssl);
     int next = result == 1 ? 1 : outcome(session, result);
     // Who has just spoken waits for the other side, and has read all that came before.
-    if (is_first) tls_end_handshake(next == TLS_WAIT_TO_READ && session->has_written);
+    int has_written = openssl.BIO_number_written(session->output) > session->written_before;
+    if (is_first) tls_end_handshake(next == TLS_WAIT_TO_READ && has_written);
     if (next == 1) return session->holds_more = 1;
-    if (hello == HELLO_NONE && next == TLS_WAIT_TO_READ && !session->has_written)
+    if (hello == HELLO_NONE && next == TLS_WAIT_TO_READ && !has_written)
         return fail(session, TLS_OTHER, "the first message is no ClientHello");
     return next ? next : fail(session, TLS_CLOSED, "closed");
 }

@@ -45,10 +45,10 @@ extension SaslRefusal {
 }
 
 /// Whether two secrets are the same, in a time that depends only on the length of the first.
-package func isSame(_ given: [UInt8], _ secret: [UInt8]) -> Bool {
+package func isSame(_ given: some Collection<UInt8>, _ secret: [UInt8]) -> Bool {
     var difference = given.count ^ secret.count
-    for index in given.indices {
-        difference |= Int(given[index] ^ (secret.isEmpty ? 0 : secret[index % secret.count]))
+    for (index, byte) in given.enumerated() {
+        difference |= Int(byte ^ (secret.isEmpty ? 0 : secret[index % secret.count]))
     }
     return difference == 0
 }

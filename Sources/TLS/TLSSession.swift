@@ -25,6 +25,9 @@ package import Syscalls
     /// In TLS 1.3 a client learns only then that its certificate is refused.
     package private(set) var refusal: TLSFailure?
 
+    /// Whether the kernel encrypts: then the owner writes to the socket itself, and may send files.
+    package private(set) var kernelEncrypts = false
+
     /// The server's side of a connection; nil without memory.
     package convenience init?(accepting socket: borrowing Socket, _ context: TLSContext) {
         unsafe self.init(
@@ -55,13 +58,20 @@ package import Syscalls
         unsafe tls_session_free(pointer)
     }
 
+    /// Has the kernel encrypt what is sent, if it can; to be called before the handshake.
+    package func offerToKernel() {
+        unsafe tls_offer_to_kernel(pointer)
+    }
+
     /// Takes the handshake as far as it goes without waiting.
     package func shakeHands() throws(TLSFailure) -> Step {
         switch unsafe Int(tls_shake_hands(pointer)) {
         case TLS_WAIT_TO_READ: return .waitToRead
         case TLS_WAIT_TO_WRITE: return .waitToWrite
         case TLS_FAILED: throw failure
-        default: return .complete
+        default:
+            kernelEncrypts = unsafe tls_kernel_encrypts(pointer) != 0
+            return .complete
         }
     }
 

@@ -37,4 +37,15 @@ struct PlainLoginTests {
     func `secrets are the same if all bytes are`(given: [UInt8], secret: [UInt8], same: Bool) {
         #expect(isSame(given, secret) == same)
     }
+
+    @Test(arguments: [0, 1, 7])
+    func `CVE-2021-38153: all bytes of a guess are read, wherever it is wrong`(wrong: UInt8) {
+        var count = 0
+        let guess = (0..<8 as Range<UInt8>).lazy.map { place -> UInt8 in
+            count += 1
+            return place == wrong ? 1 : 0
+        }
+        let isRight = isSame(guess, Array(repeating: 0, count: 8))
+        #expect(!isRight && count == 8)
+    }
 }

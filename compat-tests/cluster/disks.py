@@ -8,6 +8,7 @@ import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+from conformance.lib import wire
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node, until
 from lib.strom import binary
@@ -26,16 +27,35 @@ def voters(node: Node) -> dict[int, str]:
     return {voter["ReplicaId"]: voter["ReplicaDirectoryId"] for voter in quorum(node)["CurrentVoters"]}
 
 
+def remove(paths: list[str]) -> None:
+    for path in paths:
+        os.remove(path)
+
+
+def flip(paths: list[str]) -> None:
+    """Flips a bit in the last batch but one of a log."""
+    with open(max(paths), "r+b") as file:
+        last = wire.batches(file.read())[:-1]
+        place = sum(len(batch.raw) for batch in last) - 2
+        file.seek(place)
+        byte = file.read(1)[0]
+        file.seek(place)
+        file.write(bytes([byte ^ 1]))
+
+
 def lost_metadata(_: int) -> None:
-    """A voter that has lost its metadata log or its vote does not vote until an operator lets it."""
+    """A voter whose metadata log or vote is lost or damaged does not vote until an operator lets it."""
     with Cluster.joined(3) as cluster:
         await_voters(cluster)
-        for lost in ("*", "quorum-state"):
+        # After SIGTERM the checkpoints promise all records.
+        for how, harm, files in (
+            (signal.SIGKILL, remove, "*"), (signal.SIGKILL, remove, "quorum-state"),
+            (signal.SIGTERM, remove, "*"), (signal.SIGTERM, flip, "*.log"),
+        ):
             victim = cluster.others(controller(cluster.nodes).node)[0]
             before, name = voters(victim), next(NAMES)
-            victim.end(signal.SIGKILL)
-            for path in glob.glob(f"{victim.data}/__cluster_metadata-0/{lost}"):
-                os.remove(path)
+            victim.end(how)
+            harm(glob.glob(f"{victim.data}/__cluster_metadata-0/{files}"))
             rest = cluster.others(victim.node)
             with connect(to=rest[0].bootstrap) as connection:
                 assert create(connection, name, on=[rest[0].node]) == 0

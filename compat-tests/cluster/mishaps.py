@@ -7,7 +7,7 @@ import signal
 import subprocess
 from contextlib import ExitStack
 
-from conformance.lib.broker import connect
+from conformance.lib.broker import Connection, connect
 from disks import strom, voters
 from lib.cluster import Cluster, Node, free_ports, until
 from placement import partitions
@@ -65,39 +65,82 @@ def moved(_: int) -> None:
             assert create(connection, next(NAMES), on=[mover.node]) == 0
 
 
-def full_controller(_: int) -> None:
-    """A controller with a full disk makes way, and partitions go on without its replicas."""
-    settings = ["replica.lag.time.max.ms=2000"]
+def with_small_disk(stack: ExitStack, settings: list[str]) -> Cluster | None:
+    """Three voters, of which the first one leads and has a small disk."""
     full = Node(settings)
+    stack.callback(shutil.rmtree, full.home, ignore_errors=True)
+    os.mkdir(full.data)
+    mount = ["mount", "-t", "tmpfs", "-o", "size=128m", "strom-test", full.data]
+    if subprocess.run(mount, check=False, capture_output=True).returncode != 0:
+        print("  skipped: only root can mount a small disk")
+        return None
+    stack.callback(subprocess.run, ["umount", "--lazy", full.data], check=False)
+    cluster = stack.enter_context(Cluster([full.start()]))
+    for _ in range(2):
+        cluster.join(settings)
+    await_voters(cluster)
+    return cluster
+
+
+def fill(node: Node) -> str:
+    """Takes all room on a node's disk; returns the file that has it."""
+    ballast = f"{node.data}/ballast"
+    subprocess.run(["dd", "if=/dev/zero", f"of={ballast}", "bs=1M"], check=False, capture_output=True)
+    return ballast
+
+
+def write_metadata(connection: Connection, topic: str, turn: int) -> None:
+    """Adds 20 KB to the metadata log, which takes its room in advance."""
+    value = ",".join(f"{number}:{turn}" for number in range(1, 3000))
+    change = {"Name": "leader.replication.throttled.replicas", "ConfigOperation": 0, "Value": value}
+    resource = {"ResourceType": 2, "ResourceName": topic, "Configs": [change]}
+    answer = connection.call("IncrementalAlterConfigs", 0, {"Resources": [resource]})
+    assert answer["Responses"][0]["ErrorCode"] == 0, answer
+
+
+def full_voter(_: int) -> None:
+    """A node with a full disk still learns that a topic is deleted, and has room again."""
     with ExitStack() as stack:
-        stack.callback(shutil.rmtree, full.home, ignore_errors=True)
-        os.mkdir(full.data)
-        mount = ["mount", "-t", "tmpfs", "-o", "size=128m", "strom-test", full.data]
-        if subprocess.run(mount, check=False, capture_output=True).returncode != 0:
-            print("  skipped: only root can mount a small disk")
+        if not (cluster := with_small_disk(stack, [])):
             return
-        stack.callback(subprocess.run, ["umount", "--lazy", full.data], check=False)
-        cluster = stack.enter_context(Cluster([full.start()]))
-        rest = [cluster.join(settings) for _ in range(2)]
+        full, other = cluster.nodes[:2]
+        large, small = next(NAMES), next(NAMES)
+        connection = stack.enter_context(connect(to=other.bootstrap, timeout=30))
+        assert create(connection, large, on=[full.node]) == 0 and create(connection, small, on=[other.node]) == 0
+        with connect(to=full.bootstrap) as producer:
+            assert producer.produce(large, [bytes(900_000)])["ErrorCode"] == 0
+        fill(full)
+        turn = 0
+        while controller(cluster.nodes) is full:
+            write_metadata(connection, small, turn := turn + 1)
+        write_metadata(connection, small, turn + 1)
+        assert connection.call("DeleteTopics", 3, {"TopicNames": [large], "TimeoutMs": 20000})["Responses"][0]["ErrorCode"] == 0
+        until(lambda: shutil.disk_usage(full.data).free > 500_000, "room on the disk")
         await_voters(cluster)
-        name, ballast = next(NAMES), f"{full.data}/ballast"
+
+
+def full_controller(_: int) -> None:
+    """A controller with a full disk makes way, partitions go on without its replicas, and clients without it."""
+    with ExitStack() as stack:
+        settings = ["replica.lag.time.max.ms=2000", "broker.session.timeout.ms=4000", "broker.heartbeat.interval.ms=500"]
+        if not (cluster := with_small_disk(stack, settings)):
+            return
+        full, *rest = cluster.nodes
+        name = next(NAMES)
         connection = stack.enter_context(connect(to=rest[0].bootstrap, timeout=30))
         places = [{"PartitionIndex": 0, "BrokerIds": [2, 3, 1]}]
         wish = {"Name": name, "NumPartitions": -1, "ReplicationFactor": -1, "Assignments": places}
         assert connection.call("CreateTopics", 4, {"timeoutMs": 20000, "Topics": [wish]})["Topics"][0]["ErrorCode"] == 0
         assert connection.produce(name, [b"before"])["ErrorCode"] == 0
-        subprocess.run(["dd", "if=/dev/zero", f"of={ballast}", "bs=1M"], check=False, capture_output=True)
-        # Long values use up the room that the metadata log has taken in advance.
-        for turn in range(20):
-            value = ",".join(f"{number}:{turn}" for number in range(1, 3000))
-            change = {"Name": "leader.replication.throttled.replicas", "ConfigOperation": 0, "Value": value}
-            resource = {"ResourceType": 2, "ResourceName": name, "Configs": [change]}
-            answer = connection.call("IncrementalAlterConfigs", 0, {"Resources": [resource]})
-            assert answer["Responses"][0]["ErrorCode"] == 0, answer
+        ballast = fill(full)
+        for turn in range(30):
+            write_metadata(connection, name, turn)
         controller(rest)
         until(lambda: connection.produce(name, [bytes(900_000)])["ErrorCode"] == 0, "an acknowledged record")
         assert sorted(partitions(rest[0], name)[0]["IsrNodes"]) == [2, 3]
-        until(lambda: status(rest[0])[1]["state"] == "behind", "the node is shown")
+        until(lambda: brokers(rest[0]) == [2, 3], "the broker with old metadata is fenced")
+        until(lambda: status(rest[0])[1]["state"] == "fenced", "the node is shown")
+        assert full.says("the disk refuses the metadata log")
         os.remove(ballast)
         await_voters(cluster)
 

@@ -13,14 +13,19 @@ from rounds import Round
 
 TOPIC = "gap"
 PAUSE = 0.002
+# By default librdkafka waits 100 ms before it sends a record again, even if the error has named the new leader.
+PRODUCERS = {
+    "default settings": {},
+    "no backoff": {"retry.backoff.ms": 1, "retry.backoff.max.ms": 1, "reconnect.backoff.ms": 1, "linger.ms": 0},
+}
 
 
 class Pulse(threading.Thread):
-    """A producer with default settings that sends a record every 2 ms; remembers when each was acknowledged."""
+    """A producer that sends a record every 2 ms; remembers when each was acknowledged."""
 
-    def __init__(self, bootstrap: str):
+    def __init__(self, bootstrap: str, settings: dict[str, int]):
         super().__init__(daemon=True)
-        self.producer = Producer({"bootstrap.servers": bootstrap, "log_level": 0})
+        self.producer = Producer({"bootstrap.servers": bootstrap, "log_level": 0, **settings})
         self.times: list[float] = []
         self.errors: list[str] = []
         self.over = threading.Event()
@@ -49,29 +54,33 @@ def measure(rounds: int, before: str | None) -> None:
         await_voters(cluster)
         admin = AdminClient({"bootstrap.servers": cluster.bootstrap, "log_level": 0})
         admin.create_topics([NewTopic(TOPIC, 1, 3, config={"min.insync.replicas": "2"})])[TOPIC].result(30)
-        pulse = Pulse(cluster.bootstrap)
-        pulse.start()
         for how in (signal.SIGKILL, signal.SIGTERM):
-            gaps = [gap(cluster, admin, pulse, how) for _ in range(rounds)]
-            print(f"no acknowledgment after {how.name} of the leader: slowest of {rounds} {max(gaps) * 1000:.0f} ms, "
-                  f"median {median(gaps) * 1000:.0f} ms", flush=True)
-        pulse.over.set()
-        pulse.join()
-        assert not pulse.errors, pulse.errors[:5]
+            for name, settings in PRODUCERS.items():
+                gaps = [gap(cluster, admin, settings, how) for _ in range(rounds)]
+                print(f"no acknowledgment after {how.name} of the leader, {name}: slowest of {rounds} "
+                      f"{max(gaps) * 1000:.0f} ms, median {median(gaps) * 1000:.0f} ms", flush=True)
     with Cluster.joined(3, ["strom.loops=1"], program=before) as cluster:
         await_voters(cluster)
         roll(cluster)
 
 
-def gap(cluster: Cluster, admin: AdminClient, pulse: Pulse, how: signal.Signals) -> float:
-    """Ends the leader and starts it again."""
+def gap(cluster: Cluster, admin: AdminClient, settings: dict[str, int], how: signal.Signals) -> float:
+    """Ends the leader and starts it again.
+
+    The producer is a new one: librdkafka waits up to ten seconds for a broker that it has lost again and again.
+    """
     leader = cluster.node(leader_in_sync(admin))
-    time.sleep(0.2)
+    pulse = Pulse(cluster.bootstrap, settings)
+    pulse.start()
+    until(lambda: len(pulse.times) > 50, "a producer begins")
     begun = time.monotonic()
     leader.end(how)
     count = len(pulse.times)
-    until(lambda: len(pulse.times) > count + 100, "a producer goes on")
-    found = pulse.gap(begun - 0.1)
+    until(lambda: len(pulse.times) > count + 50, "a producer goes on")
+    found = pulse.gap(begun - 0.05)
+    pulse.over.set()
+    pulse.join()
+    assert not pulse.errors, pulse.errors[:5]
     leader.start()
     return found
 

@@ -124,6 +124,12 @@ tls_session *tls_session_new(tls_context *context, int descriptor, const char *h
                              int checks_host);
 void tls_session_free(tls_session *session);
 
+/// Has the kernel encrypt what is sent, if it can and knows the cipher; to be called before the handshake.
+void tls_offer_to_kernel(tls_session *session);
+
+/// Whether the kernel encrypts what is written to the socket; known when the handshake is complete.
+int tls_kernel_encrypts(const tls_session *session);
+
 /// Takes the handshake as far as it goes. Returns 1 when it is complete.
 int tls_shake_hands(tls_session *session);
 

@@ -20,7 +20,7 @@ struct BrokerLife: Sendable, Equatable {
 
     enum Request: Equatable {
         case registration
-        case heartbeat(epoch: Int64, wantsFence: Bool, wantsShutdown: Bool)
+        case heartbeat(epoch: Int64, wantsShutdown: Bool)
     }
 
     private(set) var stage = Stage.resting
@@ -86,9 +86,8 @@ struct BrokerLife: Sendable, Equatable {
         switch stage {
         case .resting, .ended: return nil
         case .registering: return .registration
-        case .fenced, .active:
-            return .heartbeat(epoch: epoch, wantsFence: false, wantsShutdown: false)
-        case .leaving: return .heartbeat(epoch: epoch, wantsFence: false, wantsShutdown: true)
+        case .fenced, .active, .leaving:
+            return .heartbeat(epoch: epoch, wantsShutdown: stage == .leaving)
         }
     }
 

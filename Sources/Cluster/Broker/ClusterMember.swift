@@ -26,6 +26,8 @@ final class ClusterMember: Sendable {
         /// Data directories that have failed, and how many of them the controller knows of.
         var offline: [Uuid] = []
         var offlineTold = 0
+        /// What the last heartbeat has said.
+        var wantsFence = false
         /// The controller was asked to register this node as a controller.
         var isRegisteringController = false
     }
@@ -38,6 +40,7 @@ final class ClusterMember: Sendable {
     let controller: ControllerImage?
     private let clock: @Sendable () -> Instant
     private let notices: Notices
+    private let sessionMs: Int64
     let pulse: Pulse
     private let state: Monitor<State>
 
@@ -52,6 +55,7 @@ final class ClusterMember: Sendable {
         self.identity = identity
         self.clock = clock
         self.notices = notices
+        self.sessionMs = sessionMs
         pulse = Pulse(limitMs: sessionMs)
         let target = Lock(Target())
         peers = network("strom-\(registration.id)") {
@@ -160,16 +164,27 @@ final class ClusterMember: Sendable {
         guard let request, let quorum else { return }
         switch request {
         case .registration: register(with: quorum)
-        case .heartbeat(let epoch, let wantsFence, let wantsShutdown):
+        case .heartbeat(let epoch, let wantsShutdown):
             var heartbeat = BrokerHeartbeatRequest()
             heartbeat.brokerId = registration.id
             heartbeat.brokerEpoch = epoch
             heartbeat.currentMetadataOffset = offset.rawValue
-            heartbeat.wantFence = wantsFence
+            heartbeat.wantFence = wantsFence(quorum)
             heartbeat.wantShutDown = wantsShutdown
             heartbeat.offlineLogDirs = offline
             send(heartbeat, to: quorum)
         }
+    }
+
+    /// Whether clients should avoid this broker: its metadata is old, because the disk takes no more.
+    private func wantsFence(_ quorum: RaftQuorum) -> Bool {
+        let wantsFence = quorum.isRefused(forMs: sessionMs)
+        let isNews = state.withLock { state in
+            defer { state.wantsFence = wantsFence }
+            return wantsFence && !state.wantsFence
+        }
+        if isNews { notices.cannotFollowMetadata() }
+        return wantsFence
     }
 
     private func register(with quorum: RaftQuorum) {
@@ -247,17 +262,21 @@ final class ClusterMember: Sendable {
     }
 
     /// Runs `body` on the thread of the peers in a moment: after an election, say.
-    func later(_ body: @escaping @Sendable () -> Void) {
-        let now = clock()
-        state.withLock { state in
+    ///
+    /// All that wait run together, when the first of them is due.
+    func later(
+        withinMs milliseconds: Int64 = longestDelayMs, _ body: @escaping @Sendable () -> Void
+    ) {
+        let due = clock().advanced(byMilliseconds: min(milliseconds, Self.longestDelayMs))
+        let next = state.withLock { state in
             state.delayed.append(body)
-            // Those that wait already are not put off.
-            state.times.delayed = state.times.delayed ?? now.advanced(byMilliseconds: Self.delayMs)
+            state.times.delayed = min(state.times.delayed ?? due, due)
+            return state.times.next
         }
-        peers.wake(at: state.withLock { $0.times.next })
+        peers.wake(at: next)
     }
 
-    private static let delayMs: Int64 = 20
+    static let longestDelayMs: Int64 = 20
 }
 
 extension RaftQuorum {

@@ -43,8 +43,20 @@ extension LocalBroker {
         _ request: ForwardedRequest, until deadline: Instant,
         _ done: @escaping @Sendable (ForwardingResult) -> Void
     ) {
-        let timeoutMs = deadline.milliseconds(since: clock())
+        let now = clock()
+        forward(request, during: now..<max(deadline, now), done)
+    }
+
+    private func forward(
+        _ request: ForwardedRequest, during time: Range<Instant>,
+        _ done: @escaping @Sendable (ForwardingResult) -> Void
+    ) {
+        let timeoutMs = time.upperBound.milliseconds(since: clock())
         guard timeoutMs > 0 else { return done(.unknown) }
+        let again: @Sendable () -> Void = { [weak self] in
+            guard let self else { return done(.unknown) }
+            forward(request, during: time, done)
+        }
         let isOpen = Lock(true)
         let leader = quorum.leaderID
         member.ask(EnvelopeRequest(request), of: quorum, for: .forwarding, timeoutMs: timeoutMs) {
@@ -53,23 +65,24 @@ extension LocalBroker {
             guard let self else { return done(.unknown) }
             switch result {
             case .success(let response) where response.errorCode == 0:
-                readMetadataEnd { end in done(.answered(response.responseData ?? [], end: end)) }
+                readMetadataEnd(during: time) { end in
+                    done(end.map { .answered(response.responseData ?? [], end: $0) } ?? .unknown)
+                }
             case .success(let response)
             where ErrorCode(rawValue: response.errorCode) != .notController:
                 done(.unknown)
             case .success, .failure(.refused), .failure(.unsupported), .failure(.disconnected):
                 // Another node is about to lead.
-                member.later { [weak self] in
-                    guard let self else { return done(.unknown) }
-                    forward(request, until: deadline, done)
-                }
+                retry(since: time.lowerBound, again)
             case .failure: done(.unknown)
             }
         }
-        watch(leader, while: isOpen) { [weak self] in
-            guard let self else { return done(.unknown) }
-            forward(request, until: deadline, done)
-        }
+        watch(leader, while: isOpen, again)
+    }
+
+    /// Tries again after an eighth of the time so far: a handover takes milliseconds, and an outage minutes.
+    private func retry(since start: Instant, _ again: @escaping @Sendable () -> Void) {
+        member.later(withinMs: 1 + clock().milliseconds(since: start) / 8, again)
     }
 
     /// Calls `again` if another node leads before the request is answered: the old controller may stand still.
@@ -85,19 +98,29 @@ extension LocalBroker {
         }
     }
 
-    /// Asks the controller how far the metadata is committed.
+    /// Asks the controller how far the metadata is committed; nil if none says it in time.
     ///
     /// What it has answered is before that, so that a client which hears the answer can use what it
-    /// has created.
-    private func readMetadataEnd(_ done: @escaping @Sendable (Offset) -> Void) {
+    /// has created. If the controller has gone meanwhile, the next one knows as much.
+    private func readMetadataEnd(
+        during time: Range<Instant>, _ done: @escaping @Sendable (Offset?) -> Void
+    ) {
+        guard clock() < time.upperBound else { return done(nil) }
         let fetch = quorum.state.withLock { state in
             RaftRequest.Fetch(
                 epoch: state.node.election.epoch, replica: nil, log: state.node.log.tip,
                 highWatermark: LogOffset(rawValue: .max), waitMs: 0)
         }
-        member.ask(FetchRequest(fetch, from: member.identity), of: quorum) { result in
+        member.ask(FetchRequest(fetch, from: member.identity), of: quorum) { [weak self] result in
             let partition = (try? result.get())?.responses.only?.partitions.only
-            done(Offset(rawValue: partition?.highWatermark ?? -1))
+            if let partition, partition.errorCode == 0, partition.highWatermark > 0 {
+                return done(Offset(rawValue: partition.highWatermark))
+            }
+            guard let self else { return done(nil) }
+            retry(since: time.lowerBound) { [weak self] in
+                guard let self else { return done(nil) }
+                readMetadataEnd(during: time, done)
+            }
         }
     }
 }

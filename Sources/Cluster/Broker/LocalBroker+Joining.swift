@@ -81,11 +81,11 @@ extension LocalBroker {
         while clock() < end, quorum.canHaveMajority {
             if member.wait(for: .ended, milliseconds: 20) { break }
         }
-        quorum.step(.retire, mayWait: true)
-        _ = quorum.hasHandedOver(within: Self.longestLeaveMs)
+        quorum.retire(within: Self.longestHandoverMs)
     }
 
     private static let longestLeaveMs: Int64 = 3_000
+    private static let longestHandoverMs: Int64 = 500
 
     /// Whether there are other nodes.
     var isClustered: Bool {

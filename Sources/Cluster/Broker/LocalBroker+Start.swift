@@ -124,15 +124,13 @@ extension LocalBroker {
         var formatted =
             premises.isOfKafka && premises.isNew
             ? try KafkaBootstrap.records(on: premises.disk) : []
-        var files = try MetadataFiles(
-            configuration, clusterID: premises.clusterID, hosting, now: now)
+        let files = try MetadataFiles.open(
+            configuration, clusterID: premises.clusterID, hosting,
+            replacesDamage: !premises.isNew && !premises.isOfKafka, now: now)
         if files.isIncomplete, !files.isOnlyVoter(premises.key(configuration), premises.clusterID) {
             try premises.replaceReplica(
                 &configuration, notices: hosting.notices, random: &random, adding: &replacements)
             hosting.directories[0].rename(to: premises.directoryID)
-            if files.hasGap, configuration.quorum.hasOthers(than: configuration.nodeID) {
-                try files.discard(now: now)
-            }
         }
         try premises.recallOthers(&configuration, after: files.election)
         let member = ClusterMember(premises, configuration, incarnation, hosting.notices)

@@ -32,7 +32,7 @@ extension LocalBroker {
         if let grant = producerIDs.pending {
             let isDecided = grant.offset <= image.offset
             let isKept = hasKept(grant.offset, from: grant.epoch)
-            if isDecided || !isKept { producerIDs.settle(grant, isKept: isKept) }
+            if isDecided || !isKept { producerIDs.endWait(for: grant, isKept: isKept) }
         }
         switch producerIDs.take(from: image.firstProducerID(configuration)) {
         case .id(let id): return ProducerID(rawValue: id)

@@ -155,6 +155,20 @@ struct Notices: Sendable {
         log.info("waiting for the cluster", ["for": what])
     }
 
+    /// Reports that the files of the metadata cannot be used, and where they are now.
+    func damagedMetadata(keptIn directory: String) {
+        log.error(
+            "the metadata log is damaged or incomplete; this node fetches it from the other voters. "
+                + "Delete the old files when it has caught up",
+            ["directory": directory])
+    }
+
+    /// Reports that a node asks to be fenced, because its disk takes no metadata.
+    func cannotFollowMetadata() {
+        log.error(
+            "the disk refuses the metadata log; other brokers take over until it can be written")
+    }
+
     /// Reports that a node has lost metadata, and does not vote any more.
     func lostMetadata(of node: Int32) {
         log.warning(

@@ -40,7 +40,7 @@ package final class ProducerIDs: Sendable {
     var pending: Grant? { state.withLock { $0.pending } }
 
     /// Notes that a record is committed, or that another controller has replaced it.
-    func settle(_ grant: Grant, isKept: Bool) {
+    func endWait(for grant: Grant, isKept: Bool) {
         state.withLock { state in
             guard state.pending == grant else { return }
             state.pending = nil

@@ -26,6 +26,7 @@ final class PeerSocket: Channel {
     private let socket: Socket
     private let loop: EventLoop
     private var token: ChannelToken?
+    private var interest = Readiness.writing
     private var isConnected = false
     /// What encrypts the connection; nil without TLS.
     private var session: TLSSession?
@@ -59,11 +60,13 @@ final class PeerSocket: Channel {
         self.token = nil
     }
 
+    private static let readable: Readiness = [.reading, .hangup, .failure]
+
     func ready(for readiness: Readiness) {
         guard isConnected else { return finishConnecting() }
         guard !isShakingHands else { return shakeHands() }
         if readiness.contains(.writing) { flush() }
-        if !readiness.isDisjoint(with: [.reading, .hangup, .failure]) { receive() }
+        if !readiness.isDisjoint(with: Self.readable) { receive() }
     }
 
     private func finishConnecting() {
@@ -76,12 +79,11 @@ final class PeerSocket: Channel {
 
     /// Takes the TLS handshake as far as it goes.
     private func shakeHands() {
-        guard let session, let token else { return }
-        let descriptor = socket.descriptor.rawValue
+        guard let session, token != nil else { return }
         do throws(TLSFailure) {
             switch try session.shakeHands() {
-            case .waitToRead: loop.change(token, descriptor: descriptor, to: .reading)
-            case .waitToWrite: loop.change(token, descriptor: descriptor, to: .writing)
+            case .waitToRead: watch(for: .reading)
+            case .waitToWrite: watch(for: .writing)
             case .complete:
                 isShakingHands = false
                 watch()
@@ -98,11 +100,12 @@ final class PeerSocket: Channel {
     }
 
     /// Asks for room to write only while something is left to write.
-    private func watch() {
-        guard let token else { return }
-        loop.change(
-            token, descriptor: socket.descriptor.rawValue,
-            to: outgoing.isEmpty ? .reading : [.reading, .writing])
+    private func watch() { watch(for: outgoing.isEmpty ? .reading : [.reading, .writing]) }
+
+    private func watch(for wanted: Readiness) {
+        guard let token, wanted != interest else { return }
+        interest = wanted
+        loop.change(token, descriptor: socket.descriptor.rawValue, to: wanted)
     }
 
     // MARK: Sending

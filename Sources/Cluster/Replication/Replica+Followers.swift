@@ -156,7 +156,7 @@ extension Replica.State {
     }
 
     /// Whether a follower has enough to become a member of the in-sync set.
-    fileprivate var canGrow: Bool { isLeading && inSync.followerIDs.contains(where: canJoin) }
+    fileprivate var canGrow: Bool { isLeading && inSync.followerIDs.contains { canJoin($0) } }
 
     /// The in-sync set as it should be; nil if it is so.
     fileprivate mutating func dueInSyncSet(

@@ -32,7 +32,9 @@ package final class Replica: Sendable {
     package let news: ChangeCount
 
     /// What the lock holds.
-    struct State {
+    ///
+    /// The compiler would copy all of it for some reads, on the way of each record.
+    struct State: ~Copyable {
         /// Nil where it failed to open.
         var log: PartitionLog?
         /// The files of the data directory that it is in; nil if it is in none.
@@ -148,7 +150,7 @@ package final class Replica: Sendable {
     }
 
     init(
-        topicID: Uuid, partition: TopicPartition, syncs: SyncQueue, state: sending State
+        topicID: Uuid, partition: TopicPartition, syncs: SyncQueue, state: consuming sending State
     ) {
         self.topicID = topicID
         self.partition = partition
@@ -162,6 +164,13 @@ package final class Replica: Sendable {
 
     /// The newest epoch of the partition that this broker knows.
     package var leaderEpoch: LeaderEpoch { state.withLock { $0.leaderEpoch } }
+
+    /// The other broker that leads, as far as this one knows; nil if this one does.
+    package var successor: (id: Int32, epoch: LeaderEpoch)? {
+        state.withLock { state in
+            if case .following(let leader, let epoch) = state.role { (leader, epoch) } else { nil }
+        }
+    }
 
     /// Records that were appended.
     package struct Appended: Sendable {

@@ -42,9 +42,8 @@ package struct GivenSettings: Sendable {
                 give(entry.key, entry.value, .file(file.name, line: entry.line))
             }
         }
-        for variable in environment.sorted(by: { rank($0.name) < rank($1.name) }) {
-            give(variable)
-        }
+        let ranked = environment.map { (rank: rank($0.name), variable: $0) }
+        for (_, variable) in ranked.sorted(by: { $0.rank < $1.rank }) { give(variable) }
         for flag in flags { give(flag.key, flag.value, .flag(flag.name)) }
         deriveListeners()
         noteOtherDirectories()
@@ -75,7 +74,7 @@ package struct GivenSettings: Sendable {
             guard place < clusterPlace else { return }
             (clusterID, clusterPlace) = (value, place)
             origins[BrokerConfiguration.clusterIDName] = .variable(name)
-        } else if !EnvironmentNames.isService(variable), let key = EnvironmentNames.key(for: name) {
+        } else if let key = EnvironmentNames.key(for: name), !EnvironmentNames.isService(variable) {
             give(key, value, .variable(name))
         } else if name == "KAFKA_OPTS", let file = Self.jaasFile(inJavaOptions: value) {
             give(file.key, file.value, .variable(name))

@@ -113,6 +113,10 @@ extension BrokerSettings {
             "Users who may read the metrics of strom.admin.listener, by HTTP Basic: NAME:PASSWORD,NAME:PASSWORD. If it is not set, everybody may. The health pages need no login."
         ),
         Setting(
+            "strom.ssl.kernel.enable", .boolean, "true",
+            "Whether the kernel encrypts what TLS listeners send, if it has the module tls. Fetched records are then sent without a copy."
+        ),
+        Setting(
             "strom.sasl.login.timeout.ms", .int, "10000", in: .atLeast(1),
             "Time in which a new connection to a SASL listener must log in. It begins after the TLS handshake."
         ),

@@ -16,6 +16,8 @@ package struct ConnectionConfiguration: Sendable, Equatable {
     package var maxLoginBytes: Int
     /// The time in which a new connection must log in.
     package var loginTimeoutMs: Int64
+    /// `strom.ssl.kernel.enable`.
+    package var usesKernelTLS: Bool
 
     init(_ values: SettingValues) {
         sendBufferBytes = values.number("socket.send.buffer.bytes")
@@ -33,5 +35,6 @@ package struct ConnectionConfiguration: Sendable, Equatable {
         failedLoginDelayMs = values.number("connection.failed.authentication.delay.ms")
         maxLoginBytes = values.number("sasl.server.max.receive.size")
         loginTimeoutMs = values.number("strom.sasl.login.timeout.ms")
+        usesKernelTLS = values.flag("strom.ssl.kernel.enable")
     }
 }

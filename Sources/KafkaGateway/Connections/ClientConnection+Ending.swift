@@ -14,7 +14,8 @@ extension ClientConnection {
 
     /// Notes what the kernel tells of the client's end.
     func noteEnd(_ readiness: Readiness) {
-        if !readiness.isDisjoint(with: [.hangup, .failure]) {
+        // A literal of both would be built on the heap, for each request.
+        if readiness.contains(.hangup) || readiness.contains(.failure) {
             cutOff()
         } else if readiness.contains(.peerClosed) {
             noteEnd()

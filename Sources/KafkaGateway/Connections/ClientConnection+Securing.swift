@@ -29,6 +29,7 @@ extension ClientConnection {
         if session == nil, let tls = client.tls {
             guard hasWholeHello else { return }
             session = TLSSession(accepting: client.socket, tls)
+            if loop.context.configuration.connections.usesKernelTLS { session?.offerToKernel() }
         }
         guard let session else { return failHandshake("OpenSSL has no memory") }
         do throws(TLSFailure) {

@@ -56,7 +56,7 @@ extension ClientConnection {
         let sentBefore = outgoing.sentByteCount
         do {
             let progress =
-                if let session {
+                if let session, !session.kernelEncrypts {
                     try outgoing.flush(into: session, pool: &loop.pool)
                 } else {
                     try outgoing.flush(into: client.socket, gather: &loop.gather)

@@ -35,6 +35,16 @@ package struct Reserve: Sendable {
         return true
     }
 
+    /// Runs a write that has found no room, with the reserve but a quarter, which stays for the next start.
+    ///
+    /// - Returns: whether the disk is full and `write` has succeeded.
+    package func lend(to write: () -> Bool) -> Bool {
+        guard giveBackIfNeeded() else { return false }
+        take(Self.byteCount / 4)
+        defer { take() }
+        return write()
+    }
+
     /// Takes the room or a part of it, or as much as there is; it changes nothing where it has that.
     package func take(_ most: Int = Reserve.byteCount) {
         guard let file = try? disk.open(Self.path, .create) else { return }

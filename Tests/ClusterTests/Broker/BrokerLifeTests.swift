@@ -31,7 +31,7 @@ import Testing
         life.registered(epoch: 7, at: start)
         #expect(life.stage == .fenced)
         let heartbeat = BrokerLife.Request.heartbeat(
-            epoch: 7, wantsFence: false, wantsShutdown: false)
+            epoch: 7, wantsShutdown: false)
         #expect(life.takeRequest(at: start) == heartbeat)
         life.answered(isFenced: true, mayEnd: false, at: start)
         #expect(life.stage == .fenced)
@@ -66,7 +66,7 @@ import Testing
         var life = active()
         life.leave(at: start)
         let farewell = BrokerLife.Request.heartbeat(
-            epoch: 7, wantsFence: false, wantsShutdown: true)
+            epoch: 7, wantsShutdown: true)
         #expect(life.takeRequest(at: start) == farewell)
         life.answered(isFenced: false, mayEnd: false, at: start)
         #expect(life.takeRequest(at: after(100)) == farewell)
@@ -90,6 +90,6 @@ import Testing
         life.accompany(at: start)
         #expect(
             life.takeRequest(at: start)
-                == .heartbeat(epoch: 3, wantsFence: false, wantsShutdown: false))
+                == .heartbeat(epoch: 3, wantsShutdown: false))
     }
 }

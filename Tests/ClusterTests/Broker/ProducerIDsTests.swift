@@ -19,7 +19,7 @@ import Testing
         let ids = ProducerIDs()
         ids.give(5000, by: grant)
         #expect(id(of: ids) == nil)
-        ids.settle(grant, isKept: true)
+        ids.endWait(for: grant, isKept: true)
         #expect(id(of: ids) == 5000)
         #expect(id(of: ids) == 5001)
     }
@@ -28,7 +28,7 @@ import Testing
     @Test func `a block is not used when another controller has replaced its record`() {
         let ids = ProducerIDs()
         ids.give(5000, by: grant)
-        ids.settle(grant, isKept: false)
+        ids.endWait(for: grant, isKept: false)
         #expect(id(of: ids) == nil)
         ids.give(6000)
         #expect(id(of: ids) == 6000)

@@ -1,4 +1,6 @@
 internal import Cluster
+internal import KafkaProtocol
+internal import LogEngine
 internal import Syscalls
 
 /// Disks without room, and files that are damaged while a node does not run (faults.md, ST4, ST7).
@@ -17,24 +19,62 @@ extension ClusterWorld {
         node.hasFullDisk = true
     }
 
-    /// Damages the vote or the newest snapshot of one node, which the others must make up for.
+    /// Damages the metadata of one node, which the others must make up for.
     ///
-    /// A snapshot has checksums, so a flipped bit is noticed. The vote has none, and is lost as a whole.
+    /// Snapshots and batches have checksums, so a flipped bit is noticed. The vote has none, and is lost as a whole.
     func damageFile(of node: ClusterNode) {
         guard !hasDamagedFile, node.lives > 0 else { return }
-        let folder = "__cluster_metadata-0/"
-        let snapshot = node.disk.files.keys.filter { $0.hasSuffix(".checkpoint") }.max()
-        let path = random.pick([folder + "quorum-state", snapshot ?? folder + "quorum-state"])
-        guard let size = node.disk.files[path]?.count, size > 0 else { return }
-        guard path == snapshot || canLoseVote else { return }
-        hasDamagedFile = true
-        guard path == snapshot else {
+        let paths = node.disk.files.keys.filter { $0.hasPrefix("\(Self.metadata)/") }.sorted()
+        switch canLoseVote ? random.number(in: 0..<4) : 1 {
+        case 0:
+            guard let path = paths.last(where: { $0.hasSuffix("quorum-state") }) else { return }
             note("\(path) of node \(node.index + 1) has only zeros")
-            return node.disk.corrupt(path) { $0 = Array(repeating: 0, count: $0.count) }
+            node.disk.corrupt(path) { $0 = Array(repeating: 0, count: $0.count) }
+        case 1:
+            guard let path = paths.last(where: { $0.hasSuffix(".checkpoint") }) else { return }
+            flipBit(in: 0..<(node.disk.files[path]?.count ?? 0), of: path, node)
+        case 2:
+            let batches = promisedBatches(in: paths.filter { $0.hasSuffix(".log") }, node)
+            guard !batches.isEmpty else { return }
+            let batch = random.pick(batches)
+            // No checksum covers the first 16 bytes, which end with the leader's epoch.
+            flipBit(in: batch.bytes.dropFirst(16), of: batch.path, node)
+        default:
+            note("node \(node.index + 1) has lost its metadata log")
+            try? node.disk.removeTree(Self.metadata.description)
         }
-        let (place, bit) = (random.number(in: 0..<size), random.number(in: 0..<8))
+        hasDamagedFile = true
+    }
+
+    private static let metadata = TopicPartition(
+        topic: TopicName.clusterMetadata, partition: PartitionIndex(rawValue: 0))
+
+    private func flipBit(in bytes: Range<Int>, of path: String, _ node: ClusterNode) {
+        guard !bytes.isEmpty else { return }
+        let (place, bit) = (random.number(in: bytes), random.number(in: 0..<8))
         note("bit \(bit) of byte \(place) in \(path) of node \(node.index + 1) is flipped")
         node.disk.corrupt(path) { $0[place] ^= 1 << bit }
+    }
+
+    /// The batches of the metadata log below the stored high watermark: later ones may be taken for a torn write.
+    private func promisedBatches(in paths: [String], _ node: ClusterNode) -> [BatchOnDisk] {
+        let checkpoint = try? OffsetCheckpoint.load(.highWatermark, from: node.disk)
+        let promised = checkpoint?.offsets[Self.metadata] ?? .zero
+        return paths.flatMap { path in
+            let bytes = node.disk.files[path] ?? []
+            var (batches, position) = ([BatchOnDisk](), 0)
+            while let header = try? PartitionLog.soundHeader(
+                of: unsafe bytes.span.bytes.extracting(position...), for: .zero),
+                header.nextOffset <= promised
+            {
+                batches.append(
+                    BatchOnDisk(
+                        path: path, bytes: position..<position + header.byteCount,
+                        offsets: header.baseOffset.rawValue..<header.nextOffset.rawValue))
+                position += header.byteCount
+            }
+            return batches
+        }
     }
 
     /// Whether a majority is left without the vote of one node: not so with two voters, nor with one that is about

@@ -43,7 +43,7 @@ struct Reassignment: Equatable {
         let staying = replicas.filter { !removing.contains($0) }
         let inSync = partition.isr.filter { !removing.contains($0) }
         guard !inSync.isEmpty, staying.allSatisfy(inSync.contains) else { return nil }
-        return partition.settled(on: staying, isr: inSync)
+        return partition.placed(on: staying, isr: inSync)
     }
 
     /// The partition as it was before the move; its leader may be one that holds it no more.
@@ -52,7 +52,7 @@ struct Reassignment: Equatable {
     ///   has all the data.
     func cancelled(in partition: PartitionImage) -> PartitionImage? {
         let inSync = partition.isr.filter { !adding.contains($0) }
-        return inSync.isEmpty ? nil : partition.settled(on: original, isr: inSync)
+        return inSync.isEmpty ? nil : partition.placed(on: original, isr: inSync)
     }
 }
 
@@ -68,7 +68,7 @@ extension PartitionImage {
         return next
     }
 
-    fileprivate func settled(on replicas: [Int32], isr: [Int32]) -> PartitionImage {
+    fileprivate func placed(on replicas: [Int32], isr: [Int32]) -> PartitionImage {
         var next = held(by: replicas)
         next.isr = isr
         next.adding = []

@@ -8,51 +8,81 @@ import Syscalls
 struct MetadataFiles {
     let log: MetadataLog
     /// The newest snapshot that is not damaged.
-    private(set) var snapshot: MetadataSnapshot.Contents?
+    let snapshot: MetadataSnapshot.Contents?
     let hasDamagedSnapshot: Bool
     /// The contents of the file `quorum-state`; nil if it does not exist or is damaged.
     let election: ElectionState?
     /// Whether records are missing that were known to be committed.
-    let lacksRecords: Bool
+    private(set) var lacksRecords: Bool
 
     /// Opens the log, and reads the other files.
-    init(
+    ///
+    /// With `replacesDamage`, a node that knows other voters sets aside files that it cannot replay. It begins
+    /// without metadata then, and the leader sends all of it again.
+    static func open(
         _ configuration: BrokerConfiguration, clusterID: String, _ hosting: ReplicaHosting,
-        now: Timestamp
-    ) throws(ClusterError) {
+        replacesDamage: Bool, now: Timestamp
+    ) throws(ClusterError) -> MetadataFiles {
+        let history = hosting.knownLogs.history(of: MetadataLog.partition)
+        do throws(LogError) {
+            let disk = hosting.files.disk
+            guard replacesDamage, try configuration.knowsOtherVoters(on: disk) else {
+                return try MetadataFiles(configuration, clusterID, hosting, history, now)
+            }
+            do throws(LogError) {
+                let files = try MetadataFiles(configuration, clusterID, hosting, history, now)
+                if files.log.isSound(from: files.snapshot?.end ?? .zero) { return files }
+                _ = files.log.close()
+            } catch .damaged {}
+            hosting.notices.damagedMetadata(keptIn: try setAside(on: disk, now: now))
+            var files = try MetadataFiles(configuration, clusterID, hosting, .none, now)
+            files.lacksRecords = true
+            return files
+        } catch {
+            throw .storage("The metadata log cannot be opened: \(error)")
+        }
+    }
+
+    private init(
+        _ configuration: BrokerConfiguration, _ clusterID: String, _ hosting: ReplicaHosting,
+        _ history: LogHistory, _ now: Timestamp
+    ) throws(LogError) {
         let disk = hosting.files.disk
         var isDamaged = false
-        (snapshot, election) = try RaftQuorum.reading { () throws(Errno) in
+        do throws(Errno) {
             try disk.makeDirectory(MetadataLog.directory)
             try MetadataSnapshot.removeUnfinished(from: disk)
-            let snapshot = try MetadataSnapshot.load(
+            snapshot = try MetadataSnapshot.load(
                 clusterID: clusterID, from: disk, notices: hosting.notices, noting: &isDamaged)
-            return (snapshot, try QuorumState.load(on: disk))
+            election = try QuorumState.load(on: disk)
+        } catch {
+            throw .disk(error)
         }
         hasDamagedSnapshot = isDamaged
         log = try MetadataLog(
-            configuration, in: hosting.files, known: hosting.knownLogs, syncs: hosting.syncs,
+            configuration, in: hosting.files, history, syncs: hosting.syncs,
             snapshotEnd: snapshot.flatMap { $0.isShared(by: configuration) ? $0.end : nil },
             now: now)
-        let known = hosting.knownLogs.history(of: MetadataLog.partition).highWatermark
         let snapshotEnd = snapshot?.end ?? .zero
-        lacksRecords = max(log.endOffset, snapshotEnd) < known || log.startOffset > snapshotEnd
+        lacksRecords =
+            max(log.endOffset, snapshotEnd) < history.highWatermark || log.startOffset > snapshotEnd
     }
 
-    /// Whether records are missing between the snapshot and the log.
-    var hasGap: Bool { log.startOffset > snapshot?.end ?? .zero }
-
-    /// Removes snapshot and log, which do not fit together, so that the leader sends all again.
-    mutating func discard(now: Timestamp) throws(ClusterError) {
-        try RaftQuorum.reading { () throws(Errno) in
-            for name in try MetadataSnapshot.all(on: log.disk) { try log.disk.remove(name.path) }
-        }
-        snapshot = nil
-        do throws(LogError) {
-            try log.restart(at: .zero, now: now)
+    /// Renames the directory of the log: log, snapshots and vote go in one step.
+    ///
+    /// The checkpoints promise its records until they are written again. A start before that finds the new log
+    /// damaged too, and comes here once more.
+    ///
+    /// - Returns: the new name.
+    private static func setAside(on disk: any Disk, now: Timestamp) throws(LogError) -> String {
+        let name = "\(MetadataLog.directory).\(now.rawValue)\(RetiredName.Kind.stray.rawValue)"
+        do throws(Errno) {
+            try disk.rename(MetadataLog.directory, to: name)
+            try disk.syncDirectory("")
         } catch {
-            throw .storage("The metadata log cannot be written: \(error)")
+            throw .disk(error)
         }
+        return name
     }
 
     /// Whether the log is whole and names this replica as the only voter.
@@ -74,5 +104,19 @@ extension MetadataSnapshot.Contents {
     fileprivate func isShared(by configuration: BrokerConfiguration) -> Bool {
         membership.map { $0.voters.ids != [NodeID(rawValue: configuration.nodeID)] }
             ?? configuration.quorum.hasOthers(than: configuration.nodeID)
+    }
+}
+
+extension BrokerConfiguration {
+    /// Whether the settings or the file ``ClusterNodes`` name other nodes that can vote.
+    fileprivate func knowsOtherVoters(on disk: any Disk) throws(LogError) -> Bool {
+        guard quorum.voters.isEmpty, quorum.bootstrapServers.isEmpty else {
+            return quorum.hasOthers(than: nodeID)
+        }
+        do throws(Errno) {
+            return try !ClusterNodes.load(from: disk).isEmpty
+        } catch {
+            throw .disk(error)
+        }
     }
 }

@@ -29,12 +29,11 @@ final class MetadataLog: Sendable {
     /// If a snapshot from other nodes ends at `snapshotEnd`, damage before that does no harm: what is left of the log
     /// is opened, and begins again at the snapshot's end later. So a restart of the log can be interrupted.
     init(
-        _ configuration: BrokerConfiguration, in files: OpenFiles, known: KnownLogs,
-        syncs: SyncQueue, snapshotEnd: Offset? = nil, now: Timestamp
-    ) throws(ClusterError) {
+        _ configuration: BrokerConfiguration, in files: OpenFiles, _ history: LogHistory,
+        syncs: SyncQueue, snapshotEnd: Offset?, now: Timestamp
+    ) throws(LogError) {
         disk = files.disk
         let settings = TopicConfiguration(metadataLogOf: configuration)
-        let history = known.history(of: Self.partition)
         let log = try Self.open(settings, in: files, history, snapshotEnd, now: now)
         replica = Replica(
             ofQuorum: log, topicID: Self.topicID, partition: Self.partition,
@@ -44,20 +43,15 @@ final class MetadataLog: Sendable {
     private static func open(
         _ settings: TopicConfiguration, in files: OpenFiles, _ history: LogHistory,
         _ snapshotEnd: Offset?, now: Timestamp
-    ) throws(ClusterError) -> sending PartitionLog {
+    ) throws(LogError) -> sending PartitionLog {
         let plan = history.plan(isSync: true)
         do throws(LogError) {
-            do throws(LogError) {
-                return try PartitionLog(
-                    opening: directory, in: files, topicID: topicID, configuration: settings,
-                    recovery: plan, now: now)
-            } catch .damaged where plan.promised <= snapshotEnd ?? .none {
-                return try PartitionLog(
-                    opening: directory, in: files, topicID: topicID, configuration: settings,
-                    now: now)
-            }
-        } catch {
-            throw .storage("The metadata log cannot be opened: \(error)")
+            return try PartitionLog(
+                opening: directory, in: files, topicID: topicID, configuration: settings,
+                recovery: plan, now: now)
+        } catch .damaged where plan.promised <= snapshotEnd ?? .none {
+            return try PartitionLog(
+                opening: directory, in: files, topicID: topicID, configuration: settings, now: now)
         }
     }
 
@@ -155,6 +149,28 @@ final class MetadataLog: Sendable {
         request.replicaID = -2
         request.maxBytes = min(maxBytes, request.maxBytes)
         return try batches(from: start, request)
+    }
+
+    /// Whether all batches from `start` on are there, each with its checksum.
+    ///
+    /// Opening checks only those behind the recovery point.
+    func isSound(from start: Offset) -> Bool {
+        var next = start
+        while next < endOffset {
+            guard let slice = try? all(from: next), let bytes = try? Self.contents(of: slice)
+            else { return false }
+            let batches = unsafe bytes.span.bytes
+            var position = 0
+            repeat {
+                let rest = batches.extracting(position...)
+                guard let header = try? PartitionLog.soundHeader(of: rest, for: next),
+                    position == 0 ? header.baseOffset <= next : header.baseOffset == next,
+                    header.nextOffset > next
+                else { return false }
+                (position, next) = (position + header.byteCount, header.nextOffset)
+            } while position < bytes.count
+        }
+        return startOffset <= start
     }
 
     private func batches(

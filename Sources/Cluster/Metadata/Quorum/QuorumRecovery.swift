@@ -23,8 +23,8 @@ package final class QuorumRecovery {
         _ premises: Premises, _ configuration: BrokerConfiguration, now: Timestamp
     ) throws(ClusterError) {
         hosting = try LocalBroker.hosting(premises, configuration, now: now)
-        let files = try MetadataFiles(
-            configuration, clusterID: premises.clusterID, hosting, now: now)
+        let files = try MetadataFiles.open(
+            configuration, clusterID: premises.clusterID, hosting, replacesDamage: false, now: now)
         var replay = MetadataReplay(files, .none, clusterID: premises.clusterID)
         try replay.read(files.log)
         replay.commitAll()

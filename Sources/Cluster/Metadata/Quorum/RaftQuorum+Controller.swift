@@ -139,7 +139,8 @@ extension MetadataLog {
         }
     }
 
-    private static func contents(of slice: FileSlice) throws(ClusterError) -> [UInt8] {
+    /// The bytes of a slice.
+    static func contents(of slice: FileSlice) throws(ClusterError) -> [UInt8] {
         do throws(Errno) {
             return try slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
         } catch {

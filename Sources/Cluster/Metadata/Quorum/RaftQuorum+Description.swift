@@ -29,9 +29,19 @@ extension RaftQuorum {
     /// Whether enough voters run for a majority, as far as this node knows.
     var canHaveMajority: Bool { state.withLock { $0.node.canHaveMajority } }
 
-    /// Waits until this node does not lead any more.
-    func hasHandedOver(within milliseconds: Int64) -> Bool {
-        wait(milliseconds) { state.withLock { !$0.node.isLeader } }
+    /// Has this node take part in no more elections; if it leads, waits until another one does.
+    ///
+    /// The successor may need its vote: the other voters refuse theirs until they have heard of the resignation.
+    func retire(within milliseconds: Int64) {
+        let wasLeader = state.withLock { $0.node.isLeader }
+        step(.retire, mayWait: true)
+        guard wasLeader, hasOtherVoters else { return }
+        _ = wait(milliseconds) {
+            state.withLock { state in
+                !state.node.isLeader
+                    && (state.node.leadership.leader != nil || !state.node.canHaveMajority)
+            }
+        }
     }
 
     private func wait(_ milliseconds: Int64, for condition: () -> Bool) -> Bool {

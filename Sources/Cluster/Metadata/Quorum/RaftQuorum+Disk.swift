@@ -11,12 +11,9 @@ extension RaftQuorum {
     /// Writes the file `quorum-state`, unless there is a newer state meanwhile.
     func save(_ election: ElectionState) {
         guard state.withLock({ $0.node.election == election }) else { return }
-        do throws(Errno) {
-            var file = Replacements(on: log.disk)
-            let version = state.withLock { $0.node.memberships.latest.version }
-            try QuorumState(election, version: version).store(with: &file)
-            try file.place()
-        } catch {
+        // A candidate gets no reserve: a node with a full disk must not lead.
+        let isOwnVote = state.withLock { election.vote?.id == $0.node.local.key.id }
+        guard isOwnVote ? store(election) : insist(on: { store(election) }) else {
             let retryAt = Moment(clock().advanced(byMilliseconds: Self.saveRetryMs))
             let deadline = state.withLock { state in
                 state.unsaved = (election, retryAt)
@@ -25,6 +22,18 @@ extension RaftQuorum {
             return setTimer(to: deadline)
         }
         step(.saved(election), mayWait: true)
+    }
+
+    private func store(_ election: ElectionState) -> Bool {
+        var file = Replacements(on: log.disk)
+        let version = state.withLock { $0.node.memberships.latest.version }
+        do throws(Errno) {
+            try QuorumState(election, version: version).store(with: &file)
+            try file.place()
+            return true
+        } catch {
+            return false
+        }
     }
 
     private static let saveRetryMs: Int64 = 100
@@ -37,6 +46,27 @@ extension RaftQuorum {
         }
         guard let unsaved else { return }
         logWork.add(mayWait: mayWait) { [self] in save(unsaved.election) }
+    }
+
+    // MARK: A full disk
+
+    /// Runs a write of a follower; if the disk is full, once more with the reserve.
+    ///
+    /// So the node still learns of new leaders, and of deletions that make room. When the reserve is used up too, it
+    /// is left alone until the log takes records again: other writers take some of it each time.
+    private func insist(on write: () -> Bool) -> Bool {
+        if write() { return true }
+        guard state.withLock({ $0.refusedSince == nil }) else { return false }
+        if Reserve(on: log.disk).lend(to: write) { return true }
+        let now = clock()
+        state.withLock { $0.refusedSince = now }
+        return false
+    }
+
+    /// Whether the disk has refused the leader's records for so long.
+    func isRefused(forMs milliseconds: Int64) -> Bool {
+        let since = state.withLock { $0.refusedSince }
+        return since.map { clock().milliseconds(since: $0) >= milliseconds } ?? false
     }
 
     // MARK: Tasks
@@ -80,8 +110,12 @@ extension RaftQuorum {
     /// The task is finished when they are synced.
     private func append(_ batches: [LogBatch], _ payload: [UInt8]) {
         let wallTime = state.withLock { $0.wallTime }
-        let count = log.append(unsafe payload.span.bytes, first: batches.count, now: wallTime)
-        guard count > 0 else { return step(.finished(.failed), mayWait: true) }
+        var count = 0
+        let isAppended = insist {
+            count = log.append(unsafe payload.span.bytes, first: batches.count, now: wallTime)
+            return count > 0
+        }
+        guard isAppended else { return step(.finished(.failed), mayWait: true) }
         state.withLock { $0.unsynced = Array(batches.prefix(count)) }
         log.requestSync()
         // A sync that was under way may have taken them along: then no other tells of them.
@@ -92,9 +126,12 @@ extension RaftQuorum {
 
     /// Writes bytes of a snapshot that the leader sends.
     private func store(_ chunk: SnapshotChunk, _ payload: [UInt8]) {
-        let isStored: Void? = try? MetadataSnapshot.store(
-            payload, at: Int(chunk.position), of: .init(chunk.snapshot), on: log.disk)
-        step(.finished(isStored == nil ? .failed : .stored), mayWait: true)
+        let isStored = insist {
+            let stored: Void? = try? MetadataSnapshot.store(
+                payload, at: Int(chunk.position), of: .init(chunk.snapshot), on: log.disk)
+            return stored != nil
+        }
+        step(.finished(isStored ? .stored : .failed), mayWait: true)
     }
 
     /// Puts a complete snapshot in its place, and begins the log behind it.

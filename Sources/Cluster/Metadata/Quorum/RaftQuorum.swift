@@ -45,6 +45,8 @@ final class RaftQuorum: Sendable {
         var savedByFirstSync: ElectionState?
         /// The election state that the disk did not take, and when it is written again.
         var unsaved: (election: ElectionState, retryAt: Moment)?
+        /// Since when the disk has refused what the leader sends; nil if it has taken the last records.
+        var refusedSince: Instant?
         /// The number of leaders that this node has seen.
         var elections: Int64 = 0
         /// The world's time, as last told.
@@ -196,6 +198,10 @@ extension RaftQuorum.State {
 
     /// Passes an event to the node.
     mutating func step(_ event: RaftEvent, at now: Moment) -> RaftQuorum.Work {
+        switch event {
+        case .finished(.appended), .finished(.installed): refusedSince = nil
+        default: break
+        }
         let ready = node.step(event, at: now)
         if ready.leadership?.leader != nil { elections += 1 }
         var answered: [(@Sendable (RaftReply) -> Void, RaftReply)] = []

@@ -170,14 +170,17 @@ extension ReplicaFetcher {
         interrupt()
     }
 
+    /// Leaves a partition out for a moment.
+    ///
+    /// The moment is short while its epoch is new: the leader is about to learn of it, and producers wait.
     private func rest(_ key: PartitionKey, _ followed: Followed) {
-        pause(
-            key, in: followed.epoch,
-            until: surroundings.clock().advanced(byMilliseconds: Self.partitionRestMs))
+        let now = surroundings.clock()
+        let restMs = min(1 + now.milliseconds(since: followed.since) / 4, Self.longestRestMs)
+        pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: restMs))
     }
 
     private static let longestTruncationMs: Int64 = 60_000
-    private static let partitionRestMs: Int64 = 50
+    private static let longestRestMs: Int64 = 50
 }
 
 /// Records that a follower has to remove, on a thread that may wait for the disk.

@@ -44,6 +44,8 @@ final class ReplicaFetcher: Sendable {
     struct Followed {
         let replica: Replica
         let epoch: LeaderEpoch
+        /// When the epoch came to this broker.
+        let since: Instant
     }
 
     init(leader: Int32, number: Int, _ surroundings: FetcherSurroundings) {
@@ -60,8 +62,9 @@ final class ReplicaFetcher: Sendable {
     func add(_ replica: Replica, as key: PartitionKey, in epoch: LeaderEpoch) {
         replica.tellAdvances(to: self)
         let position = replica.fetchPosition(in: epoch)
+        let followed = Followed(replica: replica, epoch: epoch, since: surroundings.clock())
         state.withLock { state in
-            state.partitions[key] = Followed(replica: replica, epoch: epoch)
+            state.partitions[key] = followed
             state.unstored[key] = nil
             state.paused[key] = nil
             state.session.set(nil, for: key)

@@ -73,6 +73,9 @@ extension RequestContext {
         guard error == .notLeaderOrFollower || error == .fencedLeaderEpoch,
             case .success(let topic) = loop.find(topic), let image = topic.partition(partition)
         else { return nil }
+        // A replica learns of a new leader before the loops get the image.
+        let successor = broker.replica(of: topic.id, partition)?.successor
+        if let successor, successor.epoch > image.leaderEpoch { return successor }
         return (image.leader, image.leaderEpoch)
     }
 }

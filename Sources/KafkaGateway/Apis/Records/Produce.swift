@@ -173,8 +173,10 @@ extension Produce {
         }
 
         private mutating func fail(_ goal: Goal, _ error: ErrorCode) {
-            response.responses[goal.topic].partitionResponses[goal.partition].errorCode =
-                error.rawValue
+            var entry = response.responses[goal.topic].partitionResponses[goal.partition]
+            entry.errorCode = error.rawValue
+            nameLeader(of: .id(goal.replica.topicID), after: error, in: &entry)
+            response.responses[goal.topic].partitionResponses[goal.partition] = entry
         }
     }
 }
@@ -236,8 +238,14 @@ extension Produce.Pending {
         entry.errorMessage = refusal.message
         entry.baseOffset = -1
         entry.recordErrors = name(refusal.problems)
-        guard context.version >= 10,
-            let leader = context.leader(after: refusal.code, topic, entry.index)
+        nameLeader(of: topic, after: refusal.code, in: &entry)
+    }
+
+    /// Tells the client where to send the records instead (KIP-951).
+    fileprivate mutating func nameLeader(
+        of topic: RequestedTopic, after error: ErrorCode, in entry: inout Entry
+    ) {
+        guard context.version >= 10, let leader = context.leader(after: error, topic, entry.index)
         else { return }
         entry.currentLeader.leaderId = leader.id
         entry.currentLeader.leaderEpoch = leader.epoch.rawValue

@@ -83,7 +83,7 @@ extension ClusterOverview {
         case .fenced:
             return ClusterProblem(
                 node: node.id, sentence: "node \(node.id) runs, but clients cannot use it",
-                advice: "It is starting or stopping. If that takes long, its log says why.")
+                advice: "It is starting or stopping, or its disk is full. Its log says which.")
         case .unreachable:
             return ClusterProblem(
                 node: node.id,

@@ -1,7 +1,9 @@
 import Configuration
+import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import Simulation
+import Syscalls
 import Testing
 
 @testable import Cluster
@@ -224,5 +226,19 @@ import Testing
         try world.append("a", to: 1)
         world.settle()
         #expect(try world.values() == [["a"], ["a"]])
+    }
+
+    @Test func `a follower asks again at once if the new leader does not know of its epoch yet`() {
+        let world = CopiedPartition()
+        world.elect(1, live: [2])
+        let network = world[2].network
+        var topic = FetchResponse.Responses()
+        topic.topicId = CopiedPartition.Copy.topicID
+        topic.partitions = [FetchResponse.Responses.Partitions()]
+        topic.partitions[0].errorCode = ErrorCode.notLeaderOrFollower.rawValue
+        var response = FetchResponse()
+        response.responses = [topic]
+        for (_, answer) in network.takeRequests() { answer(response) }
+        #expect(network.wakeTime == network.now.advanced(byMilliseconds: 1))
     }
 }

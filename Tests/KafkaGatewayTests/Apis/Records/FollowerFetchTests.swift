@@ -1,10 +1,10 @@
 import Bytes
-import Cluster
 import KafkaMessages
 import KafkaProtocol
 import Syscalls
 import Testing
 
+@testable import Cluster
 @testable import KafkaGateway
 
 /// What a leader answers to broker 2, which follows it.
@@ -103,5 +103,24 @@ import Testing
             request.sessionEpoch = 5
         }
         #expect(answer.errorCode == ErrorCode.fetchSessionIdNotFound.rawValue)
+    }
+
+    @Test func `KIP-951: a producer that waits for the follower is told of the next leader`() throws
+    {
+        let world = try World()
+        let held = try world.api.begin(Produce.self, version: 12) { request in
+            request.acks = -1
+            request.timeoutMs = 1000
+            request.topicData = [.init("t", 0, world.api.batch(["a"]))]
+        }
+        #expect(held.answer == nil)
+        _ = try world.api.broker.controller.fence(
+            1, epoch: world.api.broker.epoch, now: world.api.context.wallTime)
+        world.api.settle()
+        try world.api.proceed(held)
+        let partition = try #require(held.answer?.responses.first?.partitionResponses.first)
+        #expect(partition.errorCode == ErrorCode.notLeaderOrFollower.rawValue)
+        #expect(partition.currentLeader.leaderId == 2 && partition.currentLeader.leaderEpoch == 1)
+        #expect(held.answer?.nodeEndpoints.map(\.host) == ["b"])
     }
 }
