@@ -148,6 +148,13 @@ let programs: [Target] = [
                     "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs",
                 ],
                 .when(configuration: .release)),
+            // The functions that every broker runs lie side by side: scripts/order-functions says why.
+            .unsafeFlags(
+                [
+                    "-Xlinker", "--no-warn-symbol-ordering", "-Xlinker",
+                    "--symbol-ordering-file=\(Context.packageDirectory)/scripts/function-order.txt",
+                ],
+                .when(configuration: .release)),
         ] + (standIn.map { [$0] } ?? [])),
     .executableTarget(
         name: "MessageCompiler", dependencies: dependencies("Syscalls"), swiftSettings: strict),

@@ -22,6 +22,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -467,3 +468,18 @@ int shims_wait_writable(int descriptor, int milliseconds) {
 }
 
 int shims_set_thread_name(const char *name) { return pthread_setname_np(pthread_self(), name); }
+
+// From Linux 6.12 on, a thread that wakes up takes the processor at once only from one with a longer slice.
+void shims_give_way(void) {
+    enum { STEP = 10, LONGEST_SLICE_NS = 100 * 1000 * 1000 };
+    int niceness = nice(STEP);
+    // sched_setattr(2), for which glibc 2.36 has no function.
+    struct {
+        uint32_t size, policy;
+        uint64_t flags;
+        int32_t niceness;
+        uint32_t priority;
+        uint64_t runtime, deadline, period;
+    } wish = {sizeof wish, SCHED_BATCH, 0, niceness, 0, LONGEST_SLICE_NS, 0, 0};
+    syscall(SYS_sched_setattr, 0, &wish, 0);
+}

@@ -11,6 +11,6 @@ package final class ChangeCount: Sendable {
     /// The number of changes so far.
     package var value: Int { changes.load(ordering: .acquiring) }
 
-    /// Notes a change; the caller holds the lock.
-    package func note() { changes.add(1, ordering: .releasing) }
+    /// Notes changes; the caller holds the lock, if there is one.
+    package func note(_ count: Int = 1) { changes.add(count, ordering: .releasing) }
 }

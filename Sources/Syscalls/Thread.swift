@@ -42,7 +42,7 @@ package struct Thread: Sendable {
     }
 
     /// Lowers the priority of the calling thread: others get a busy processor first.
-    package static func giveWay() { _ = nice(10) }
+    package static func giveWay() { shims_give_way() }
 
     /// Lets the calling thread rest.
     package static func sleep(milliseconds: Int) {

@@ -33,11 +33,12 @@ struct Chores {
             try Thread.start(name: "strom-upkeep") {
                 var hasForgottenCode = false
                 while broker.waitForUpkeep(of: .coordination, now: .now()) {
-                    if !hasForgottenCode { Machine.forgetCode() }
-                    hasForgottenCode = true
                     broker.tick(
                         .coordination, now: .now(), wallTime: .now(),
                         asleepMs: Instant.millisecondsAsleep())
+                    // The first round belongs to the start: much of its code runs only once.
+                    if !hasForgottenCode { Machine.forgetCode() }
+                    hasForgottenCode = true
                     guard let failure = broker.failure else { continue }
                     // Nothing that was acknowledged is lost, and nothing more can be decided.
                     log.error(

@@ -152,6 +152,19 @@ def fenced_after_kill(cluster: Cluster, is_controller: bool) -> float:
     return seconds
 
 
+def killed_after_election(_: int) -> None:
+    """A broker that is killed before its first heartbeat to a new controller is fenced at once too."""
+    with Cluster.joined(3, ["broker.heartbeat.interval.ms=20000", "broker.session.timeout.ms=60000"]) as cluster:
+        await_voters(cluster)
+        old = controller(cluster.nodes)
+        old.restart(signal.SIGKILL)
+        await_voters(cluster)
+        leader = controller(cluster.nodes)
+        victim = next(node for node in cluster.nodes if node not in (old, leader))
+        victim.end(signal.SIGKILL)
+        until(lambda: victim.node not in brokers(leader), "the broker is fenced", 5)
+
+
 def stopped(rounds: int) -> None:
     """All brokers end soon when all are asked to at the same time, and report no error."""
     with Cluster.joined(3) as cluster:

@@ -1,11 +1,14 @@
 """How long producers wait when a broker ends, and what clients notice of a rolling restart."""
 
+import contextlib
+import itertools
 import signal
 import threading
 import time
 from statistics import median
 
-from cluster.words import await_voters
+from cluster.words import LOST, await_voters
+from conformance.lib.broker import connect
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from lib.cluster import Cluster, Node, until
@@ -13,39 +16,64 @@ from rounds import Round
 
 TOPIC = "gap"
 PAUSE = 0.002
-# By default librdkafka waits 100 ms before it sends a record again, even if the error has named the new leader.
-PRODUCERS = {
-    "default settings": {},
-    "no backoff": {"retry.backoff.ms": 1, "retry.backoff.max.ms": 1, "reconnect.backoff.ms": 1, "linger.ms": 0},
-}
 
 
 class Pulse(threading.Thread):
     """A producer that sends a record every 2 ms; remembers when each was acknowledged."""
 
-    def __init__(self, bootstrap: str, settings: dict[str, int]):
+    def __init__(self, bootstrap: str):
         super().__init__(daemon=True)
-        self.producer = Producer({"bootstrap.servers": bootstrap, "log_level": 0, **settings})
+        self.bootstrap = bootstrap
         self.times: list[float] = []
         self.errors: list[str] = []
         self.over = threading.Event()
 
+    def gap(self, since: float) -> float:
+        """The longest time without an acknowledgment."""
+        times = [each for each in self.times if each > since]
+        return max(after - before for before, after in zip(times, times[1:]))
+
+
+class Prompt(Pulse):
+    """a client that asks for the leader at once"""
+
     def run(self) -> None:
+        for address in itertools.cycle(self.bootstrap.split(",")):
+            if self.over.is_set():
+                return
+            with contextlib.suppress(*LOST, KeyError):
+                self.send(self.leader(address))
+
+    def leader(self, address: str) -> str:
+        with connect(to=address) as connection:
+            found = connection.call("Metadata", 5, {"Topics": [{"Name": TOPIC}]})
+        brokers = {each["NodeId"]: f"{each['Host']}:{each['Port']}" for each in found["Brokers"]}
+        return brokers[found["Topics"][0]["Partitions"][0]["LeaderId"]]
+
+    def send(self, leader: str) -> None:
+        with connect(to=leader) as connection:
+            while not self.over.is_set() and connection.produce(TOPIC, [b"x" * 100])["ErrorCode"] == 0:
+                self.times.append(time.monotonic())
+                time.sleep(PAUSE)
+
+
+class Librdkafka(Pulse):
+    """librdkafka with its default settings"""
+
+    # It waits 100 ms before it sends a record again, even if the error has named the new leader. When its only connection
+    # ends, it asks for the leader only with its next look at all topics, once a second.
+    def run(self) -> None:
+        producer = Producer({"bootstrap.servers": self.bootstrap, "log_level": 0})
         while not self.over.is_set():
-            self.producer.produce(TOPIC, b"x" * 100, partition=0, on_delivery=self.note)
-            self.producer.poll(PAUSE)
-        self.producer.flush(30)
+            producer.produce(TOPIC, b"x" * 100, partition=0, on_delivery=self.note)
+            producer.poll(PAUSE)
+        producer.flush(30)
 
     def note(self, error: object, _: object) -> None:
         if error is None:
             self.times.append(time.monotonic())
         else:
             self.errors.append(str(error))
-
-    def gap(self, since: float) -> float:
-        """The longest time without an acknowledgment."""
-        times = [each for each in self.times if each > since]
-        return max(after - before for before, after in zip(times, times[1:]))
 
 
 def measure(rounds: int, before: str | None) -> None:
@@ -55,22 +83,18 @@ def measure(rounds: int, before: str | None) -> None:
         admin = AdminClient({"bootstrap.servers": cluster.bootstrap, "log_level": 0})
         admin.create_topics([NewTopic(TOPIC, 1, 3, config={"min.insync.replicas": "2"})])[TOPIC].result(30)
         for how in (signal.SIGKILL, signal.SIGTERM):
-            for name, settings in PRODUCERS.items():
-                gaps = [gap(cluster, admin, settings, how) for _ in range(rounds)]
-                print(f"no acknowledgment after {how.name} of the leader, {name}: slowest of {rounds} "
+            for kind, count in (Prompt, rounds), (Librdkafka, max(2, rounds // 10)):
+                gaps = [gap(cluster, admin, kind(cluster.bootstrap), how) for _ in range(count)]
+                print(f"no acknowledgment after {how.name} of the leader, {kind.__doc__}: slowest of {count} "
                       f"{max(gaps) * 1000:.0f} ms, median {median(gaps) * 1000:.0f} ms", flush=True)
     with Cluster.joined(3, ["strom.loops=1"], program=before) as cluster:
         await_voters(cluster)
         roll(cluster)
 
 
-def gap(cluster: Cluster, admin: AdminClient, settings: dict[str, int], how: signal.Signals) -> float:
-    """Ends the leader and starts it again.
-
-    The producer is a new one: librdkafka waits up to ten seconds for a broker that it has lost again and again.
-    """
+def gap(cluster: Cluster, admin: AdminClient, pulse: Pulse, how: signal.Signals) -> float:
+    """Ends the leader and starts it again."""
     leader = cluster.node(leader_in_sync(admin))
-    pulse = Pulse(cluster.bootstrap, settings)
     pulse.start()
     until(lambda: len(pulse.times) > 50, "a producer begins")
     begun = time.monotonic()

@@ -121,6 +121,8 @@ int shims_wait_readable(int descriptor, int milliseconds);
 int shims_wait_writable(int descriptor, int milliseconds);
 /// Names the calling thread; `name` has at most 15 bytes.
 int shims_set_thread_name(const char *name);
+/// Lowers the priority of the calling thread.
+void shims_give_way(void);
 
 // Checksums.
 

@@ -64,12 +64,21 @@ final class BrokerTier: Sendable {
         (readers, read) = pool("strom-tier-read", min(configuration.readThreads, mostReaders))
         (copiers, copy) = pool("strom-tier-copy", configuration.copyThreads)
         (workers, work) = pool("strom-tier", Job.allCases.count)
+        let turns = Lock(ColdReadPace(beside: ProducerActivity(premises.produced)))
+        let pace: @Sendable (Int) -> Bool = { [settings, downloads, clock = premises.clock] count in
+            let rate =
+                settings.withLock { $0.busyFetchBytesPerSecond }
+                ?? ColdReadPace.bytesPerProcessor * Int64(Machine.processors)
+            let now = clock()
+            let delayMs = turns.withLock { $0.delayMs(for: count, rate: rate, at: now) }
+            return (!threads || downloads.rest(delayMs)) && downloads.take(count)
+        }
         let warnings = Lock<Set<String>>([])
         tier = try Tier(
             Tier.Surroundings(
                 store: store, files: files, clock: premises.clock,
                 cacheBytes: configuration.cacheBytes, memoryBytes: memoryBytes, run: read,
-                pace: downloads.take, random: random
+                pace: pace, random: random
             ) { key, error in
                 guard warnings.withLock({ $0.count < 100 && $0.insert(key).inserted }) else {
                     return

@@ -9,17 +9,21 @@ import Telemetry
 /// A closed connection and a refused one after it mean that a process has ended. Nobody needs to wait for its
 /// session then.
 extension LocalBroker {
-    /// Notes that a broker has closed the connection by which it sent heartbeats.
+    /// Notes that the connection has ended by which a broker sent heartbeats.
     package func connectionEnded(ofBroker id: Int32, epoch: Int64) {
         guard controller.isActive else { return }
+        controller.sessions.withLock { $0.disconnect(id) }
         checkLife(of: id, epoch: epoch)
     }
 
-    /// Checks all other brokers that take part.
+    /// Checks the brokers whose end no connection would show.
     ///
-    /// A new controller does so. It has not seen connections end.
+    /// A new controller has no connections, until each broker has sent its next heartbeat.
     func checkLives(in image: MetadataImage) {
-        for broker in image.brokers.values where !broker.isFenced && broker.id != nodeID {
+        guard image.brokers.count > 1, controller.isActive else { return }
+        let sessions = controller.sessions.withLock { $0 }
+        for broker in image.brokers.values
+        where !broker.isFenced && broker.id != nodeID && !sessions.isConnected(broker.id) {
             checkLife(of: broker.id, epoch: broker.epoch)
         }
     }

@@ -1,5 +1,6 @@
 package import Bytes
 package import Configuration
+import EventLoop
 import KafkaProtocol
 package import LogEngine
 package import ObjectStorage
@@ -62,6 +63,8 @@ package struct Premises: Sendable {
     ///
     /// Without it, a broker without threads waits itself.
     package var storeWork: Tier.Executor?
+    /// Counts the bytes that producers write.
+    let produced = ChangeCount()
 
     package init(
         disk: any Disk, clusterID: String, directoryID: Uuid, wasStoppedClean: Bool,
@@ -153,6 +156,7 @@ extension LocalBroker {
         let broker = LocalBroker(
             Parts(
                 configuration: configuration, clusterID: premises.clusterID, member: member,
+                produced: premises.produced,
                 controller: Controller(
                     quorum: opened.quorum, image: opened.image, epoch: opened.epoch,
                     configuration: configuration, memory: hosting.memory, random: random,

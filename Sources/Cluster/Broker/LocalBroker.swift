@@ -60,6 +60,8 @@ package final class LocalBroker: Sendable {
     let mending = Lock(MendingCopies())
     /// What goes to throttled followers.
     package let throttle = ReplicationThrottle()
+    /// The bytes that producers have written.
+    package let produced: ChangeCount
     /// Topics that the controller of another node was asked to create.
     let requestedTopics = Lock<Set<String>>([])
 
@@ -67,6 +69,7 @@ package final class LocalBroker: Sendable {
         nodeID = parts.configuration.nodeID
         clusterID = parts.clusterID
         member = parts.member
+        produced = parts.produced
         clock = parts.quorum.clock
         configuration = parts.configuration
         memory = parts.hosting.memory
@@ -89,6 +92,7 @@ package final class LocalBroker: Sendable {
         var configuration: BrokerConfiguration
         var clusterID: String
         var member: ClusterMember
+        var produced: ChangeCount
         var controller: Controller
         var quorum: RaftQuorum
         var publisher: MetadataPublisher

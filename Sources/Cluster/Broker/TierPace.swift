@@ -28,4 +28,13 @@ final class TierPace: Sendable {
         }
         return false
     }
+
+    /// Waits for so long; false if the broker stops.
+    func rest(_ milliseconds: Int64) -> Bool {
+        for left in stride(from: milliseconds, to: 0, by: -50) {
+            guard rate.withLock({ $0 != nil }) else { return false }
+            Thread.sleep(milliseconds: Int(min(left, 50)))
+        }
+        return true
+    }
 }

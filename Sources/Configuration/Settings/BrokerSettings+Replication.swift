@@ -35,6 +35,10 @@ extension BrokerSettings {
             "replica.fetch.response.max.bytes", .int, "10485760", in: .atLeast(0),
             "Maximum size in bytes of a response to a follower's fetch."),
         Setting(
+            "strom.replica.catch.up.bytes", .int, "196608", in: .atLeast(1),
+            "While producers write, a follower that is not in sync gets so many bytes in each fetch, plus twice what they have written since its last one. With more it catches up sooner, and producers wait longer."
+        ),
+        Setting(
             "num.replica.fetchers", .int, "1", in: .atLeast(1), update: .clusterWide,
             "Number of connections that a follower opens to each leader."),
         Setting(

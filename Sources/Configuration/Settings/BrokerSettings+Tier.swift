@@ -42,6 +42,11 @@ extension BrokerSettings {
             "Address of the metadata service of this machine, such as http://169.254.169.254. The broker gets the keys of the machine's role there. It asks no such service if the value is empty."
         ),
         Setting(
+            "strom.tier.busy.fetch.bytes.per.second", .long, "0", in: .atLeast(0),
+            update: .clusterWide,
+            "Rate at which the broker reads from the object store while producers write to it, on top of twice their rate. 0 is 20 MB/s for each processor. With more, old records are read sooner, and producers wait longer."
+        ),
+        Setting(
             "strom.tier.catalog.interval.ms", .long, "60000", in: .atLeast(100),
             "Interval at which the broker writes changed topics, settings and group offsets to the object store, for `strom cluster restore`."
         ),

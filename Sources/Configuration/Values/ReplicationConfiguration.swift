@@ -10,6 +10,8 @@ package struct ReplicationConfiguration: Sendable, Equatable {
     /// The longest pause after a failed fetch.
     package var fetchBackoffMs: Int64
     package var fetchResponseMaxBytes: Int32
+    /// `strom.replica.catch.up.bytes`.
+    package var catchUpBytes: Int
     /// The number of connections to each leader.
     package var fetchers: Int
     /// Whether leadership returns to the preferred replicas by itself.
@@ -31,6 +33,7 @@ package struct ReplicationConfiguration: Sendable, Equatable {
         fetchWaitMs = values.number("replica.fetch.wait.max.ms")
         fetchBackoffMs = values.number("replica.fetch.backoff.ms")
         fetchResponseMaxBytes = values.number("replica.fetch.response.max.bytes")
+        catchUpBytes = values.number("strom.replica.catch.up.bytes")
         fetchers = values.number("num.replica.fetchers")
         returnsLeaders = values.flag("auto.leader.rebalance.enable")
         let seconds: Int64 = values.number("leader.imbalance.check.interval.seconds")

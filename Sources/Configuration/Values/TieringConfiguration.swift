@@ -11,6 +11,8 @@ package struct TieringConfiguration: Sendable, Equatable {
     package var copyBytesPerSecond: Int64
     /// Bytes that may be loaded for readers in a second.
     package var fetchBytesPerSecond: Int64
+    /// The same while producers write; nil leaves it to the broker.
+    package var busyFetchBytesPerSecond: Int64?
     /// Bytes on the disk for what was read from the object store.
     package var cacheBytes: Int
     /// Milliseconds between two writes of the catalog.
@@ -28,6 +30,8 @@ package struct TieringConfiguration: Sendable, Equatable {
         readThreads = values.number("remote.log.reader.threads")
         copyBytesPerSecond = values.number("remote.log.manager.copy.max.bytes.per.second")
         fetchBytesPerSecond = values.number("remote.log.manager.fetch.max.bytes.per.second")
+        let busy: Int64 = values.number("strom.tier.busy.fetch.bytes.per.second")
+        busyFetchBytesPerSecond = busy > 0 ? busy : nil
         cacheBytes = values.number("remote.log.index.file.cache.total.size.bytes")
         catalogIntervalMs = values.number("strom.tier.catalog.interval.ms")
         inheritedClusters = listItems(values.text("strom.tier.inherited.clusters") ?? "")

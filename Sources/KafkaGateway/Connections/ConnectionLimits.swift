@@ -26,14 +26,17 @@ package struct ConnectionLimits: Sendable {
 
     /// Memory of one connection, the kernel's share included, that is reckoned with.
     private static let memoryPerConnection = 16 << 10
+    /// The same with TLS: OpenSSL has a session, and a record in each direction if the client stalls.
+    private static let memoryPerSecureConnection = 64 << 10
     /// Descriptors that are left for logs and peers, of many.
     private static let otherDescriptors = 1024
 
     /// The limits that settings, memory and descriptors leave.
     package init(_ configuration: BrokerConfiguration, openFiles: Int, memory: Int) {
         let forSockets = max(openFiles - Self.otherDescriptors, openFiles / 2)
-        connections = min(
-            configuration.connections.maxCount, forSockets, memory / 4 / Self.memoryPerConnection)
+        let usesTLS = configuration.listeners.contains { $0.security.usesTLS }
+        let each = usesTLS ? Self.memoryPerSecureConnection : Self.memoryPerConnection
+        connections = min(configuration.connections.maxCount, forSockets, memory / 4 / each)
         perAddress = configuration.connections.maxCountPerIP
         for (host, limit) in configuration.connections.maxCountPerIPOverrides {
             if let address = IPAddress(host) {

@@ -15,7 +15,10 @@ package struct PublishedPort: Sendable {
     /// `setting` is -1 if ports are the same on the host, and 0 if none is published; then there is no value.
     ///
     /// `hosts` are the addresses from which the host connects.
-    package init?(_ setting: Int, of listener: String, hosts: @autoclosure () -> Set<IPAddress> = Gateways.all()) {
+    package init?(
+        _ setting: Int, of listener: String,
+        hosts: @autoclosure () -> Set<IPAddress> = Gateways.all()
+    ) {
         guard setting != 0 else { return nil }
         number = setting < 0 ? nil : UInt16(clamping: setting)
         self.listener = listener

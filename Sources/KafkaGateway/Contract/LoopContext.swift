@@ -36,6 +36,8 @@ package final class LoopContext {
     package let imageWatch = ImageWatch()
     /// Those to which was appended since the last ``writeAppends()``, most of them once.
     private var appended: [Replica] = []
+    /// The bytes of those appends.
+    private var appendedBytes = 0
     /// SCRAM credentials that this loop has made.
     var derivedCredentials = SaslDerivedCredentials()
     /// How many appends there were, ever.
@@ -82,8 +84,9 @@ package final class LoopContext {
     ///
     /// ``writeAppends()`` writes it before anything is sent, so that all appends of a turn
     /// share a write and a sync.
-    package func noteAppend(to replica: Replica) {
+    package func noteAppend(of byteCount: Int, to replica: Replica) {
         appends += 1
+        appendedBytes += byteCount
         guard appended.last !== replica else { return }
         appended.append(replica)
     }
@@ -99,6 +102,8 @@ package final class LoopContext {
     ///
     /// - Returns: false where a disk refused: then no request that appended since the last call may be answered.
     package func writeAppends() -> Bool {
+        broker.produced.note(appendedBytes)
+        appendedBytes = 0
         var isWritten = true
         for replica in appended {
             do throws(ReplicaError) {

@@ -80,7 +80,7 @@ extension GatewayLoop {
         hasReceived = true
         let peer = connection.info.peerAddress
         shared.connections.leave(peer.ip, loop: index)
-        if let (broker, epoch) = connection.info.heartbeats, reason == .client {
+        if let (broker, epoch) = connection.info.heartbeats, !isStopping {
             context.broker.connectionEnded(ofBroker: broker, epoch: epoch)
         }
         shared.log.debug(

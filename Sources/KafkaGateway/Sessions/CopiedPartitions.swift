@@ -1,4 +1,5 @@
 import Cluster
+import Configuration
 import EventLoop
 import KafkaProtocol
 
@@ -25,6 +26,9 @@ final class CopiedPartitions {
     private var unwatched: [Int] = []
     /// The partitions without records whose high watermark or start the follower was not told.
     private var untold: [Int] = []
+    private var producers: ProducerActivity
+
+    init(beside producers: ProducerActivity) { self.producers = producers }
 
     private struct PartitionID: Hashable {
         let topic: RequestedTopic
@@ -99,6 +103,10 @@ final class CopiedPartitions {
     /// Reads the partitions that have changed.
     func read(_ limits: FetchReading.Limits, in loop: LoopContext) -> Reading {
         let changed = takeChanged()
+        var limits = limits
+        if let credit = producers.takeCredit(at: loop.now) {
+            limits.catchUpBytes = loop.configuration.replication.catchUpBytes + credit
+        }
         let reading = FetchReading(changed.map { partitions[$0].target }, limits, in: loop)
         var result = Reading(byteCount: reading.byteCount, isUrgent: reading.isUrgent)
         for (place, var part) in zip(changed, reading.parts) {

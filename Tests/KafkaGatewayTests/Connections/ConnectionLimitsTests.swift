@@ -18,6 +18,13 @@ import Testing
         #expect(limits.connections == expected)
     }
 
+    @Test func `SE5: connections with TLS take more memory, so there are fewer`() {
+        var configuration = BrokerConfiguration()
+        configuration.listeners = [ListenerEndpoint(name: "A", security: .ssl, host: "", port: 0)]
+        #expect(
+            ConnectionLimits(configuration, openFiles: 8192, memory: 96 << 20).connections == 384)
+    }
+
     @Test func `brokers have a listener of their own where there are several`() {
         var configuration = BrokerConfiguration()
         func peerListener() -> String? {

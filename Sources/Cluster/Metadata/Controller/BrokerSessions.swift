@@ -15,6 +15,8 @@ package struct BrokerSessions: Sendable {
         var metadataOffset = Offset(rawValue: -1)
         /// What the others must have replayed before the broker may end; nil while it does not want to.
         var shutdownOffset: Offset?
+        /// Whether the connection of its last heartbeat is open.
+        var isConnected = false
     }
 
     package init() {}
@@ -38,6 +40,7 @@ package struct BrokerSessions: Sendable {
     ) {
         begin(broker, epoch: epoch, at: now)
         sessions[broker]?.metadataOffset = metadataOffset
+        sessions[broker]?.isConnected = true
         renew(broker, epoch: epoch, at: now)
     }
 
@@ -70,6 +73,12 @@ package struct BrokerSessions: Sendable {
         guard let session = sessions[broker], session.epoch == epoch else { return false }
         return now <= session.lastHeartbeat.advanced(byMilliseconds: timeoutMs)
     }
+
+    /// Whether the controller would notice the end of the broker's process: it has a connection with heartbeats.
+    package func isConnected(_ broker: Int32) -> Bool { sessions[broker]?.isConnected ?? false }
+
+    /// Notes that the connection of a broker's heartbeats has ended.
+    package mutating func disconnect(_ broker: Int32) { sessions[broker]?.isConnected = false }
 
     // MARK: Controlled shutdown
 

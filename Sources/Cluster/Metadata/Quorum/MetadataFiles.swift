@@ -50,7 +50,6 @@ struct MetadataFiles {
         let disk = hosting.files.disk
         var isDamaged = false
         do throws(Errno) {
-            try disk.makeDirectory(MetadataLog.directory)
             try MetadataSnapshot.removeUnfinished(from: disk)
             snapshot = try MetadataSnapshot.load(
                 clusterID: clusterID, from: disk, notices: hosting.notices, noting: &isDamaged)
@@ -63,6 +62,12 @@ struct MetadataFiles {
             configuration, in: hosting.files, history, syncs: hosting.syncs,
             snapshotEnd: snapshot.flatMap { $0.isShared(by: configuration) ? $0.end : nil },
             now: now)
+        do throws(Errno) {
+            // Not before: a log that finds its directory recovers it, with three syncs.
+            try disk.makeDirectory(MetadataLog.directory)
+        } catch {
+            throw .disk(error)
+        }
         let snapshotEnd = snapshot?.end ?? .zero
         lacksRecords =
             max(log.endOffset, snapshotEnd) < history.highWatermark || log.startOffset > snapshotEnd
@@ -77,6 +82,8 @@ struct MetadataFiles {
     private static func setAside(on disk: any Disk, now: Timestamp) throws(LogError) -> String {
         let name = "\(MetadataLog.directory).\(now.rawValue)\(RetiredName.Kind.stray.rawValue)"
         do throws(Errno) {
+            // It may be lost altogether.
+            try disk.makeDirectory(MetadataLog.directory)
             try disk.rename(MetadataLog.directory, to: name)
             try disk.syncDirectory("")
         } catch {

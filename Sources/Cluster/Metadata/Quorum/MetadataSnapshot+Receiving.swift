@@ -33,9 +33,8 @@ extension MetadataSnapshot {
 
     /// Removes what is left of snapshots that were not received completely.
     static func removeUnfinished(from disk: any Disk) throws(Errno) {
-        for entry in try disk.list(MetadataLog.directory)
-        where entry.name.hasSuffix(unfinishedSuffix) {
-            try disk.remove("\(MetadataLog.directory)/\(entry.name)")
+        for name in try names(on: disk) where name.hasSuffix(unfinishedSuffix) {
+            try disk.remove("\(MetadataLog.directory)/\(name)")
         }
     }
 }

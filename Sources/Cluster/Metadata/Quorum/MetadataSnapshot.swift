@@ -56,9 +56,13 @@ enum MetadataSnapshot {
 
     /// The snapshots of the metadata log, the newest first; none if there is no directory.
     static func all(on disk: any Disk) throws(Errno) -> [Name] {
+        try names(on: disk).compactMap { Name($0) }.sorted().reversed()
+    }
+
+    /// The files in the directory of the log, if it exists.
+    static func names(on disk: any Disk) throws(Errno) -> [String] {
         do {
-            return try disk.list(MetadataLog.directory).compactMap { Name($0.name) }
-                .sorted().reversed()
+            return try disk.list(MetadataLog.directory).map(\.name)
         } catch .noSuchFile {
             return []
         }

@@ -17,6 +17,8 @@ struct FetchReading {
     private(set) var awaitsSync = false
     /// Whether records of a partition are being loaded from the object store.
     private(set) var awaitsTier = false
+    /// The bytes of partitions with which the follower is not in sync.
+    private var catchUpCount = 0
 
     struct Part {
         var error = ErrorCode.none
@@ -42,9 +44,18 @@ struct FetchReading {
         var rack = ""
         /// What the client may read; nil where that is everything.
         var access: Access?
+        /// What a follower may get of the partitions with which it is not in sync.
+        ///
+        /// It syncs an answer as a whole, and producers wait for its next fetch.
+        var catchUpBytes = Int.max
 
         /// Whether a consumer asks that leaves out what was aborted.
         var seesCommittedOnly: Bool { replicaID == -1 && isolation == .readCommitted }
+
+        /// Whether ``catchUpBytes`` applies to a partition.
+        fileprivate func paces(_ topic: TopicImage, _ partition: Int32) -> Bool {
+            catchUpBytes < .max && topic.partition(partition)?.isr.contains(replicaID) == false
+        }
     }
 
     /// Reads until the budget is used; the first batch of all goes out whole, however large (F-1).
@@ -71,47 +82,67 @@ struct FetchReading {
         }
     }
 
-    private func read(
+    private mutating func read(
         _ target: FetchTarget, of topic: TopicImage, _ limits: Limits, into part: inout Part,
         in loop: LoopContext
     ) {
         switch loop.route(topic, target.partition, allowsFollower: limits.allowsFollower) {
         case .refused(let error): part.error = error
         case .here(let replica):
-            var request = ReadRequest()
-            request.currentLeaderEpoch = target.currentLeaderEpoch
-            request.lastFetchedEpoch = target.lastFetchedEpoch
-            request.isolation = limits.isolation
-            request.maxBytes = min(
-                max(Int(target.maxBytes), 0), max(limits.maxBytes - byteCount, 0))
-            request.wholeFirstBatch = byteCount == 0
-            request.replicaID = limits.replicaID
-            request.allowsFollower = limits.allowsFollower
+            var request = request(for: target, limits)
+            let isCatchingUp = limits.paces(topic, target.partition)
+            if isCatchingUp {
+                let left = max(limits.catchUpBytes - catchUpCount, 0)
+                request.wholeFirstBatch = left > 0 && (byteCount == 0 || request.maxBytes > 0)
+                request.maxBytes = min(request.maxBytes, left)
+            }
             part.preferredReplica = loop.preferredReplica(
                 of: topic, target.partition, in: limits.rack)
-            let isThrottled = loop.isThrottled(replica, limits)
-            let mustWait =
-                isThrottled
-                && !loop.broker.throttle.allows(
-                    rate: loop.configuration.replication.leaderThrottledRate, at: loop.now)
-            if part.preferredReplica != nil || mustWait {
-                request.maxBytes = 0
-                request.wholeFirstBatch = false
-            }
-            var result = replica.read(at: target.offset, request)
-            if mustWait {
-                result.hasMore = false
-                part.isPutOff = true
-            }
-            if isThrottled { loop.broker.throttle.take(result.slice?.count ?? 0) }
-            part.replica = replica
-            if let error = result.error {
-                part.error = error.code
-                // A follower that is out of range begins again there.
-                if limits.replicaID >= 0 { part.result.logStartOffset = result.logStartOffset }
-            } else {
-                part.result = result
-            }
+            read(replica, at: target.offset, request, limits, into: &part, in: loop)
+            if isCatchingUp { catchUpCount += part.byteCount }
+        }
+    }
+
+    private func request(for target: FetchTarget, _ limits: Limits) -> ReadRequest {
+        var request = ReadRequest()
+        request.currentLeaderEpoch = target.currentLeaderEpoch
+        request.lastFetchedEpoch = target.lastFetchedEpoch
+        request.isolation = limits.isolation
+        request.maxBytes = min(max(Int(target.maxBytes), 0), max(limits.maxBytes - byteCount, 0))
+        request.wholeFirstBatch = byteCount == 0
+        request.replicaID = limits.replicaID
+        request.allowsFollower = limits.allowsFollower
+        return request
+    }
+
+    /// Reads a replica; no records if the client should read elsewhere, or is throttled.
+    private func read(
+        _ replica: Replica, at offset: Offset, _ request: ReadRequest, _ limits: Limits,
+        into part: inout Part, in loop: LoopContext
+    ) {
+        var request = request
+        let isThrottled = loop.isThrottled(replica, limits)
+        let mustWait =
+            isThrottled
+            && !loop.broker.throttle.allows(
+                rate: loop.configuration.replication.leaderThrottledRate, at: loop.now)
+        if part.preferredReplica != nil || mustWait {
+            request.maxBytes = 0
+            request.wholeFirstBatch = false
+        }
+        var result = replica.read(at: offset, request)
+        if mustWait {
+            result.hasMore = false
+            part.isPutOff = true
+        }
+        if isThrottled { loop.broker.throttle.take(result.slice?.count ?? 0) }
+        part.replica = replica
+        if let error = result.error {
+            part.error = error.code
+            // A follower that is out of range begins again there.
+            if limits.replicaID >= 0 { part.result.logStartOffset = result.logStartOffset }
+        } else {
+            part.result = result
         }
     }
 }

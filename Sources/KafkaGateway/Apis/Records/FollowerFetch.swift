@@ -36,7 +36,7 @@ struct FollowerFetch: Waiting {
     ) -> Outcome {
         let copied: CopiedPartitions
         if request.sessionEpoch <= 0 {
-            copied = CopiedPartitions()
+            copied = CopiedPartitions(beside: ProducerActivity(context.broker.produced))
             context.connection.copied = copied
         } else {
             guard let known = context.connection.copied, request.sessionId == sessionID,

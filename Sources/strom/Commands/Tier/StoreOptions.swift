@@ -19,7 +19,8 @@ struct StoreOptions: ParsableArguments {
     var overrides: [KeyValue] = []
 
     /// Opens the store at `url`, or that of the setting `strom.tier`.
-    func open(_ url: String?, named flag: String) throws -> any ObjectStore {
+    func open(_ url: String?, named flag: String, mayCreate: Bool = false) throws -> any ObjectStore
+    {
         var file: (name: String, text: String)?
         if let config {
             do throws(Errno) {
@@ -36,6 +37,9 @@ struct StoreOptions: ParsableArguments {
             let layers = BrokerLayers(given: given.values)
             guard let configuration = try TierConfiguration(layers) else {
                 throw SettingError.conflict(["strom.tier"], "strom.tier is not set")
+            }
+            if case .folder(let path) = configuration.place, !mayCreate, !FileSystem.exists(path) {
+                throw SettingError.conflict(["strom.tier"], "the folder \(path) does not exist")
             }
             return try ObjectStores.open(configuration)
         } catch {

@@ -64,4 +64,14 @@ import Testing
         sessions.awaitShutdown(of: 3, until: Offset(rawValue: 99))
         #expect(sessions.mayEnd(1, others: [1, 2, 3]), "3 ends too")
     }
+
+    @Test func `a broker is connected from a heartbeat until its connection ends`() {
+        var sessions = BrokerSessions()
+        sessions.begin(1, epoch: 5, at: at(0))
+        #expect(!sessions.isConnected(1))
+        sessions.note(1, epoch: 5, metadataOffset: .zero, at: at(1))
+        #expect(sessions.isConnected(1))
+        sessions.disconnect(1)
+        #expect(!sessions.isConnected(1) && isAlive(sessions, at: 2))
+    }
 }

@@ -123,4 +123,24 @@ import Testing
         #expect(partition.currentLeader.leaderId == 2 && partition.currentLeader.leaderEpoch == 1)
         #expect(held.answer?.nodeEndpoints.map(\.host) == ["b"])
     }
+
+    @Test func `a follower that is not in sync gets a step at a time while producers write`() throws
+    {
+        let world = try World(partitions: 2)
+        _ = try world.api.broker.controller.fence(
+            2, epoch: world.epoch, now: world.api.context.wallTime)
+        world.api.settle()
+        let large = world.api.batch([String(repeating: "x", count: 300_000)])
+        for partition: Int32 in [0, 0, 1] {
+            _ = try world.api.produce(large, to: "t", partition: partition)
+        }
+        func bytes(_ positions: [Int32: Int64]) throws -> Int {
+            let held = try world.fetch(positions)
+            _ = world.told(held)
+            return try #require(held.answer).responses.flatMap(\.partitions)
+                .reduce(0) { $0 + $1.records.byteCount }
+        }
+        #expect(try bytes([0: 0, 1: 0]) == large.count, "one batch, though it is larger")
+        #expect(try bytes([0: 1]) == 2 * large.count, "nobody has written since")
+    }
 }

@@ -71,7 +71,7 @@ import Testing
         #expect(!world.broker.syncs.runRound())
         #expect(replica.status.syncedEnd == replica.status.endOffset)
         // A replica that is named again has nothing that is not asked for.
-        world.context.noteAppend(to: replica)
+        world.context.noteAppend(of: 0, to: replica)
         _ = world.context.writeAppends()
         #expect(!world.broker.syncs.runRound())
     }

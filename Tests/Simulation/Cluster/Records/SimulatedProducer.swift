@@ -168,6 +168,8 @@ final class SimulatedProducer: Sendable {
         let isNews = lines.withLock { lines in
             guard lines[Int(partition)].attempt == attempt else { return false }
             lines[Int(partition)].attempt += 1
+            // A new batch must not come before those that are sent again.
+            lines[Int(partition)].isBroken = true
             return true
         }
         if isNews { findLeader(of: partition, after: 50_000) }

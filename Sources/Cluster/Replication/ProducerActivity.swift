@@ -1,0 +1,28 @@
+package import EventLoop
+package import Syscalls
+
+/// Tells work in the background whether producers write to this broker, and how much it may do beside them.
+///
+/// A follower that catches up and a reader of the object store could fill disks and processors, and producers would
+/// wait. So they get a fixed share, and on top of it twice what producers write: they always gain on them.
+package struct ProducerActivity: Sendable {
+    private let produced: ChangeCount
+    /// The bytes that producers had written at the last call; nil before the first.
+    private var seen: Int?
+    /// Until when producers count as active.
+    private var busyUntil = Instant(nanoseconds: 0)
+
+    private static let quietMs: Int64 = 1000
+
+    /// `produced` counts the bytes that producers write.
+    package init(_ produced: ChangeCount) { self.produced = produced }
+
+    /// The bytes that the work has earned since the last call; nil if producers rest, so that it needs no limit.
+    package mutating func takeCredit(at now: Instant) -> Int? {
+        let total = produced.value
+        defer { seen = total }
+        guard let seen else { return 0 }
+        if total > seen { busyUntil = now.advanced(byMilliseconds: Self.quietMs) }
+        return now < busyUntil ? 2 * (total - seen) : nil
+    }
+}
