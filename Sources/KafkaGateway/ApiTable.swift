@@ -75,7 +75,9 @@ package struct ApiTable: Sendable {
                     context.loop.memory.take(
                         forWork: parts.multipliedReportingOverflow(by: partByteCount).partialValue)
                 else { return .close }
-                if Served.isForController(request), !context.broker.controller.isActive {
+                if Served.isForController(request), !context.broker.controller.isActive,
+                    !Served.isRefusedByBroker(request, in: context)
+                {
                     return .forward
                 }
                 guard let access = Access(context) else {

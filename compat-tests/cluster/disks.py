@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from conformance.lib import wire
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node, until
-from lib.strom import binary
+from lib.strom import NotReady, binary
 from words import NAMES, await_voters, brokers, controller, create, known, produce, quorum, topics
 
 
@@ -72,6 +72,33 @@ def lost_metadata(_: int) -> None:
             strom("cluster", "add-voter", str(victim.node), "-b", leader.bootstrap)
             await_voters(cluster)
             assert voters(leader)[victim.node] != before[victim.node]
+
+
+def damaged_leader(_: int) -> None:
+    """A controller whose log is damaged while it runs still gives a new node the metadata, and can restart."""
+    with Cluster.joined(1) as cluster:
+        (first,), names = cluster.nodes, [next(NAMES) for _ in range(3)]
+        with connect(to=first.bootstrap) as connection:
+            for name in names:
+                assert create(connection, name) == 0
+        flip(glob.glob(f"{first.data}/__cluster_metadata-0/*.log"))
+        assert set(topics(cluster.join())) >= set(names)
+        assert set(topics(first.restart())) >= set(names)
+
+
+def damaged_only_voter(_: int) -> None:
+    """The only voter of two nodes refuses to start with a damaged log, and names the way out."""
+    with Cluster.joined(2) as cluster:
+        first, second = cluster.nodes
+        until(lambda: os.path.exists(f"{first.data}/cluster-nodes"), "the first node knows the second")
+        second.end()
+        first.end()
+        flip(glob.glob(f"{first.data}/__cluster_metadata-0/*.log"))
+        try:
+            first.start()
+            raise AssertionError("it started")
+        except NotReady as refusal:
+            assert "strom cluster recover" in str(refusal) and not glob.glob(f"{first.data}/*-stray"), refusal
 
 
 def fewer_voters(_: int) -> None:

@@ -141,6 +141,9 @@ def full_controller(_: int) -> None:
         until(lambda: brokers(rest[0]) == [2, 3], "the broker with old metadata is fenced")
         until(lambda: status(rest[0])[1]["state"] == "fenced", "the node is shown")
         assert full.says("the disk refuses the metadata log")
+        with connect(to=full.bootstrap) as stale:
+            stale.send("Metadata", 5, {"Topics": None})
+            assert stale.is_closed(), "a broker that cannot learn of other leaders answers clients"
         os.remove(ballast)
         await_voters(cluster)
 

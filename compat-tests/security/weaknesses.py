@@ -1,6 +1,7 @@
 """Published weaknesses of Kafka and of systems like it that no other case covers."""
 import contextlib
 import gzip
+import itertools
 import os
 import pathlib
 import socket
@@ -10,13 +11,15 @@ from concurrent.futures import ThreadPoolExecutor
 
 from conformance.lib import wire
 from conformance.lib.broker import Closed, connect, eventually, expect
+from lib.cluster import Cluster
 from lib.secured import Secured
 from lib.strom import Broker, NotReady, binary
 from limits import opened
 from operators import run
 from rights import ALL, ALLOW, COMMON, DENY, NO_TOPIC_RIGHT, NONE, SETTINGS, TOPIC, WRITE, login, rule
 
-PUSH_TELEMETRY, INVALID_REQUEST, INVALID_CONFIG = 72, 42, 40
+PUSH_TELEMETRY, INVALID_REQUEST = 72, 42
+ALTERING = "AlterConfigs", "IncrementalAlterConfigs"
 BOMB = gzip.compress(bytes(256 << 20), 9)
 
 
@@ -61,20 +64,21 @@ def records_on_their_way_never_share_a_buffer():
         for topic in topics:
             found = reader.fetch(topic, partition_max_bytes=50 << 20)["batches"]
             assert len(found) >= 200
-            assert not any(record.value.replace(topic.encode(), b"") for each in found for record in each.records())
+            assert not any(record.value.replace(topic.encode(), b"") for each in found for record in each.records)
 
 
-def no_login_module_can_be_set_while_the_broker_runs():
-    """CVE-2025-27819."""
-    name = "listener.name.sasl_plaintext.plain.sasl.jaas.config"
-    change = {"Name": name, "ConfigOperation": 0, "Value": "com.sun.security.auth.module.JndiLoginModule required;"}
-    with Broker(SETTINGS) as broker:
-        with login(broker.bootstrap, "admin") as admin:
-            resource = {"ResourceType": 4, "ResourceName": str(broker.node), "Configs": [change]}
-            answer = admin.call("IncrementalAlterConfigs", 1, {"Resources": [resource]})["Responses"][0]
-            expect(answer["ErrorCode"], (INVALID_REQUEST, INVALID_CONFIG))
-        broker.restart()
-        login(broker.bootstrap, "alice").close()
+def logins_cannot_be_changed_to_what_the_broker_cannot_use():
+    """CVE-2025-27819. A broker that is not the controller checks its own settings too."""
+    prefix = "listener.name.sasl_plaintext."
+    wrong = {f"{prefix}plain.sasl.jaas.config": "com.sun.security.auth.module.JndiLoginModule required;",
+             f"{prefix}sasl.enabled.mechanisms": "GSSAPI"}
+    settings = ["listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0", *COMMON[2:]]
+    with Cluster.joined(2, settings) as cluster:
+        for node, (name, value), api in itertools.product(cluster.nodes, wrong.items(), ALTERING):
+            change = {"Name": name, "Value": value} | ({"ConfigOperation": 0} if api != "AlterConfigs" else {})
+            with connect(to=node.bootstrap) as admin:
+                resource = {"ResourceType": 4, "ResourceName": str(node.node), "Configs": [change]}
+                expect(admin.call(api, 1, {"Resources": [resource]})["Responses"][0]["ErrorCode"], INVALID_REQUEST)
 
 
 def a_misspelt_setting_does_not_turn_encryption_off():
@@ -90,7 +94,7 @@ def a_misspelt_setting_does_not_turn_encryption_off():
         path = pathlib.Path(broker.home, "client.properties")
         path.write_text("security.protocol=SLL\n")
         done = run("topic", "list", "-b", broker.bootstrap, "--command-config", path)
-        assert done.returncode == 1 and "security.protocol" in done.stderr, done
+        assert done.returncode == 64 and "security.protocol" in done.stderr, done
 
 
 def a_command_takes_no_memory_for_what_a_server_announces():
@@ -133,12 +137,12 @@ def a_mirror_over_tls_keeps_every_acl():
             assert done.returncode == 0, done
         with login(target.bootstrap, "alice") as alice:
             eventually(lambda: expect(alice.fetch("t")["ErrorCode"], NONE))
-            assert [record.value for record in alice.fetch("t")["batches"][0].records()] == [b"secret"]
+            assert [record.value for record in alice.fetch("t")["batches"][0].records] == [b"secret"]
             expect(alice.produce("t", [b"x"])["ErrorCode"], NO_TOPIC_RIGHT)
 
 
 CASES = [
     telemetry_is_not_decompressed, nothing_is_decompressed_before_a_login, records_on_their_way_never_share_a_buffer,
-    no_login_module_can_be_set_while_the_broker_runs, a_misspelt_setting_does_not_turn_encryption_off,
+    logins_cannot_be_changed_to_what_the_broker_cannot_use, a_misspelt_setting_does_not_turn_encryption_off,
     a_command_takes_no_memory_for_what_a_server_announces, a_mirror_over_tls_keeps_every_acl,
 ]

@@ -26,8 +26,6 @@ final class ClusterMember: Sendable {
         /// Data directories that have failed, and how many of them the controller knows of.
         var offline: [Uuid] = []
         var offlineTold = 0
-        /// What the last heartbeat has said.
-        var wantsFence = false
         /// The controller was asked to register this node as a controller.
         var isRegisteringController = false
     }
@@ -169,22 +167,24 @@ final class ClusterMember: Sendable {
             heartbeat.brokerId = registration.id
             heartbeat.brokerEpoch = epoch
             heartbeat.currentMetadataOffset = offset.rawValue
-            heartbeat.wantFence = wantsFence(quorum)
+            heartbeat.wantFence = withdrawIfStuck(quorum)
             heartbeat.wantShutDown = wantsShutdown
             heartbeat.offlineLogDirs = offline
             send(heartbeat, to: quorum)
         }
     }
 
-    /// Whether clients should avoid this broker: its metadata is old, because the disk takes no more.
-    private func wantsFence(_ quorum: RaftQuorum) -> Bool {
-        let wantsFence = quorum.isRefused(forMs: sessionMs)
-        let isNews = state.withLock { state in
-            defer { state.wantsFence = wantsFence }
-            return wantsFence && !state.wantsFence
+    /// Withdraws the broker while its metadata is old because the disk takes no more; returns whether that is so.
+    private func withdrawIfStuck(_ quorum: RaftQuorum) -> Bool {
+        let wasWithdrawn = pulse.isWithdrawn
+        guard wasWithdrawn || quorum.isRefused(forMs: sessionMs), quorum.leaderID != nil else {
+            return wasWithdrawn
         }
-        if isNews { notices.cannotFollowMetadata() }
-        return wantsFence
+        // If most disks are full, nothing is committed, and no broker is behind.
+        let isBehind = !quorum.isCaughtUp(within: 0)
+        pulse.withdraw(isBehind)
+        if isBehind, !wasWithdrawn { notices.cannotFollowMetadata() }
+        return isBehind
     }
 
     private func register(with quorum: RaftQuorum) {

@@ -7,23 +7,28 @@ import Syscalls
 /// The file `cluster-nodes`: the addresses of the other nodes that can vote, one in each line.
 ///
 /// It is not in the directory of the metadata log. If that is lost, the node still knows that it was not
-/// alone, and where to ask.
-enum ClusterNodes {
-    private static let fileName = "cluster-nodes"
+/// alone, and where to ask. The only voter of a cluster says so in the first line.
+struct ClusterNodes: Equatable {
+    var addresses: [QuorumConfiguration.Address] = []
+    /// Whether the others only follow this node, and so cannot give it the metadata back.
+    var isOnlyVoter = false
 
-    /// Returns the addresses; none if the file does not exist.
-    static func load(from disk: any Disk) throws(Errno) -> [QuorumConfiguration.Address] {
-        guard let bytes = try CheckpointFile.read(fileName, on: disk) else { return [] }
-        return String(decoding: bytes, as: UTF8.self).split(separator: "\n").compactMap {
-            QuorumConfiguration.Address(String($0))
-        }
+    private static let fileName = "cluster-nodes"
+    private static let onlyVoter = "# only voter"
+
+    /// Reads the file; there are no addresses if it does not exist.
+    static func load(from disk: any Disk) throws(Errno) -> ClusterNodes {
+        let bytes = try CheckpointFile.read(fileName, on: disk) ?? []
+        let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
+        return ClusterNodes(
+            addresses: lines.compactMap { QuorumConfiguration.Address($0) },
+            isOnlyVoter: lines.first == onlyVoter)
     }
 
-    static func store(
-        _ addresses: [QuorumConfiguration.Address], on disk: any Disk
-    ) throws(Errno) {
-        let text = addresses.map { "\($0)\n" }.joined()
-        try CheckpointFile.replace(fileName, with: Array(text.utf8), on: disk)
+    func store(on disk: any Disk) throws(Errno) {
+        let lines = (isOnlyVoter ? [Self.onlyVoter] : []) + addresses.map(\.description)
+        let text = lines.map { "\($0)\n" }.joined()
+        try CheckpointFile.replace(Self.fileName, with: Array(text.utf8), on: disk)
     }
 }
 
@@ -36,12 +41,12 @@ extension LocalBroker {
     /// Writes the file if it is out of date.
     func storeClusterNodes() {
         guard isClustered else { return }
-        let nodes = otherControllers
+        let nodes = ClusterNodes(addresses: otherControllers, isOnlyVoter: !quorum.hasOtherVoters)
         let stored = storedNodes.withLock { $0 }
         // An observer that has lost its leader may know of nobody.
-        guard stored != nodes, !nodes.isEmpty || !quorum.hasOtherVoters else { return }
+        guard stored != nodes, !nodes.addresses.isEmpty || nodes.isOnlyVoter else { return }
         // What the disk refuses is tried again in the next round.
-        guard (try? ClusterNodes.store(nodes, on: hosting.files.disk)) != nil else { return }
+        guard (try? nodes.store(on: hosting.files.disk)) != nil else { return }
         storedNodes.withLock { $0 = nodes }
     }
 
@@ -74,7 +79,7 @@ extension Premises {
             let election, election.vote == nil, election.leader != id
         else { return }
         do throws(Errno) {
-            configuration.quorum.bootstrapServers = try ClusterNodes.load(from: disk)
+            configuration.quorum.bootstrapServers = try ClusterNodes.load(from: disk).addresses
         } catch {
             throw .storage("The data directory cannot be read: \(error)")
         }
@@ -91,7 +96,7 @@ extension Premises {
         guard !isNew, configuration.quorum.voters.isEmpty else { return }
         do throws(Errno) {
             let known = configuration.quorum.bootstrapServers
-            let others = try ClusterNodes.load(from: disk).filter { !known.contains($0) }
+            let others = try ClusterNodes.load(from: disk).addresses.filter { !known.contains($0) }
             configuration.quorum.bootstrapServers += others
             guard !configuration.quorum.bootstrapServers.isEmpty else { return }
             formerIDs.append(directoryID)

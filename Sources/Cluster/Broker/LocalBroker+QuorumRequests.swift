@@ -92,23 +92,40 @@ extension LocalBroker {
     package func answer(
         _ request: FetchRequest, _ done: @escaping Done<(FetchResponse, FileSlice?)>
     ) {
-        pass(request) { [quorum] reply, response in
-            guard let reply, case .records(let records) = reply.content,
+        pass(request) { [weak self, quorum] reply, response in
+            guard let self, let reply, case .records(let records) = reply.content,
                 !records.range.isEmpty
             else { return done((response, nil)) }
+            let start = Offset(records.range.lowerBound)
             let maxBytes = min(max(request.maxBytes, 0), FetchRequest.largestQuorumFetch)
-            let slice = try? quorum.log.all(
-                from: Offset(records.range.lowerBound), maxBytes: Int(maxBytes))
+            let slice = try? quorum.log.all(from: start, maxBytes: Int(maxBytes))
+            // What is not committed yet was written a moment ago.
+            let isOld = records.highWatermark ?? .zero > records.range.lowerBound
+            let isSound = slice.map { !isOld || MetadataLog.soundEnd(of: $0, from: start) != nil }
             guard quorum.leads(in: reply.leadership?.epoch) else {
                 return done((FetchRequest.refusal(.notLeaderOrFollower), nil))
             }
-            var filled = response
-            if let slice {
-                filled.setRecords(
-                    .spliced(byteCount: slice.count), logStart: LogOffset(quorum.log.startOffset))
+            guard let slice, isSound == true else {
+                let other = RaftReply(
+                    substitute(forRecordsFrom: start), leadership: reply.leadership)
+                return done((FetchRequest.response(other, from: member.identity), nil))
             }
+            var filled = response
+            filled.setRecords(
+                .spliced(byteCount: slice.count), logStart: LogOffset(quorum.log.startOffset))
             done((filled, slice))
         }
+    }
+
+    /// What a follower gets for records that cannot be read: a snapshot that has them.
+    ///
+    /// If there is none, the image in memory becomes one, and the follower asks again.
+    private func substitute(forRecordsFrom start: Offset) -> RaftReply.Content {
+        let snapshot = quorum.state.withLock { $0.node.log.snapshot }
+        if let snapshot, Offset(snapshot.offset) > start { return .snapshot(snapshot) }
+        lastSnapshot.withLock { $0.damage = start }
+        wakeUpkeep()
+        return .rejected(.invalid)
     }
 
     /// Answers a fetch of a snapshot; its bytes are in the slice.

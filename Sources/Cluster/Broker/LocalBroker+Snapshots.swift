@@ -8,6 +8,8 @@ struct LastSnapshot {
     var byteCount: Int64 = 0
     /// The last record that it holds.
     var offset = Offset.none
+    /// From where on the log cannot be read; the next snapshot takes its place.
+    var damage: Offset?
 }
 
 /// Snapshots of the metadata, behind which the metadata log is trimmed.
@@ -20,6 +22,14 @@ extension LocalBroker {
                 let last = broker.lastSnapshot.withLock { $0 }
                 guard broker.quorum.log.byteCount - last.byteCount >= limit else { return }
                 broker.snapshotMetadata(now: round.wallTime)
+            },
+            Chore { broker, round in
+                guard let damage = broker.lastSnapshot.withLock({ $0.damage }),
+                    broker.image.offset >= damage
+                else { return }
+                broker.snapshotMetadata(now: round.wallTime)
+                guard broker.lastSnapshot.withLock({ $0.damage == nil }) else { return }
+                broker.notices.replacedMetadata(from: damage)
             },
             Chore(everyMs: interval == 0 ? .max : interval) { broker, round in
                 let last = broker.lastSnapshot.withLock { $0 }

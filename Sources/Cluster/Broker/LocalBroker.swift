@@ -55,7 +55,7 @@ package final class LocalBroker: Sendable {
     let lagTimes = Lock(LagTimes())
     let serving = Lock(false)
     /// What the file ``ClusterNodes`` has; nil if that is not known.
-    let storedNodes = Lock<[QuorumConfiguration.Address]?>(nil)
+    let storedNodes = Lock<ClusterNodes?>(nil)
     let inSyncRequests = Lock(InSyncRequests())
     let mending = Lock(MendingCopies())
     /// What goes to throttled followers.
@@ -107,7 +107,7 @@ package final class LocalBroker: Sendable {
     package var pulse: Pulse { member.pulse }
 
     /// Whether clients can use the broker: it takes part in the cluster.
-    package var isServing: Bool { serving.withLock { $0 } }
+    package var isServing: Bool { serving.withLock { $0 } && !pulse.isWithdrawn }
 
     /// The image in force; a loop reads the one that it was mailed.
     package var image: MetadataImage { publisher.image }

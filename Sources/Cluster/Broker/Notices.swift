@@ -7,6 +7,8 @@ import Telemetry
 struct Notices: Sendable {
     let log: Log
     private let reported = Lock(ReportedTrouble())
+    /// Why changed settings could not be used, as it was reported last.
+    private let reportedSettings = Lock("")
 
     init(to log: Log) {
         self.log = log
@@ -155,6 +157,18 @@ struct Notices: Sendable {
         log.info("waiting for the cluster", ["for": what])
     }
 
+    /// Reports once that the settings which were changed by requests do not fit those of the start.
+    func cannotUseChangedSettings(because reason: String) {
+        let isNews = reportedSettings.withLock { reported in
+            defer { reported = reason }
+            return reported != reason
+        }
+        guard isNews else { return }
+        log.error(
+            "the settings that were changed with strom config set are not in force; correct or delete them",
+            ["reason": reason])
+    }
+
     /// Reports that the files of the metadata cannot be used, and where they are now.
     func damagedMetadata(keptIn directory: String) {
         log.error(
@@ -163,10 +177,18 @@ struct Notices: Sendable {
             ["directory": directory])
     }
 
+    /// Reports that a snapshot has taken the place of records that cannot be read.
+    func replacedMetadata(from offset: Offset) {
+        log.error(
+            "the metadata log is damaged; a new snapshot takes its place. Check the disk",
+            ["from": "\(offset)"])
+    }
+
     /// Reports that a node asks to be fenced, because its disk takes no metadata.
     func cannotFollowMetadata() {
         log.error(
-            "the disk refuses the metadata log; other brokers take over until it can be written")
+            "the disk refuses the metadata log; this broker serves no clients until it can be written"
+        )
     }
 
     /// Reports that a node has lost metadata, and does not vote any more.

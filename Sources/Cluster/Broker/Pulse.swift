@@ -13,6 +13,7 @@ package final class Pulse: Sendable {
         var last: Instant?
         /// When the broker went on after a pause; nil once the controller has confirmed it.
         var resumedAt: Instant?
+        var isWithdrawn = false
     }
 
     init(limitMs: Int64) {
@@ -28,9 +29,16 @@ package final class Pulse: Sendable {
                 state.resumedAt = now
             }
             state.last = max(state.last ?? now, now)
-            return state.resumedAt == nil
+            return state.resumedAt == nil && !state.isWithdrawn
         }
     }
+
+    /// Whether the broker has asked to be fenced, because it cannot store the metadata.
+    ///
+    /// It then cannot learn who leads in its place, so it must answer no client at all.
+    package var isWithdrawn: Bool { state.withLock { $0.isWithdrawn } }
+
+    func withdraw(_ isWithdrawn: Bool) { state.withLock { $0.isWithdrawn = isWithdrawn } }
 
     /// Notes that the controller has answered a heartbeat that was sent at that time.
     func confirm(heartbeatSentAt time: Instant) {

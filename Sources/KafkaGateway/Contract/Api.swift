@@ -22,6 +22,9 @@ package protocol Api: SendableMetatype {
     /// Other brokers pass it on.
     static func isForController(_ request: Request) -> Bool
 
+    /// Whether this broker refuses a request for the controller itself, and does not pass it on.
+    static func isRefusedByBroker(_ request: Request, in context: RequestContext) -> Bool
+
     /// Takes out of a request what its client may not do.
     ///
     /// It runs before anything else looks at the request's contents, and only where there is an authorizer. What
@@ -45,4 +48,8 @@ extension Api {
     package static var announced: ClosedRange<Int16> { versions }
 
     package static func isForController(_ request: Request) -> Bool { false }
+
+    package static func isRefusedByBroker(_ request: Request, in context: RequestContext) -> Bool {
+        false
+    }
 }

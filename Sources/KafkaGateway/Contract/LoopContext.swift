@@ -20,8 +20,8 @@ package final class LoopContext {
     package let mailbox: Mailbox<LoopLetter>
     /// The image in force, as this loop was last told.
     package internal(set) var image: MetadataImage
-    /// Whether clients can use the broker: it takes part in the cluster.
-    package private(set) var isServing: Bool
+    /// Whether the broker has begun to take part in the cluster.
+    private var hasJoined: Bool
     /// Whether others may lead the partitions of this broker, because it stood still: see ``Cluster/Pulse``.
     package private(set) var isStale = false
     /// This broker's settings in force: what it was started with, and what was changed since.
@@ -63,12 +63,15 @@ package final class LoopContext {
         self.mailbox = mailbox
         self.image = image
         configuration = broker.configuration(in: image)
-        isServing = broker.isServing
+        hasJoined = broker.isServing
         authorizer = broker.configuration.authorization.map { Authorizer($0, warnings.log) }
         memory = LoopMemory(broker.memory, loops: Gateway.loops(of: broker.configuration))
         now = .now()
         wallTime = .now()
     }
+
+    /// Whether clients can use the broker.
+    package var isServing: Bool { hasJoined && !(isStale && broker.pulse.isWithdrawn) }
 
     /// Begins a turn of the loop.
     func beginTurn(at now: Instant, _ wallTime: Timestamp) {
@@ -122,7 +125,7 @@ package final class LoopContext {
     ///
     /// - Returns: whether this broker's settings are others now.
     package func take(_ later: MetadataImage) -> Bool {
-        if !isServing { isServing = broker.isServing }
+        if !hasJoined { hasJoined = broker.isServing }
         guard later.offset >= image.offset else { return false }
         let areOthers = settings(in: later) != settings(in: image)
         image = later

@@ -2,6 +2,7 @@ import Cluster
 import Configuration
 import EventLoop
 import KafkaProtocol
+import Syscalls
 
 /// The partitions that a follower copies over one connection: its fetch session (KIP-227).
 ///
@@ -27,6 +28,8 @@ final class CopiedPartitions {
     /// The partitions without records whose high watermark or start the follower was not told.
     private var untold: [Int] = []
     private var producers: ProducerActivity
+    /// When the partitions were read last.
+    private var readAt: Instant?
 
     init(beside producers: ProducerActivity) { self.producers = producers }
 
@@ -104,9 +107,7 @@ final class CopiedPartitions {
     func read(_ limits: FetchReading.Limits, in loop: LoopContext) -> Reading {
         let changed = takeChanged()
         var limits = limits
-        if let credit = producers.takeCredit(at: loop.now) {
-            limits.catchUpBytes = loop.configuration.replication.catchUpBytes + credit
-        }
+        limits.catchUpBytes = takeCatchUpBytes(in: loop)
         let reading = FetchReading(changed.map { partitions[$0].target }, limits, in: loop)
         var result = Reading(byteCount: reading.byteCount, isUrgent: reading.isUrgent)
         for (place, var part) in zip(changed, reading.parts) {
@@ -117,7 +118,10 @@ final class CopiedPartitions {
             }
             // What did not fit is read again.
             if part.result.hasMore || part.isPutOff { seen[place] = -1 }
-            if part.byteCount > 0 { first = place + 1 }
+            // Those that share a small allowance must take turns in any case.
+            if part.byteCount > 0, part.isCatchingUp || reading.catchUpCount == 0 {
+                first = place + 1
+            }
             let target = partitions[place].target
             let isNews =
                 part.result.highWatermark > target.highWatermark
@@ -135,6 +139,18 @@ final class CopiedPartitions {
         }
         return result
     }
+
+    /// What the follower may get of the partitions with which it is not in sync.
+    private func takeCatchUpBytes(in loop: LoopContext) -> Int {
+        defer { readAt = loop.now }
+        guard let credit = producers.takeCredit(at: loop.now) else { return .max }
+        let turnMs = min(Int(loop.now.milliseconds(since: readAt ?? loop.now)), 100)
+        return credit
+            + max(loop.configuration.replication.catchUpBytes, turnMs * Self.leastBytesPerMs)
+    }
+
+    /// A follower that is far away takes few turns, and must not be slower for that: 30 MB/s.
+    private static let leastBytesPerMs = 30_000
 
     private func takeChanged() -> [Int] {
         var changed: [Int] = []

@@ -23,23 +23,30 @@ struct MetadataFiles {
         _ configuration: BrokerConfiguration, clusterID: String, _ hosting: ReplicaHosting,
         replacesDamage: Bool, now: Timestamp
     ) throws(ClusterError) -> MetadataFiles {
+        let disk = hosting.files.disk
         let history = hosting.knownLogs.history(of: MetadataLog.partition)
+        let nodes = try RaftQuorum.reading { () throws(Errno) in try ClusterNodes.load(from: disk) }
+        let isReplaceable = replacesDamage && nodes.haveOtherVoters(configuration)
         do throws(LogError) {
-            let disk = hosting.files.disk
-            guard replacesDamage, try configuration.knowsOtherVoters(on: disk) else {
-                return try MetadataFiles(configuration, clusterID, hosting, history, now)
-            }
             do throws(LogError) {
                 let files = try MetadataFiles(configuration, clusterID, hosting, history, now)
-                if files.log.isSound(from: files.snapshot?.end ?? .zero) { return files }
+                guard isReplaceable || nodes.isOnlyVoter,
+                    let damage = files.log.damage(from: files.snapshot?.end ?? .zero)
+                else { return files }
                 _ = files.log.close()
-            } catch .damaged {}
-            hosting.notices.damagedMetadata(keptIn: try setAside(on: disk, now: now))
+                throw .corruptBatch(at: damage)
+            } catch .damaged where isReplaceable, .corruptBatch where isReplaceable {}
+            try setAside(on: disk, hosting.notices, now: now)
             var files = try MetadataFiles(configuration, clusterID, hosting, .none, now)
             files.lacksRecords = true
             return files
         } catch {
-            throw .storage("The metadata log cannot be opened: \(error)")
+            let advice =
+                ". No other node votes: run `strom cluster recover` on one that has the metadata, "
+                + "and have this one join it with an empty data directory"
+            throw .storage(
+                "The metadata log cannot be opened: \(error)"
+                    + (nodes.isOnlyVoter && !nodes.addresses.isEmpty ? advice : ""))
         }
     }
 
@@ -77,19 +84,18 @@ struct MetadataFiles {
     ///
     /// The checkpoints promise its records until they are written again. A start before that finds the new log
     /// damaged too, and comes here once more.
-    ///
-    /// - Returns: the new name.
-    private static func setAside(on disk: any Disk, now: Timestamp) throws(LogError) -> String {
+    private static func setAside(
+        on disk: any Disk, _ notices: Notices, now: Timestamp
+    ) throws(LogError) {
         let name = "\(MetadataLog.directory).\(now.rawValue)\(RetiredName.Kind.stray.rawValue)"
         do throws(Errno) {
-            // It may be lost altogether.
-            try disk.makeDirectory(MetadataLog.directory)
+            guard try !MetadataSnapshot.names(on: disk).isEmpty else { return }
             try disk.rename(MetadataLog.directory, to: name)
             try disk.syncDirectory("")
         } catch {
             throw .disk(error)
         }
-        return name
+        notices.damagedMetadata(keptIn: name)
     }
 
     /// Whether the log is whole and names this replica as the only voter.
@@ -114,16 +120,11 @@ extension MetadataSnapshot.Contents {
     }
 }
 
-extension BrokerConfiguration {
-    /// Whether the settings or the file ``ClusterNodes`` name other nodes that can vote.
-    fileprivate func knowsOtherVoters(on disk: any Disk) throws(LogError) -> Bool {
-        guard quorum.voters.isEmpty, quorum.bootstrapServers.isEmpty else {
-            return quorum.hasOthers(than: nodeID)
-        }
-        do throws(Errno) {
-            return try !ClusterNodes.load(from: disk).isEmpty
-        } catch {
-            throw .disk(error)
-        }
+extension ClusterNodes {
+    /// Whether they, or the settings, name other nodes that vote.
+    fileprivate func haveOtherVoters(_ configuration: BrokerConfiguration) -> Bool {
+        let hasOthers = configuration.quorum.hasOthers(than: configuration.nodeID)
+        guard configuration.quorum.voters.isEmpty else { return hasOthers }
+        return !isOnlyVoter && (hasOthers || !addresses.isEmpty)
     }
 }

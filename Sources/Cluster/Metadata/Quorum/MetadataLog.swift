@@ -151,26 +151,33 @@ final class MetadataLog: Sendable {
         return try batches(from: start, request)
     }
 
-    /// Whether all batches from `start` on are there, each with its checksum.
+    /// From where on batches are missing or damaged; nil if all from `start` on have their checksums.
     ///
     /// Opening checks only those behind the recovery point.
-    func isSound(from start: Offset) -> Bool {
+    func damage(from start: Offset) -> Offset? {
         var next = start
         while next < endOffset {
-            guard let slice = try? all(from: next), let bytes = try? Self.contents(of: slice)
-            else { return false }
-            let batches = unsafe bytes.span.bytes
-            var position = 0
-            repeat {
-                let rest = batches.extracting(position...)
-                guard let header = try? PartitionLog.soundHeader(of: rest, for: next),
-                    position == 0 ? header.baseOffset <= next : header.baseOffset == next,
-                    header.nextOffset > next
-                else { return false }
-                (position, next) = (position + header.byteCount, header.nextOffset)
-            } while position < bytes.count
+            guard let slice = try? all(from: next), let end = Self.soundEnd(of: slice, from: next)
+            else { return next }
+            next = end
         }
-        return startOffset <= start
+        return startOffset <= start ? nil : start
+    }
+
+    /// The offset behind the batches of a slice that was read from `start` on; nil if one of them is damaged.
+    static func soundEnd(of slice: FileSlice, from start: Offset) -> Offset? {
+        guard let bytes = try? contents(of: slice) else { return nil }
+        let batches = unsafe bytes.span.bytes
+        var (position, next) = (0, start)
+        repeat {
+            let rest = batches.extracting(position...)
+            guard let header = try? PartitionLog.soundHeader(of: rest, for: next),
+                position == 0 ? header.baseOffset <= next : header.baseOffset == next,
+                header.nextOffset > next
+            else { return nil }
+            (position, next) = (position + header.byteCount, header.nextOffset)
+        } while position < bytes.count
+        return next
     }
 
     private func batches(

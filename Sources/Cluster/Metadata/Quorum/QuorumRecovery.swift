@@ -70,7 +70,7 @@ package final class QuorumRecovery {
 
     /// The addresses of other nodes that can vote.
     package func otherNodes() -> [QuorumConfiguration.Address] {
-        (try? ClusterNodes.load(from: log.disk)) ?? []
+        (try? ClusterNodes.load(from: log.disk).addresses) ?? []
     }
 
     /// Makes this node the only voter; durable on return.

@@ -1,4 +1,5 @@
 import Cluster
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 
@@ -16,20 +17,28 @@ package enum AlterConfigs: Api {
         }
     }
 
+    package static func isRefusedByBroker(
+        _ request: AlterConfigsRequest, in context: RequestContext
+    ) -> Bool {
+        ConfigAlteration.isRefusedByBroker(resources(of: request), in: context)
+    }
+
+    private static func resources(of request: AlterConfigsRequest) -> [(
+        type: Int8, name: String, changes: [AlterConfigsRequest.Resources.Configs]
+    )] {
+        request.resources.map { ($0.resourceType, $0.resourceName, $0.configs) }
+    }
+
     package static func begin(
         _ request: AlterConfigsRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        let resources = request.resources.map { resource in
-            (
-                resource.resourceType, resource.resourceName,
-                resource.configs.map { (name: $0.name, value: $0.value) }
-            )
-        }
         let alteration = ConfigAlteration(
-            resources, in: context, elsewhere: { type, _, _ in ConfigAlteration.unsupported(type) }
+            resources(of: request), in: context,
+            elsewhere: { type, _, _ in ConfigAlteration.unsupported(type) }
         ) { changes throws(ClusterError) in
             try context.broker.controller.alterConfigs(
-                changes, validateOnly: request.validateOnly, now: context.loop.wallTime)
+                changes.map { ResourceChange($0.resource, $0.changes.map { ($0.name, $0.value) }) },
+                validateOnly: request.validateOnly, now: context.loop.wallTime)
         }
         return AwaitedImage.outcome(
             response(alteration.results), at: alteration.offset,
@@ -48,4 +57,10 @@ package enum AlterConfigs: Api {
         }
         return response
     }
+}
+
+extension AlterConfigsRequest.Resources.Configs: AskedChange {
+    static var replacesAll: Bool { true }
+
+    var change: ConfigChange? { ConfigChange(name, .set, value) }
 }

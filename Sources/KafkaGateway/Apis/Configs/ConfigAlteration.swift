@@ -1,5 +1,15 @@
 import Cluster
+import Configuration
 import KafkaProtocol
+
+/// A change of a config, as one of the two APIs has it.
+protocol AskedChange: Sendable {
+    /// Whether the configs that a request leaves out are deleted.
+    static var replacesAll: Bool { get }
+
+    /// Nil if its operation is unknown.
+    var change: ConfigChange? { get }
+}
 
 /// A request that changes configs, as both APIs for it answer: resource by resource.
 struct ConfigAlteration {
@@ -32,7 +42,7 @@ struct ConfigAlteration {
     /// `elsewhere` is asked about the others: it makes the change, or says why not. `complaint` says
     /// what of a resource's changes nobody could make. What is refused keeps nothing else from being
     /// made.
-    init<Change: Sendable>(
+    init<Change: AskedChange>(
         _ resources: [(type: Int8, name: String, changes: [Change])], in context: RequestContext,
         elsewhere: (_ type: Int8, _ name: String, _ changes: [Change]) -> ClusterError?,
         complaint: (Change) -> ClusterError? = { _ in nil },
@@ -47,7 +57,7 @@ struct ConfigAlteration {
         for (type, name, changes) in resources {
             guard let resource = Self.resource(type, name) else { continue }
             let error =
-                Self.complaint(about: resource, in: context)
+                Self.complaint(about: changes, of: resource, in: context)
                 ?? changes.lazy.compactMap(complaint).first
             if let error {
                 errors[resource] = error
@@ -81,17 +91,31 @@ struct ConfigAlteration {
         }
     }
 
-    /// A client changes the settings of one broker through that broker, which forwards the request.
-    private static func complaint(
-        about resource: ConfigResource, in context: RequestContext
-    ) -> ClusterError? {
-        guard !context.connection.isForwarded else { return nil }
-        let own = String(context.broker.nodeID)
-        guard resource.kind == .broker, !resource.name.isEmpty, resource.name != own else {
-            return nil
+    /// Whether this broker has a complaint that the controller would not find.
+    static func isRefusedByBroker(
+        _ resources: [(type: Int8, name: String, changes: [some AskedChange])],
+        in context: RequestContext
+    ) -> Bool {
+        resources.contains { type, name, changes in
+            resource(type, name).flatMap { complaint(about: changes, of: $0, in: context) } != nil
         }
-        return .invalidRequest(
-            "Unexpected broker id, expected \(own) or empty string, but received \(resource.name)")
+    }
+
+    /// A client changes the settings of one broker through that broker, which checks and forwards the request.
+    private static func complaint<Change: AskedChange>(
+        about changes: [Change], of resource: ConfigResource, in context: RequestContext
+    ) -> ClusterError? {
+        guard !context.connection.isForwarded, resource.kind == .broker, !resource.name.isEmpty
+        else { return nil }
+        let own = String(context.broker.nodeID)
+        guard resource.name == own else {
+            return .invalidRequest(
+                "Unexpected broker id, expected \(own) or empty string, but received \(resource.name)"
+            )
+        }
+        return context.broker.complaint(
+            about: changes.compactMap(\.change), replacingAll: Change.replacesAll, in: context.image
+        )
     }
 
     /// Why a resource of a kind that has no configs here is not changed.

@@ -15,22 +15,31 @@ package enum IncrementalAlterConfigs: Api {
         }
     }
 
+    package static func isRefusedByBroker(
+        _ request: IncrementalAlterConfigsRequest, in context: RequestContext
+    ) -> Bool {
+        ConfigAlteration.isRefusedByBroker(resources(of: request), in: context)
+    }
+
+    private static func resources(of request: IncrementalAlterConfigsRequest) -> [(
+        type: Int8, name: String, changes: [IncrementalAlterConfigsRequest.Resources.Configs]
+    )] {
+        request.resources.map { ($0.resourceType, $0.resourceName, $0.configs) }
+    }
+
     package static func begin(
         _ request: IncrementalAlterConfigsRequest, frame: inout MutableRawSpan,
         in context: RequestContext
     ) -> Outcome {
-        let resources = request.resources.map { resource in
-            (resource.resourceType, resource.resourceName, resource.configs)
-        }
         let alteration = ConfigAlteration(
-            resources, in: context,
+            resources(of: request), in: context,
             elsewhere: { type, name, changes in
                 alterElsewhere(type, name, changes, validateOnly: request.validateOnly, context)
             }, complaint: complaint
         ) { changes throws(ClusterError) in
             try context.broker.controller.incrementalAlterConfigs(
                 changes.map {
-                    ResourceChange($0.resource, $0.changes.compactMap(ConfigChange.init))
+                    ResourceChange($0.resource, $0.changes.compactMap(\.change))
                 },
                 validateOnly: request.validateOnly, now: context.loop.wallTime)
         }
@@ -66,7 +75,7 @@ package enum IncrementalAlterConfigs: Api {
         if let complaint = changes.lazy.compactMap(complaint).first { return complaint }
         do throws(ClusterError) {
             try LoggerConfigs.alter(
-                changes.compactMap(ConfigChange.init), of: name, validateOnly: validateOnly,
+                changes.compactMap(\.change), of: name, validateOnly: validateOnly,
                 in: context)
             return nil
         } catch {
@@ -78,15 +87,15 @@ package enum IncrementalAlterConfigs: Api {
     private static func complaint(
         about change: IncrementalAlterConfigsRequest.Resources.Configs
     ) -> ClusterError? {
-        ConfigChange(change) == nil
+        change.change == nil
             ? .invalidRequest("Unknown operation type on \(change.name)") : nil
     }
 }
 
-extension ConfigChange {
-    /// nil where the operation is none.
-    fileprivate init?(_ change: IncrementalAlterConfigsRequest.Resources.Configs) {
-        guard let operation = Operation(rawValue: change.configOperation) else { return nil }
-        self.init(change.name, operation, change.value)
+extension IncrementalAlterConfigsRequest.Resources.Configs: AskedChange {
+    static var replacesAll: Bool { false }
+
+    var change: ConfigChange? {
+        ConfigChange.Operation(rawValue: configOperation).map { ConfigChange(name, $0, value) }
     }
 }

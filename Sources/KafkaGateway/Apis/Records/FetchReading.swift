@@ -18,7 +18,7 @@ struct FetchReading {
     /// Whether records of a partition are being loaded from the object store.
     private(set) var awaitsTier = false
     /// The bytes of partitions with which the follower is not in sync.
-    private var catchUpCount = 0
+    private(set) var catchUpCount = 0
 
     struct Part {
         var error = ErrorCode.none
@@ -29,6 +29,8 @@ struct FetchReading {
         var preferredReplica: Int32?
         /// Whether a throttled follower has to ask again for the records.
         var isPutOff = false
+        /// Whether ``Limits/catchUpBytes`` applies to it.
+        var isCatchingUp = false
 
         var byteCount: Int { result.slice?.count ?? 0 }
     }
@@ -90,8 +92,8 @@ struct FetchReading {
         case .refused(let error): part.error = error
         case .here(let replica):
             var request = request(for: target, limits)
-            let isCatchingUp = limits.paces(topic, target.partition)
-            if isCatchingUp {
+            part.isCatchingUp = limits.paces(topic, target.partition)
+            if part.isCatchingUp {
                 let left = max(limits.catchUpBytes - catchUpCount, 0)
                 request.wholeFirstBatch = left > 0 && (byteCount == 0 || request.maxBytes > 0)
                 request.maxBytes = min(request.maxBytes, left)
@@ -99,7 +101,7 @@ struct FetchReading {
             part.preferredReplica = loop.preferredReplica(
                 of: topic, target.partition, in: limits.rack)
             read(replica, at: target.offset, request, limits, into: &part, in: loop)
-            if isCatchingUp { catchUpCount += part.byteCount }
+            if part.isCatchingUp { catchUpCount += part.byteCount }
         }
     }
 

@@ -82,7 +82,7 @@ struct ClusterRecover: ParsableCommand {
         var lines = [
             "cluster   \(properties.clusterID)",
             "node      \(properties.nodeID), which becomes the only voter",
-            "voters    \(voters.isEmpty ? "those of controller.quorum.voters" : voters) until now",
+            "voters    \(voters.isEmpty ? "the first node, or those of controller.quorum.voters," : voters) until now",
             "metadata  \(Count.of(recovery.topicCount, "topic")); the last change was at "
                 + "\(recovery.lastChange?.iso8601 ?? "an unknown time")",
             "", "What may be missing:",

@@ -34,7 +34,7 @@ import Testing
     ) throws {
         let world = try world(after: mishap)
         let before = world.broker.quorum.state.withLock { $0.node.local.key }
-        try ClusterNodes.store([.init(host: "n2", port: 9092)], on: world.disk)
+        try ClusterNodes(addresses: [.init(host: "n2", port: 9092)]).store(on: world.disk)
         try world.begin(clean: true)
         let node = world.broker.quorum.state.withLock { $0.node }
         #expect(world.broker.quorum.log.endOffset == .zero)
