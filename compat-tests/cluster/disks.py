@@ -6,7 +6,7 @@ import shutil
 import signal
 import subprocess
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 
 from conformance.lib import wire
 from conformance.lib.broker import connect
@@ -99,6 +99,29 @@ def damaged_only_voter(_: int) -> None:
             raise AssertionError("it started")
         except NotReady as refusal:
             assert "strom cluster recover" in str(refusal) and not glob.glob(f"{first.data}/*-stray"), refusal
+
+
+def replaced_disk(_: int) -> None:
+    """A named voter with a new disk and one that lacks records are no majority; nothing committed is lost."""
+    with Cluster.configured(3) as cluster:
+        await_voters(cluster)
+        kept = controller(cluster.nodes)
+        (emptied, stale), name = cluster.others(kept.node), next(NAMES)
+        stale.end()
+        with connect(to=kept.bootstrap) as connection:
+            assert create(connection, name, on=[kept.node]) == 0
+        for node in (kept, emptied):
+            node.end(signal.SIGKILL)
+        shutil.rmtree(emptied.data)
+        with ThreadPoolExecutor() as pool:
+            early = [pool.submit(node.start) for node in (emptied, stale)]
+            assert not wait(early, timeout=4).done, "they have elected a leader"
+            kept.start()
+            for each in early:
+                each.result()
+        await_voters(cluster)
+        for node in cluster.nodes:
+            known(node, name, 1)
 
 
 def fewer_voters(_: int) -> None:

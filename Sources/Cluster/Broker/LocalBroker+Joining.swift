@@ -33,7 +33,10 @@ extension LocalBroker {
         while configuration.roles.isBroker, !member.wait(for: .active, milliseconds: 10_000) {
             if let failure { throw failure }
             if member.isDuplicate {
-                guard !isNew else { throw .duplicateBroker }
+                // A voter that the settings name may have replaced its disk.
+                guard !isNew || configuration.quorum.voters[nodeID] != nil else {
+                    throw .duplicateBroker
+                }
                 Thread.sleep(milliseconds: 100)
                 continue
             }

@@ -195,7 +195,7 @@ struct Notices: Sendable {
     func lostMetadata(of node: Int32) {
         log.warning(
             "the metadata log or the file quorum-state was lost; this node fetches the metadata again "
-                + "and does not vote: run strom cluster add-voter when it has caught up",
+                + "and does not vote. strom cluster status says what to do",
             ["node": "\(node)"])
     }
 

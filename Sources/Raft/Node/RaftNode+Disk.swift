@@ -3,7 +3,7 @@ extension RaftNode {
     /// Whether epoch and vote are on disk.
     ///
     /// Other nodes must not learn them before.
-    var isSaved: Bool { recovery != nil || saved.hasSameVote(as: election) }
+    var isSaved: Bool { recovery != nil || isBlank || saved.hasSameVote(as: election) }
 
     mutating func startTask(_ next: LogTask) {
         precondition(task == nil, "the log already changes")

@@ -20,6 +20,24 @@ struct Recovery: Equatable {
 }
 
 extension RaftNode {
+    /// Has a voter that never saved a vote take part only in the first election of a new quorum.
+    ///
+    /// Until it votes, it saves nothing. So if it has records, it has fetched them while it recovered.
+    mutating func doubtNewDirectory() {
+        isBlank =
+            recovery == nil && saved.epoch == .zero && Recovery(of: local.key, among: voters) != nil
+        if log.end > .zero { noteOlderQuorum() }
+    }
+
+    /// Notes that the quorum has records. A blank voter may have lost its copy of them, so it recovers.
+    mutating func noteOlderQuorum() {
+        guard isBlank else { return }
+        isBlank = false
+        recovery = Recovery(of: local.key, among: voters)
+        ready.election = nil
+        if case .prospective = role { becomeUnattached(in: election.epoch) }
+    }
+
     /// Sends a pre-vote to the voters that have not answered.
     ///
     /// The reply contains their epoch.

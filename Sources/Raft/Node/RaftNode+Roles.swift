@@ -62,7 +62,8 @@ extension RaftNode {
         guard state != election else { return }
         election = state
         if state.leader == nil { leaderEndpoints = [] }
-        if recovery == nil { ready.election = state == saved ? nil : state }
+        if state.vote != nil { isBlank = false }
+        if recovery == nil, !isBlank { ready.election = state == saved ? nil : state }
     }
 
     /// Leaves the current leader or election.
@@ -78,6 +79,7 @@ extension RaftNode {
     }
 
     mutating func follow(_ leader: NodeID, in epoch: Epoch, at endpoints: [VoterEndpoint]) {
+        noteOlderQuorum()
         let vote = epoch == election.epoch ? election.vote : nil
         let follower = FollowerState(
             leader: leader, deadline: now + settings.fetchTimeoutMs,

@@ -9,6 +9,7 @@ extension RaftNode {
         let isPossible = vote.isPreVote ? vote.log.epoch <= vote.epoch : vote.log.epoch < vote.epoch
         guard isPossible, vote.log.isValid, vote.epoch.hasNext, vote.candidate.id != local.key.id
         else { return reject(id, .invalid) }
+        if vote.log.offset > .zero { noteOlderQuorum() }
         guard vote.epoch >= election.epoch else { return reject(id, .fencedEpoch) }
         if vote.epoch > election.epoch { becomeUnattached(in: vote.epoch) }
         guard vote.voter.matches(local.key) else { return reject(id, .otherReplica) }

@@ -40,6 +40,8 @@ package struct RaftNode: Sendable {
     var leaderEndpoints: [VoterEndpoint] = []
     /// Non-nil while a voter recovers from the loss of its disk.
     var recovery: Recovery?
+    /// The voter is new, and does not know yet whether its quorum is: see ``RaftStart/mayReplaceVoter``.
+    var isBlank = false
     /// Non-nil while this node may form a new quorum.
     var formation: Formation?
     /// The log has failed or conflicts with the leader's.
@@ -81,6 +83,7 @@ package struct RaftNode: Sendable {
         self.now = now
         formation = Self.formation(start)
         resume(start.memory)
+        if start.mayReplaceVoter { doubtNewDirectory() }
     }
 
     /// Handles an event and returns the work that follows from it.

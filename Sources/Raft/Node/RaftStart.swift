@@ -23,6 +23,8 @@ package struct RaftStart: Sendable {
     ///
     /// Only one of them may do so.
     package var formsQuorum = false
+    /// Whether a new data directory may have taken the place of a lost one: the settings name the voters.
+    package var mayReplaceVoter = false
     /// The seed for random timeouts.
     ///
     /// It must differ between nodes.

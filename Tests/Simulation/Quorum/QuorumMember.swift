@@ -59,6 +59,7 @@ package final class QuorumMember {
             local: voter, settings: settings, log: outline, memberships: memberships,
             memory: memory, seed: seed)
         start.formsQuorum = id.rawValue == 1
+        start.mayReplaceVoter = !configured.canChange
         node = RaftNode(start, at: now)
     }
 
@@ -75,14 +76,15 @@ package final class QuorumMember {
 
     /// Replaces the disk.
     ///
-    /// If the log names the voters, the node gets a new directory id.
-    package func loseDisk() {
+    /// If the log names the voters, the node gets a new directory id. Otherwise a node that does not notice
+    /// the loss takes itself for new.
+    package func loseDisk(isNoticed: Bool = true) {
         log = QuorumLog()
         election = nil
         if configured.canChange {
             directory = Self.directory(of: id, number: directory.low + 1)
         } else {
-            hasLostDisk = true
+            hasLostDisk = isNoticed
         }
     }
 

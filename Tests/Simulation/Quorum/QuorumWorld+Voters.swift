@@ -19,7 +19,9 @@ extension QuorumWorld {
             node.memberships.latestOffset ?? .zero < node.highWatermark,
             node.voters.voters.count > 2
         else { return false }
+        let haveVoted = node.voters.ids.allSatisfy { members[Int($0.rawValue) - 1].election != nil }
         return haveOriginalDisks(node.voters) && members.allSatisfy { !$0.hasLostDisk }
+            && (haveVoted || node.memberships.latest.canChange)
     }
 
     private func haveOriginalDisks(_ voters: VoterSet) -> Bool {

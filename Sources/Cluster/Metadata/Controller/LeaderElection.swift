@@ -106,11 +106,14 @@ extension PartitionImage {
     }
 
     /// The same with a replica that has lost all its records.
+    ///
+    /// Without a leader to copy them from, it goes to the end: an unclean election takes the first.
     func withoutRecords(of broker: Int32) -> PartitionImage {
         var next = withoutInSync(broker)
         next.eligibleLeaderReplicas.removeAll { $0 == broker }
         next.lastKnownEligibleLeaders.removeAll { $0 == broker }
         if leader == broker { next.leader = -1 }
-        return next
+        guard !hasLeader || next.isr.isEmpty else { return next }
+        return next.held(by: replicas.filter { $0 != broker } + [broker])
     }
 }

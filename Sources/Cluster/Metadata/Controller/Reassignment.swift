@@ -61,7 +61,7 @@ extension PartitionImage {
     package var isMoving: Bool { !adding.isEmpty || !removing.isEmpty }
 
     /// The same with other replicas; each that stays is in the same directory as before.
-    fileprivate func held(by replicas: [Int32]) -> PartitionImage {
+    func held(by replicas: [Int32]) -> PartitionImage {
         var next = self
         next.replicas = replicas
         if !directories.isEmpty { next.directories = replicas.map(directory(on:)) }

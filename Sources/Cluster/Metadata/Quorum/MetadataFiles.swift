@@ -41,12 +41,7 @@ struct MetadataFiles {
             files.lacksRecords = true
             return files
         } catch {
-            let advice =
-                ". No other node votes: run `strom cluster recover` on one that has the metadata, "
-                + "and have this one join it with an empty data directory"
-            throw .storage(
-                "The metadata log cannot be opened: \(error)"
-                    + (nodes.isOnlyVoter && !nodes.addresses.isEmpty ? advice : ""))
+            throw .storage(nodes.explain(error))
         }
     }
 
@@ -121,6 +116,21 @@ extension MetadataSnapshot.Contents {
 }
 
 extension ClusterNodes {
+    /// Says why the log cannot be opened, and what is left to do if it is damaged.
+    fileprivate func explain(_ error: LogError) -> String {
+        let reason: String
+        switch error {
+        case .damaged(let damage): reason = "\(damage)"
+        case .corruptBatch(let offset): reason = "a batch is damaged at or after offset \(offset)"
+        default: return "The metadata log cannot be opened: \(error)"
+        }
+        let advice =
+            isOnlyVoter && !addresses.isEmpty
+            ? "No other node votes: run `strom cluster recover` on one that has the metadata, and join it"
+            : "Restore \(MetadataLog.directory) from a backup"
+        return "The metadata log is damaged or missing: \(reason). \(advice)"
+    }
+
     /// Whether they, or the settings, name other nodes that vote.
     fileprivate func haveOtherVoters(_ configuration: BrokerConfiguration) -> Bool {
         let hasOthers = configuration.quorum.hasOthers(than: configuration.nodeID)

@@ -84,6 +84,7 @@ extension RaftQuorum {
             memberships: replay.memberships,
             memory: memory, seed: seed)
         start.formsQuorum = surroundings.formsQuorum
+        start.mayReplaceVoter = replay.memberships.latest.version == 0
         let quorum = RaftQuorum(
             log: log, node: RaftNode(start, at: Moment(surroundings.clock())), surroundings,
             wallTime: now)

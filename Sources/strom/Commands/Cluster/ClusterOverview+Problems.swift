@@ -11,6 +11,12 @@ extension ClusterOverview {
             of: failedPartitions, "offline on running brokers",
             advice: "The broker's log names the damaged file or the failed disk.", options)
         problems += outage(
+            of: strandedPartitions, "without a replica that has all records",
+            advice:
+                "Start the brokers that were in sync. If their disks are lost, "
+                + "`strom topic elect TOPIC --unclean` continues with the records that are left.",
+            options)
+        problems += outage(
             of: lostPartitions, "without a broker",
             advice: "Their brokers were unregistered. Delete the topic and create it again.",
             options)
@@ -56,7 +62,8 @@ extension ClusterOverview {
         ClusterProblem(
             node: nil, sentence: "no node leads: topics and settings cannot be changed",
             advice: "Start the nodes that are down. A majority of the voters must run and reach "
-                + "each other.")
+                + "each other. If a majority has lost its metadata, stop a node that still has it "
+                + "and run `strom cluster recover` there.")
     }
 
     private func problem(of node: ClusterNode, _ options: String) -> ClusterProblem? {

@@ -13,6 +13,8 @@ struct ClusterOverview {
     let nodes: [ClusterNode]
     /// Partitions without a leader although their brokers run: topic and number.
     let failedPartitions: [String]
+    /// Partitions without a leader, with a replica that works but may lack records.
+    let strandedPartitions: [String]
     /// Partitions whose brokers were all removed from the cluster.
     let lostPartitions: [String]
     /// Partitions with a replica that is not in sync, although its node shows no problem.
@@ -73,6 +75,7 @@ struct ClusterOverview {
         underReplicated = Self.underReplicated(in: metadata, nodes, adding: adding)
         var failed: [String] = []
         var lost: [String] = []
+        var stranded: [String] = []
         for topic in metadata.topics {
             for partition in topic.partitions {
                 for id in partition.replicaNodes { nodes[id]?.partitions += 1 }
@@ -85,6 +88,8 @@ struct ClusterOverview {
                 let holders = partition.replicaNodes.compactMap { nodes[$0] }
                 if holders.isEmpty {
                     lost.append(name)
+                } else if holders.contains(where: { partition.isBehind($0) }) {
+                    stranded.append(name)
                 } else if holders.allSatisfy({ $0.state == .up }) {
                     failed.append(name)
                 }
@@ -96,6 +101,7 @@ struct ClusterOverview {
         self.nodes = nodes.values.sorted { $0.id < $1.id }
         failedPartitions = failed
         lostPartitions = lost
+        strandedPartitions = stranded
         let usableBrokers = cluster.brokers.count { !$0.isFenced }
         self.usableBrokers = usableBrokers
         singleTopics = metadata.topics.filter { topic in
@@ -200,4 +206,11 @@ private struct MetadataCopy {
 extension Collection {
     /// The element of a collection that has no other.
     fileprivate var only: Element? { count == 1 ? first : nil }
+}
+
+extension MetadataResponse.Topics.Partitions {
+    /// Whether a node runs with a working replica that is not in sync.
+    fileprivate func isBehind(_ node: ClusterNode) -> Bool {
+        node.state == .up && !offlineReplicas.contains(node.id) && !isrNodes.contains(node.id)
+    }
 }

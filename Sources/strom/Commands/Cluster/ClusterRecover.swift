@@ -93,7 +93,12 @@ struct ClusterRecover: ParsableCommand {
         lines += ["", "Never start the lost voters with their old data again."]
         if voters.isEmpty {
             lines.append(
-                "Replace controller.quorum.voters by controller.quorum.bootstrap.servers on all nodes."
+                "If controller.quorum.voters is set, replace it by controller.quorum.bootstrap.servers on all nodes."
+            )
+        }
+        if !recovery.partitionsBehind.isEmpty {
+            lines.append(
+                "Partitions that lack records get a leader only by `strom topic elect TOPIC --unclean`."
             )
         }
         return lines

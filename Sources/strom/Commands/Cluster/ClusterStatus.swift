@@ -29,7 +29,9 @@ struct ClusterStatus: ParsableCommand {
 
     func run() throws {
         let overview = try overview()
-        let given = options.bootstrap.map { " -b \($0)" } ?? ""
+        let given =
+            (options.bootstrap.map { " -b \($0)" } ?? "")
+            + (options.propertiesFile.map { " --command-config \($0.text)" } ?? "")
         let problems = overview.problems(options: given)
         let suggestions = overview.suggestions(options: given)
         if options.json {

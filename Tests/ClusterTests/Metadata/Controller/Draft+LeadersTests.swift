@@ -32,6 +32,24 @@ import Testing
         #expect(world.leaders("alone") == [2])
     }
 
+    @Test func `an unclean election prefers a replica that is behind to one with a new disk`()
+        throws
+    {
+        let world = try MemberWorld(brokers: 1...3)
+        try world.create("t", on: [[2, 3]])
+        _ = try world.beat(3, wantsFence: true)
+        _ = try world.beat(2, wantsFence: true)
+        _ = try world.beat(2, wantsShutdown: true)
+        let directory = Uuid(high: 9, low: 9_000)
+        try world.register(world.registration(2, directories: [directory]))
+        try world.assign(["t"], to: .lostDirectory, on: 2)
+        try world.assign(["t"], to: directory, on: 2)
+        for broker: Int32 in [2, 3] { _ = try world.beat(broker) }
+        #expect(world.leaders("t") == [-1])
+        _ = try world.controller.elect(.unclean, in: nil, now: world.now)
+        #expect(world.leaders("t") == [3])
+    }
+
     @Test func `a crashed broker is doubted only where disks were not waited for`() throws {
         let world = try MemberWorld(brokers: 1...3)
         for (name, durability) in [("sync", "sync"), ("async", "async")] {
