@@ -124,11 +124,9 @@ extension ClusterNodes {
         case .corruptBatch(let offset): reason = "a batch is damaged at or after offset \(offset)"
         default: return "The metadata log cannot be opened: \(error)"
         }
-        let advice =
-            isOnlyVoter && !addresses.isEmpty
-            ? "No other node votes: run `strom cluster recover` on one that has the metadata, and join it"
-            : "Restore \(MetadataLog.directory) from a backup"
-        return "The metadata log is damaged or missing: \(reason). \(advice)"
+        let recovery = ", or run `strom cluster recover` on a node that has it, and join that node"
+        return "The metadata log is damaged or missing: \(reason). "
+            + "Restore \(MetadataLog.directory) from a backup\(isOnlyVoter ? recovery : "")"
     }
 
     /// Whether they, or the settings, name other nodes that vote.
