@@ -1,7 +1,9 @@
 """What tests with confluent-kafka share: calls that are repeated, readers, and the ends of partitions."""
 
+import threading
 import time
 from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import Future
 from typing import Any
 
 from confluent_kafka import Consumer, IsolationLevel, KafkaError, KafkaException, TopicPartition
@@ -20,6 +22,24 @@ def insist(call: Callable[..., Any], *arguments: object, seconds: float = PATIEN
         except KafkaException as problem:
             if not problem.args[0].retriable() or time.monotonic() > deadline:
                 raise
+
+
+def within(seconds: float, call: Callable[..., Any], *arguments: object) -> Any:
+    """Raises TimeoutError if a call does not return in time, and leaves it behind.
+
+    `send_offsets_to_transaction` of librdkafka 2.16 can wait for ever when the group's coordinator has left the metadata
+    (its issues 5456 and 5511). Only a new producer helps then.
+    """
+    outcome: Future[Any] = Future()
+
+    def run() -> None:
+        try:
+            outcome.set_result(call(*arguments))
+        except Exception as problem:
+            outcome.set_exception(problem)
+
+    threading.Thread(target=run, daemon=True).start()
+    return outcome.result(seconds)
 
 
 def ends(admin: AdminClient, places: Iterable[Place], committed: bool = False, timeout: float = 10) -> dict[Place, int]:

@@ -8,6 +8,7 @@ what a transaction is about to do stands in the file before it begins.
 """
 import faulthandler, json, os, random, signal, sys, threading, time
 
+sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 KIND, BOOTSTRAP, TRANSACTIONAL_ID, NAME, FILE = sys.argv[1:]
 OUT = os.open(FILE, os.O_WRONLY | os.O_CREAT | os.O_APPEND)
 TRANSFERS, LEDGER, JOURNAL, GROUP, LEDGERS = "transfers", "ledger", "journal", "bank", 4
@@ -42,7 +43,8 @@ class Confluent:
 
     def __init__(self):
         import confluent_kafka
-        self.api = confluent_kafka
+        from lib.clients import within
+        self.api, self.within = confluent_kafka, within
         # librdkafka 2.16 waits for a handle that it has given up, where its only broker was away and it may look for others:
         # behind AddOffsetsToTxn it never sends TxnOffsetCommit then.
         common = {"bootstrap.servers": BOOTSTRAP, "client.id": NAME, "log_level": 0, "metadata.recovery.strategy": "none"}
@@ -76,7 +78,7 @@ class Confluent:
             self.producer.produce(JOURNAL, entry, partition=0)
             self.producer.poll(0)
         places = [p for p in self.consumer.position(self.consumer.assignment()) if p.offset >= 0]
-        self.insist(self.producer.send_offsets_to_transaction, places, self.consumer.consumer_group_metadata(), 10)
+        self.within(15, self.insist, self.producer.send_offsets_to_transaction, places, self.consumer.consumer_group_metadata(), 10)
 
     def commit(self):
         self.insist(self.producer.commit_transaction, 10)
