@@ -1,6 +1,8 @@
 """A round of faults: a new topic, its clients, and what is there when the faults have ended."""
 
+import sys
 import time
+import traceback
 from collections import Counter
 from collections.abc import Callable
 
@@ -56,7 +58,8 @@ class Round:
         for client in self.everyone:
             client.join(max(0, begun + SETTLED_WITHIN - time.monotonic()))
             if client.is_alive():
-                self.complaints.append(("stuck-client", f"{client.name} has not ended after {SETTLED_WITHIN} s"))
+                where = "".join(traceback.format_stack(sys._current_frames().get(client.ident or 0), 3))
+                self.complaints.append(("stuck-client", f"{client.name} has not ended after {SETTLED_WITHIN} s\n{where}"))
         self.settled = time.monotonic() - begun
         try:
             ends = until(self.stable_ends, "no transaction is open", clients.PATIENCE)
