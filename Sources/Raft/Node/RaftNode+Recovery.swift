@@ -29,7 +29,9 @@ extension RaftNode {
         if log.end > .zero { noteOlderQuorum() }
     }
 
-    /// Notes that the quorum has records. A blank voter may have lost its copy of them, so it recovers.
+    /// Notes that the quorum has records.
+    ///
+    /// A blank voter may have lost its copy of them, so it recovers.
     mutating func noteOlderQuorum() {
         guard isBlank else { return }
         isBlank = false
