@@ -3,8 +3,7 @@
 import threading
 import time
 from collections.abc import Callable, Iterable, Mapping
-from concurrent.futures import Future, TimeoutError
-from contextlib import suppress
+from concurrent.futures import Future
 from typing import Any
 
 from confluent_kafka import Consumer, IsolationLevel, KafkaError, KafkaException, TopicPartition
@@ -90,6 +89,4 @@ class Reader:
         """Takes an error that the client tells of; most of them pass."""
 
     def close(self) -> None:
-        """This needs no answer of a broker, but librdkafka can hang in it after brokers have restarted (its issue 4131)."""
-        with suppress(TimeoutError):
-            within(10, self.consumer.close)
+        self.consumer.close()
