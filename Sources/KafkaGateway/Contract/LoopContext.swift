@@ -105,7 +105,7 @@ package final class LoopContext {
     ///
     /// - Returns: false where a disk refused: then no request that appended since the last call may be answered.
     package func writeAppends() -> Bool {
-        broker.produced.note(appendedBytes)
+        if appendedBytes > 0 { broker.produced.note(appendedBytes) }
         appendedBytes = 0
         var isWritten = true
         for replica in appended {

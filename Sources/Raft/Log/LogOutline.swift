@@ -66,8 +66,10 @@ package struct LogOutline: Equatable, Sendable {
     }
 
     /// Adds a snapshot, and removes the records before the end of an older one.
-    mutating func addSnapshot(_ newest: LogPosition, start: LogPosition) {
-        snapshot = newest
+    ///
+    /// A snapshot of the leader's may have been installed while this one was written, and stays the newest.
+    mutating func addSnapshot(_ added: LogPosition, start: LogPosition) {
+        if added.offset >= snapshot?.offset ?? .zero { snapshot = added }
         guard start.offset > self.start.offset else { return }
         self.start = start
         guard let first = epochs.lastIndex(where: { $0.offset <= start.offset }) else { return }

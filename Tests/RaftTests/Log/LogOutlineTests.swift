@@ -1,5 +1,6 @@
-import Raft
 import Testing
+
+@testable import Raft
 
 @Suite struct LogOutlineTests {
     @Test func `An empty log ends at zero or at the end of its snapshot`() {
@@ -14,5 +15,13 @@ import Testing
         let log = LogOutline(epochs: [epoch], end: LogOffset(rawValue: 9))
         #expect(log.synced == LogOffset(rawValue: 9))
         #expect(log.tip == LogPosition(epoch: Epoch(rawValue: 2), offset: LogOffset(rawValue: 9)))
+    }
+
+    @Test func `A snapshot that is written late does not replace a newer one of the leader`() {
+        let sent = LogPosition(epoch: Epoch(rawValue: 1), offset: LogOffset(rawValue: 138))
+        var log = LogOutline(start: sent, snapshot: sent, end: sent.offset)
+        log.addSnapshot(
+            LogPosition(epoch: sent.epoch, offset: LogOffset(rawValue: 77)), start: .zero)
+        #expect(log.snapshot == sent)
     }
 }

@@ -30,19 +30,24 @@ struct MetadataFiles {
         do throws(LogError) {
             do throws(LogError) {
                 let files = try MetadataFiles(configuration, clusterID, hosting, history, now)
-                guard isReplaceable || nodes.isOnlyVoter,
-                    let damage = files.log.damage(from: files.snapshot?.end ?? .zero)
-                else { return files }
-                _ = files.log.close()
-                throw .corruptBatch(at: damage)
-            } catch .damaged where isReplaceable, .corruptBatch where isReplaceable {}
-            try setAside(on: disk, hosting.notices, now: now)
-            var files = try MetadataFiles(configuration, clusterID, hosting, .none, now)
-            files.lacksRecords = true
-            return files
+                if isReplaceable || nodes.isOnlyVoter { try files.checkBatches() }
+                return files
+            } catch .damaged where isReplaceable, .corruptBatch where isReplaceable {
+                try setAside(on: disk, hosting.notices, now: now)
+                var files = try MetadataFiles(configuration, clusterID, hosting, .none, now)
+                files.lacksRecords = true
+                return files
+            }
         } catch {
             throw .storage(nodes.explain(error))
         }
+    }
+
+    /// Closes the log if a batch behind the snapshot is damaged or missing.
+    private func checkBatches() throws(LogError) {
+        guard let damage = log.damage(from: snapshot?.end ?? .zero) else { return }
+        _ = log.close()
+        throw .corruptBatch(at: damage)
     }
 
     private init(

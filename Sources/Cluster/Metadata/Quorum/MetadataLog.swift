@@ -24,10 +24,13 @@ final class MetadataLog: Sendable {
     /// Whether a thread writes to files other than the active segment: one at a time does.
     private let isBeingChanged = Monitor(false)
 
+    /// The file that exists while ``restart(at:now:)`` removes segments.
+    static let restartMark = "\(directory)/restarting"
+
     /// Opens the log, all of which is on the disk on return.
     ///
-    /// If a snapshot from other nodes ends at `snapshotEnd`, damage before that does no harm: what is left of the log
-    /// is opened, and begins again at the snapshot's end later. So a restart of the log can be interrupted.
+    /// `snapshotEnd` is the end of a snapshot from other nodes. If the restart of the log there was interrupted, what
+    /// is left of the log is opened. Any other damage is an error: acknowledged records may lie behind it.
     init(
         _ configuration: BrokerConfiguration, in files: OpenFiles, _ history: LogHistory,
         syncs: SyncQueue, snapshotEnd: Offset?, now: Timestamp
@@ -45,11 +48,14 @@ final class MetadataLog: Sendable {
         _ snapshotEnd: Offset?, now: Timestamp
     ) throws(LogError) -> sending PartitionLog {
         let plan = history.plan(isSync: true)
+        let isRestarting = snapshotEnd != nil && (try? files.disk.open(restartMark, .read)) != nil
         do throws(LogError) {
-            return try PartitionLog(
+            let log = try PartitionLog(
                 opening: directory, in: files, topicID: topicID, configuration: settings,
                 recovery: plan, now: now)
-        } catch .damaged where plan.promised <= snapshotEnd ?? .none {
+            if isRestarting { markRestart(false, on: files.disk) }
+            return log
+        } catch .damaged where isRestarting && plan.promised <= snapshotEnd ?? .none {
             return try PartitionLog(
                 opening: directory, in: files, topicID: topicID, configuration: settings, now: now)
         }
@@ -112,8 +118,20 @@ final class MetadataLog: Sendable {
     /// Removes all records, and begins again at `offset`, where a snapshot ends.
     func restart(at offset: Offset, now: Timestamp) throws(LogError) {
         try changing { () throws(LogError) in
+            Self.markRestart(true, on: disk)
             try replica.restartQuorumLog(at: offset, now: now)
+            Self.markRestart(false, on: disk)
         }
+    }
+
+    /// If the disk refuses the mark, an interrupted restart counts as a loss of the log, which is safe.
+    private static func markRestart(_ isUnderWay: Bool, on disk: any Disk) {
+        if isUnderWay {
+            _ = try? disk.open(restartMark, .create)
+        } else {
+            try? disk.remove(restartMark)
+        }
+        try? disk.syncDirectory(directory)
     }
 
     /// Removes segments that lie completely before `offset`.

@@ -152,6 +152,8 @@ extension RaftQuorum {
     /// The previous one and the log behind it say the same, in case the new one is damaged.
     func snapshot(_ image: MetadataImage, now: Timestamp) throws(Errno) {
         let end = image.offset.advanced(by: 1)
+        // The image is empty, or older than a snapshot that the leader has sent.
+        guard end > log.startOffset else { return }
         let membership = state.withLock { $0.node.memberships.membership(before: LogOffset(end)) }
         try MetadataSnapshot.write(image, membership, end: end, on: log.disk, now: now)
         let older = try MetadataSnapshot.all(on: log.disk).dropFirst()

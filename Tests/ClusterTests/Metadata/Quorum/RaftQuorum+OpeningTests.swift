@@ -35,14 +35,37 @@ import Testing
         #expect(log.startOffset == end && log.endOffset == end)
     }
 
+    private func cutLog(of world: BrokerWorld) {
+        let segment = "\(MetadataLog.directory)/00000000000000000000.log"
+        world.disk.corrupt(segment) { $0.removeLast($0.count / 2) }
+    }
+
     @Test func `a log that is half removed does not keep the node from starting`() throws {
         let (world, end) = try interrupted(6)
-        let segment = try #require(
-            world.disk.files.keys.first {
-                $0.hasPrefix(MetadataLog.directory) && $0.hasSuffix(".log")
-            })
-        world.disk.corrupt(segment) { $0.removeLast($0.count / 2) }
+        _ = try world.disk.open(MetadataLog.restartMark, .create)
+        cutLog(of: world)
         try world.begin(clean: false)
         #expect(world.broker.quorum.log.startOffset == end)
+        #expect(world.disk.files[MetadataLog.restartMark] == nil)
+    }
+
+    /// Records behind the snapshot may have been acknowledged after the last checkpoint.
+    @Test func `RP1: damage before the end of a snapshot counts as a loss of the log`() throws {
+        let (world, _) = try interrupted(6)
+        let before = world.broker.quorum.state.withLock { $0.node.local.key }
+        cutLog(of: world)
+        try world.begin(clean: false)
+        let node = world.broker.quorum.state.withLock { $0.node }
+        #expect(node.local.key != before && !node.isVoter && node.log.end == .zero)
+    }
+
+    @Test func `RF1: an image from before the leader's snapshot is not written`() throws {
+        let (world, end) = try interrupted(6)
+        let older = world.broker.image
+        try world.begin(clean: true)
+        try world.broker.quorum.snapshot(older, now: world.now)
+        #expect(try MetadataSnapshot.all(on: world.disk).map(\.end) == [end])
+        let offered = world.broker.quorum.state.withLock { $0.node.log.snapshot }
+        #expect(offered?.offset == LogOffset(end))
     }
 }
