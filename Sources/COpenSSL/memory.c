@@ -1,5 +1,6 @@
 #include "openssl.h"
 
+#include <stdint.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 
@@ -7,7 +8,7 @@
 // for the client and nothing lies in them. They get pages of their own, which the kernel takes back meanwhile: a client that
 // stalls holds 20 KiB, of which OpenSSL needs 17.
 
-enum { PAGE = 4096, MESSAGES = 21848, MOST = 3 };
+enum { PAGE = 4096, RECORD = 16384, MESSAGES = 21848, MOST = 3 };
 
 /// The buffers that this call of the handshake has allocated.
 static _Thread_local struct {
@@ -18,11 +19,21 @@ static _Thread_local int is_shaking;
 
 static int is_buffer(size_t size) { return is_shaking && (size == MESSAGES || size == PAGE); }
 
+/// Keeps the buffer of records from the first bytes of a page, where a handshake has left room for it. Large requests begin
+/// just behind these bytes of their pages, and AMD's Zen 3 then takes 20 times longer for the copy (glibc's bug 30994).
+static void *allocate_apart(size_t size) {
+    void *block = malloc(size);
+    if (size < RECORD || ((uintptr_t)block + 16) % PAGE > 16) return block;
+    void *other = malloc(size);
+    free(block);
+    return other;
+}
+
 static void *allocate(size_t size, const char *file, int line) {
     (void)file, (void)line;
     int place = 0;
     while (place < MOST && buffers[place].start) place++;
-    if (!is_buffer(size) || place == MOST) return malloc(size);
+    if (!is_buffer(size) || place == MOST) return allocate_apart(size);
     buffers[place].size = (size + PAGE - 1) / PAGE * PAGE;
     return buffers[place].start = aligned_alloc(PAGE, buffers[place].size);
 }

@@ -4,6 +4,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -170,6 +171,10 @@ void tls_offer_to_kernel(tls_session *session) {
 int tls_kernel_encrypts(const tls_session *session) {
     enum { CTRL_GET_KTLS_SEND = 73 };
     return openssl.BIO_ctrl(session->output, CTRL_GET_KTLS_SEND, 0, NULL) > 0;
+}
+
+int tls_is_full(const tls_session *session) {
+    return !poll(&(struct pollfd){session->descriptor, POLLOUT, 0}, 1, 0);
 }
 
 // MARK: Failures

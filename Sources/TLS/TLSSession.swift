@@ -101,6 +101,11 @@ package import Syscalls
         return try transferred(count)
     }
 
+    /// Whether the socket must become writable before ``end()``.
+    ///
+    /// The kernel accepts records that a full socket does not take yet, and drops them at a close.
+    package var mustWaitToEnd: Bool { unsafe kernelEncrypts && tls_is_full(pointer) != 0 }
+
     /// Tells the other side that nothing more comes.
     package func end() {
         unsafe tls_end(pointer)

@@ -130,6 +130,9 @@ void tls_offer_to_kernel(tls_session *session);
 /// Whether the kernel encrypts what is written to the socket; known when the handshake is complete.
 int tls_kernel_encrypts(const tls_session *session);
 
+/// Whether a write to the socket would have to wait.
+int tls_is_full(const tls_session *session);
+
 /// Takes the handshake as far as it goes. Returns 1 when it is complete.
 int tls_shake_hands(tls_session *session);
 

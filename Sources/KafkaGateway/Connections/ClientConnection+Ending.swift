@@ -94,11 +94,15 @@ extension ClientConnection {
         proceed()
     }
 
-    /// Closes a connection that serves no more, when all that it owed is sent.
+    /// Whether the connection serves no more, and has handed all that it owed to the socket.
+    var isSpent: Bool {
+        (isStopping || isReadToEnd && !isHeld) && waits.isEmpty && replies.isEmpty
+            && outgoing.isEmpty
+    }
+
+    /// Closes a connection that is spent.
     func closeIfSpent() {
-        guard isStopping || isReadToEnd && !isHeld, !isClosed, waits.isEmpty, replies.isEmpty,
-            outgoing.isEmpty
-        else { return }
+        guard isSpent, !isClosed, isCutOff || !(session?.mustWaitToEnd ?? false) else { return }
         if isStopping {
             session?.end()
             client.socket.shutdownWriting()

@@ -160,7 +160,7 @@ final class ClientConnection: Channel {
         if isReadToEnd { wanted.remove(.reading) }
         if endedAt != nil { wanted.remove(.peerClosed) }
         if outgoing.isEmpty { wanted.remove(.writing) } else { wanted.insert(.writing) }
-        if let session, session.mustWrite { wanted.insert(.writing) }
+        if let session, session.mustWrite || isSpent { wanted.insert(.writing) }
         setInterest(wanted)
     }
 
