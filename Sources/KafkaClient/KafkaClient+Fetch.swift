@@ -91,31 +91,6 @@ package struct FetchedRecords: ~Copyable {
         frame = answer.intoFrame()
     }
 
-    /// Calls `body` with all whole batches as they are stored, and the offset after them.
-    ///
-    /// - Returns: nil if there are none.
-    /// - Throws: an error of `body`, or if a batch has the format of Kafka before 0.11.
-    package func withBatches<Result>(
-        _ body: (RawSpan, Offset) throws(ClientError) -> Result
-    ) throws(ClientError) -> Result? {
-        let bytes = frame.bytes.extracting(range)
-        var size = 0
-        var next = offset
-        while let header = RecordBatchHeader(bytes, at: size),
-            header.byteCount >= RecordBatchHeader.byteCount,
-            header.byteCount <= bytes.byteCount - size
-        {
-            guard header.magic == 2 else {
-                throw .refused(
-                    .unsupportedForMessageFormat,
-                    subject: "partition \(partition) of \(topic)", message: nil)
-            }
-            size += header.byteCount
-            next = header.nextOffset
-        }
-        return size == 0 ? nil : try body(bytes.extracting(0..<size), next)
-    }
-
     /// Calls `body` with each record from the requested offset on, until it returns false.
     ///
     /// Control records are left out, and with ``IsolationLevel/readCommitted`` those of aborted transactions.

@@ -1,53 +1,125 @@
-import Bytes
-import KafkaMessages
+package import Bytes
+package import KafkaMessages
 package import KafkaProtocol
 
 extension KafkaClient {
-    /// Appends batches of another cluster to a topic with `strom.mirror=true`.
+    /// Has a broker of Strom copy partitions of another cluster, and returns how far it is.
     ///
-    /// They keep their offsets. Batches that the partition has already are passed over.
+    /// It asks once, so that a broker that is down does not hold up the requests to the others.
     package func mirror(
-        _ batches: RawSpan, to partition: PartitionName
-    ) throws(ClientError) {
-        var data = ProduceRequest.TopicData.PartitionData()
-        data.index = partition.index
-        data.records = .spliced(byteCount: batches.byteCount)
-        var topicData = ProduceRequest.TopicData()
-        topicData.name = partition.topic
-        topicData.partitionData = [data]
-        var request = ProduceRequest()
-        request.acks = -1
-        request.timeoutMs = answerTimeoutMs
-        request.isMirror = true
-        request.topicData = [topicData]
-        try withLeader(
-            of: partition.index, topic: partition.topic
-        ) { broker, topic throws(ClientError) in
-            request.topicData[0].topicId = topic.topicId
-            let response = try broker.ask(request, splicing: batches, atMost: .max)
-            guard let result = response.responses.first?.partitionResponses.first else {
-                throw .malformedAnswer(address: broker.address.description, api: .produce)
+        _ order: DescribeProducersRequest.Mirror, at broker: Int32
+    ) throws(ClientError) -> DescribeProducersResponse.Mirror {
+        var request = DescribeProducersRequest()
+        request.mirror = order
+        return try using(.broker(broker)) { connection throws(ClientError) in
+            let report = try connection.ask(request).mirror
+            try check(report.errorCode, "the mirror at broker \(broker)", nil)
+            guard report.id == order.id else {
+                throw .notSupported(
+                    address: connection.address.description, api: .describeProducers)
             }
-            try check(
-                result.errorCode, "partition \(partition.index) of \(partition.topic)",
-                result.errorMessage)
+            return report
         }
     }
 
-    /// Has a mirrored partition end at `offset`, though no record before it is left.
-    package func skip(to offset: Offset, in partition: PartitionName) throws(ClientError) {
-        try mirrorEmptyBatch(at: offset.advanced(by: -1), to: partition)
-        _ = try deleteRecords(before: nil, of: partition)
+    /// Fetches the stored batches of several partitions from their leader, once and without waiting for records.
+    package func fetchBatches(
+        _ positions: [FetchedBatches.Position], maxBytes: Int, at broker: Int32
+    ) throws(ClientError) -> FetchedBatches {
+        var request = FetchRequest()
+        request.maxBytes = Int32(maxBytes)
+        for position in positions {
+            if request.topics.last?.topic != position.partition.topic {
+                var topic = FetchRequest.Topics()
+                (topic.topic, topic.topicId) = (position.partition.topic, position.topicID)
+                request.topics.append(topic)
+            }
+            var partition = FetchRequest.Topics.Partitions()
+            partition.partition = position.partition.index
+            partition.fetchOffset = position.offset.rawValue
+            partition.partitionMaxBytes = Int32(maxBytes / min(positions.count, 4))
+            request.topics[request.topics.count - 1].partitions.append(partition)
+        }
+        // Without the ids of the topics, versions that name them by ids are of no use.
+        let newest: Int16 = positions.contains(where: \.topicID.isZero) ? 12 : .max
+        return try using(.broker(broker)) { connection throws(ClientError) in
+            let answer = try connection.askKeepingFrame(request, atMost: newest)
+            try check(answer.response.errorCode, "broker \(broker)", nil)
+            return FetchedBatches(answer, to: request)
+        }
+    }
+}
+
+/// What one fetch has returned for several partitions.
+package struct FetchedBatches: ~Copyable {
+    package var frame: ByteBuffer
+    package let parts: [PartitionName: Part]
+    /// Whether no partition has a batch.
+    package let isEmpty: Bool
+
+    /// From where on a partition is fetched.
+    package struct Position: Sendable {
+        package let partition: PartitionName
+        /// Zero if the cluster has no topic ids.
+        package let topicID: Uuid
+        package let offset: Offset
+
+        package init(_ partition: PartitionName, topicID: Uuid, offset: Offset) {
+            self.partition = partition
+            self.topicID = topicID
+            self.offset = offset
+        }
     }
 
-    /// Appends a batch that takes one offset and has no record, as compaction leaves them.
-    package func mirrorEmptyBatch(at offset: Offset, to partition: PartitionName)
-        throws(ClientError)
-    {
-        var batch = RecordBatchBuilder()
-        batch.header.baseOffset = offset
-        batch.header.lastOffsetDelta = 0
-        let bytes = batch.finish()
-        try mirror(bytes.bytes, to: partition)
+    /// The answer for one partition.
+    package struct Part: Sendable {
+        package let code: ErrorCode
+        /// The place of the whole batches in ``frame``.
+        package let batches: Range<Int>
+        /// The offset of the first record of the partition.
+        package let start: Offset
+        /// The offset after the last record that consumers see.
+        package let end: Offset
+    }
+
+    fileprivate init(
+        _ answer: consuming BrokerConnection.Answer<FetchResponse>, to request: FetchRequest
+    ) {
+        let names = Dictionary(request.topics.map { ($0.topicId, $0.topic) }) { $1 }
+        var parts: [PartitionName: Part] = [:]
+        for topic in answer.response.responses {
+            let name = topic.topicId.isZero ? topic.topic : names[topic.topicId] ?? ""
+            for partition in topic.partitions {
+                parts[PartitionName(name, partition.partitionIndex)] = Part(
+                    partition, in: answer.frame.bytes)
+            }
+        }
+        self.parts = parts
+        isEmpty = parts.values.allSatisfy(\.batches.isEmpty)
+        frame = answer.intoFrame()
+    }
+}
+
+extension FetchedBatches.Part {
+    /// Leaves out a last batch that the limit of bytes has cut off.
+    fileprivate init(_ partition: FetchResponse.Responses.Partitions, in frame: RawSpan) {
+        var (code, range) = (ErrorCode(rawValue: partition.errorCode), 0..<0)
+        if case .inFrame(let records) = partition.records { range = records }
+        let bytes = frame.extracting(range)
+        var size = 0
+        while let header = RecordBatchHeader(bytes, at: size), header.magic == 2,
+            header.byteCount >= RecordBatchHeader.byteCount,
+            header.byteCount <= bytes.byteCount - size
+        {
+            size += header.byteCount
+        }
+        // Messages of Kafka before 0.11 have their format in the same byte, and can be shorter than a header.
+        if size == 0, bytes.byteCount > 16, bytes.integer(at: 16, as: Int8.self) != 2 {
+            code = .unsupportedForMessageFormat
+        }
+        self.init(
+            code: code, batches: range.prefix(size),
+            start: Offset(rawValue: partition.logStartOffset),
+            end: Offset(rawValue: partition.highWatermark))
     }
 }

@@ -8,8 +8,7 @@ extension ApiTable {
     /// Of several rights on the same type the first is the one that an API requires of each resource;
     /// ``Api/authorize(_:_:)`` says what the others are for.
     package static let answered = ApiTable([
-        Row(
-            Produce.self, needs: [.write(.topic), .write(.transactionalID), .clusterAction]),
+        Row(Produce.self, needs: [.write(.topic), .write(.transactionalID)]),
         Row(Fetch.self, needs: [.read(.topic), .clusterAction]),
         Row(ListOffsets.self, needs: [.describe(.topic), .clusterAction]),
         Row(Metadata.self, needs: [.describe(.topic), .create(.topic), .create(.cluster)]),
@@ -80,7 +79,7 @@ extension ApiTable {
         Row(Envelope.self, needs: [.clusterAction]),
         Row(FetchSnapshot.self, needs: [.clusterAction]),
         Row(DescribeCluster.self, needs: []),
-        Row(DescribeProducers.self, needs: [.read(.topic)]),
+        Row(DescribeProducers.self, needs: [.read(.topic), .clusterAction]),
         Row(BrokerRegistration.self, needs: [.clusterAction]),
         Row(BrokerHeartbeat.self, needs: [.clusterAction]),
         Row(UnregisterBroker.self, needs: [.alter(.cluster)]),

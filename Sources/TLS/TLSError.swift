@@ -1,5 +1,5 @@
 import COpenSSL
-import Configuration
+package import Configuration
 import Syscalls
 
 /// Why certificates or settings of TLS cannot be used.
@@ -55,8 +55,10 @@ extension TLSConfiguration.Source {
         if case .file(let path) = content { path } else { "FILE" }
     }
 
-    func bytes() throws(TLSError) -> [UInt8] {
+    /// Reads the file, or returns the text.
+    package func bytes() throws(TLSError) -> [UInt8] {
         switch content {
+        case .bytes(let bytes): return bytes
         case .text(let text): return Array(PEMText.withLines(text).utf8)
         case .file(let path):
             do {

@@ -11,6 +11,7 @@ extension LocalBroker {
     /// - Returns: whether the next start need not look through the logs.
     package func stop(threads: Int = 1) -> Bool {
         endUpkeep()
+        endMirrors()
         hosting.tier?.stop()
         hosting.fetchers.stop()
         syncs.stop()

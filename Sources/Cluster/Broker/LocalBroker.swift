@@ -8,7 +8,7 @@ package import Telemetry
 
 /// This broker: one per process, and as many as one likes in a simulation.
 ///
-/// All loops reach it. It reads no clock and starts no thread but those that sync and load; whoever
+/// All loops reach it. It reads no clock and starts no thread but those that sync, load and mirror; whoever
 /// runs it calls ``tick(now:wallTime:asleepMs:)`` now and then, and ``stop(threads:)`` at the end.
 ///
 /// - `LocalBroker+Start`: from what lies on the disk to a broker that leads its partitions
@@ -58,6 +58,8 @@ package final class LocalBroker: Sendable {
     let storedNodes = Lock<ClusterNodes?>(nil)
     let inSyncRequests = Lock(InSyncRequests())
     let mending = Lock(MendingCopies())
+    /// What `strom mirror` has this broker copy, by the ids of the commands.
+    let mirrors = Lock<[Uuid: MirrorJob]>([:])
     /// What goes to throttled followers.
     package let throttle = ReplicationThrottle()
     /// The bytes that producers have written.

@@ -1,30 +1,47 @@
+import Bytes
 import Configuration
 import KafkaProtocol
 import LogEngine
-package import Syscalls
+import Syscalls
 
 /// Topics that are copied from another cluster.
 ///
 /// Their records keep their offsets. So nothing else may be appended, markers of this cluster's transactions
 /// included.
 extension Replica {
-    /// Appends copies of another cluster's batches, which lie in `frame` at `range`.
+    /// Appends another cluster's batches, which lie in `frame` at `range` and were fetched from the offset `start` on.
     ///
     /// They get this leader's epoch. Offsets may be missing before them; batches that are there already are passed
-    /// over.
-    package func append(
-        mirrored frame: inout MutableRawSpan, at range: Range<Int>, now: Timestamp
-    ) throws(ReplicaError) -> AppendedBatch {
-        let (appended, loops, sync) = try state.withLock { state throws(ReplicaError) in
-            let appended = try state.append(mirrored: &frame, at: range, now: now)
-            return (
-                appended, state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest()
-            )
+    /// over. `epoch` is the one in which the fetch began: the log may have been truncated since.
+    func append(
+        mirrored frame: inout MutableRawSpan, at range: Range<Int>, from start: Offset,
+        in epoch: LeaderEpoch, now: Timestamp
+    ) throws(ReplicaError) {
+        let (loops, sync) = try state.withLock { state throws(ReplicaError) in
+            try state.checkLeading()
+            try state.check(epoch)
+            try state.append(mirrored: &frame, at: range, from: start, now: now)
+            return (state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest())
         }
         request(sync)
         tell(loops)
-        return appended
     }
+
+    /// Has a mirror end at `end`, although the other cluster has no record left before it.
+    func skip(to end: Offset, in epoch: LeaderEpoch, now: Timestamp) throws(ReplicaError) {
+        let last = end.advanced(by: -1)
+        var batch = emptyBatch(at: last)
+        var bytes = batch.mutableBytes
+        try append(mirrored: &bytes, at: 0..<bytes.byteCount, from: last, in: epoch, now: now)
+    }
+}
+
+/// A batch that takes one offset and has no record, as compaction leaves them.
+private func emptyBatch(at offset: Offset) -> ByteBuffer {
+    var batch = RecordBatchBuilder()
+    batch.header.baseOffset = offset
+    batch.header.lastOffsetDelta = 0
+    return batch.finish()
 }
 
 extension Replica.State {
@@ -33,22 +50,26 @@ extension Replica.State {
     /// A transaction has no records here, so its marker is not needed.
     func leadMirror(_ origin: AppendOrigin) throws(ReplicaError) -> AppendedBatch {
         guard origin == .coordinator else { throw .policyViolation }
-        return appended(from: highWatermark, to: highWatermark)
+        return AppendedBatch(
+            baseOffset: highWatermark, end: highWatermark, leaderEpoch: leaderEpoch,
+            logAppendTime: nil, logStartOffset: startOffset, isCommittedOnceWritten: false)
     }
 
     fileprivate mutating func append(
-        mirrored frame: inout MutableRawSpan, at range: Range<Int>, now: Timestamp
-    ) throws(ReplicaError) -> AppendedBatch {
-        try checkLeading()
+        mirrored frame: inout MutableRawSpan, at range: Range<Int>, from start: Offset,
+        now: Timestamp
+    ) throws(ReplicaError) {
         guard configuration.isMirror else { throw .policyViolation }
         guard inSync.members.count >= minInsyncReplicas else { throw .notEnoughReplicas }
         guard let log else { throw .log(.outOfService) }
-        let begin = log.endOffset
         var position = range.lowerBound
         do throws(LogError) {
             while position < range.upperBound {
                 let header = try PartitionLog.soundHeader(
                     of: frame.bytes.extracting(position..<range.upperBound), for: log.endOffset)
+                if log.endOffset == .zero, header.baseOffset > start {
+                    try begin(log, at: start, now)
+                }
                 if header.lastOffset >= log.endOffset {
                     try append(header, in: &frame, at: position, to: log, now)
                 }
@@ -59,7 +80,18 @@ extension Replica.State {
             note(error)
             throw .log(error)
         }
-        return appended(from: begin, to: log.endOffset)
+    }
+
+    /// Has an empty copy begin where the partition does, although compaction has removed the records there.
+    ///
+    /// Otherwise the offsets of groups before the first record would be out of range.
+    private mutating func begin(
+        _ log: PartitionLog, at start: Offset, _ now: Timestamp
+    ) throws(LogError) {
+        var batch = emptyBatch(at: start)
+        let header = try PartitionLog.soundHeader(of: batch.bytes, for: start)
+        var bytes = batch.mutableBytes
+        try append(header, in: &bytes, at: 0, to: log, now)
     }
 
     private mutating func append(
@@ -70,7 +102,7 @@ extension Replica.State {
             &frame, batchAt: position, baseOffset: header.baseOffset, leaderEpoch: leaderEpoch)
         var header = header
         header.leaderEpoch = leaderEpoch
-        let isFirst = log.startOffset == log.endOffset
+        let isFirst = log.endOffset == .zero
         try log.append(
             copyOf: frame.bytes.extracting(position..<position + header.byteCount),
             header: header, now: now)
@@ -78,11 +110,5 @@ extension Replica.State {
         appended.bytes += Int64(header.byteCount)
         // The other cluster has deleted what lies before.
         if isFirst { try log.raiseStart(to: header.baseOffset) }
-    }
-
-    private func appended(from base: Offset, to end: Offset) -> AppendedBatch {
-        AppendedBatch(
-            baseOffset: base, end: end, leaderEpoch: leaderEpoch, logAppendTime: nil,
-            logStartOffset: startOffset, isCommittedOnceWritten: false)
     }
 }

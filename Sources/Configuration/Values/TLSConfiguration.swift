@@ -11,6 +11,8 @@ package struct TLSConfiguration: Sendable, Equatable {
         package enum Content: Sendable, Equatable {
             case file(String)
             case text(String)
+            /// What another program has read from a file or a text.
+            case bytes([UInt8])
         }
 
         package init(_ setting: String, _ content: Content) {

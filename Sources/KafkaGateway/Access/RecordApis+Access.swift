@@ -1,3 +1,4 @@
+import Bytes
 import Cluster
 package import KafkaMessages
 import KafkaProtocol
@@ -8,14 +9,12 @@ extension Produce {
         _ request: inout ProduceRequest, _ access: Access
     ) -> Refusal<ProduceResponse>? {
         // Clients that have a transactional id write nothing outside of transactions.
-        let ofMirror = request.isMirror ? access.refusal(.cluster) : nil
         let ofProducer = request.transactionalId.flatMap { access.refusal(.transactionalID, $0) }
         let namesIDs = access.version >= 13
         let refusal: Refusal<ProduceResponse>? = access.sort(
             &request.topicData, into: \.responses
         ) { topic in
-            ofMirror ?? ofProducer
-                ?? access.refusal(namesIDs ? .id(topic.topicId) : .name(topic.name))
+            ofProducer ?? access.refusal(namesIDs ? .id(topic.topicId) : .name(topic.name))
         } answer: { topic, code in
             var answer = ProduceResponse.Responses()
             answer.name = topic.name
@@ -138,7 +137,12 @@ extension DescribeProducers {
     package static func authorize(
         _ request: inout DescribeProducersRequest, _ access: Access
     ) -> Refusal<DescribeProducersResponse>? {
-        access.sort(&request.topics, into: \.topics) { topic in
+        if !request.mirror.id.isZero, let code = access.refusal(.cluster) {
+            var response = DescribeProducersResponse()
+            response.mirror.errorCode = code.rawValue
+            return .whole(response)
+        }
+        return access.sort(&request.topics, into: \.topics) { topic in
             access.refusal(.topic, topic.name)
         } answer: { topic, code in
             var answer = DescribeProducersResponse.Topics()

@@ -10,19 +10,31 @@ package struct DescribeProducersResponse: ResponseMessage {
 
     package var throttleTimeMs: Int32 = 0
     package var topics: [Topics] = []
+    package var mirror: Mirror = Mirror()
 
     package init() {}
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         throttleTimeMs = reader.int32()
         topics = reader.structs(true, version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10000: mirror = Mirror(fieldsFrom: &reader, version: version)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.int32(throttleTimeMs)
         writer.structs(topics, true, version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !mirror.holdsDefaults {
+            writer.begin(10000, &tags)
+            mirror.encode(to: &writer, version: version)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `topics` holds.
@@ -100,6 +112,65 @@ package struct DescribeProducersResponse: ResponseMessage {
                     writer.noTags(true)
                 }
             }
+        }
+    }
+
+    /// What `mirror` holds.
+    package struct Mirror: Fields {
+        package var id: Uuid = .zero
+        package var errorCode: Int16 = 0
+        package var byteCount: Int64 = 0
+        package var partitions: [Partitions] = []
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            id = reader.uuid()
+            errorCode = reader.int16()
+            byteCount = reader.int64()
+            partitions = reader.structs(true, version)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.uuid(id)
+            writer.errorCode(errorCode)
+            writer.int64(byteCount)
+            writer.structs(partitions, true, version)
+            writer.noTags(true)
+        }
+
+        var holdsDefaults: Bool { !(!id.isZero || errorCode != 0 || byteCount != 0 || !partitions.isEmpty) }
+
+        /// What one of `partitions` holds.
+        package struct Partitions: Fields {
+            package var topicId: Uuid = .zero
+            package var partitionIndex: Int32 = 0
+            package var copiedOffset: Int64 = 0
+            package var sourceEndOffset: Int64 = -1
+            package var errorMessage: String? = nil
+
+            package init() {}
+
+            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                topicId = reader.uuid()
+                partitionIndex = reader.int32()
+                copiedOffset = reader.int64()
+                sourceEndOffset = reader.int64()
+                errorMessage = reader.optionalString(true, nullable: true)
+                reader.skipTags(true)
+            }
+
+            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                writer.uuid(topicId)
+                writer.int32(partitionIndex)
+                writer.int64(copiedOffset)
+                writer.int64(sourceEndOffset)
+                writer.optionalString(errorMessage, true, nullable: true)
+                writer.noTags(true)
+            }
+
+            var holdsDefaults: Bool { !(!topicId.isZero || partitionIndex != 0 || copiedOffset != 0 || sourceEndOffset != -1 || errorMessage != nil) }
         }
     }
 }

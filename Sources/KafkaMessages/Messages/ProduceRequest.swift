@@ -13,8 +13,6 @@ package struct ProduceRequest: RequestMessage {
     package var acks: Int16 = 0
     package var timeoutMs: Int32 = 0
     package var topicData: [TopicData] = []
-    /// In versions 9+.
-    package var isMirror: Bool = false
 
     package init() {}
 
@@ -24,15 +22,7 @@ package struct ProduceRequest: RequestMessage {
         acks = reader.int16()
         timeoutMs = reader.int32()
         topicData = reader.structs(flexible, version)
-        if flexible {
-            var tags = reader.tags()
-            while let tag = reader.next(&tags) {
-                switch tag {
-                case 10000: isMirror = reader.bool()
-                default: break
-                }
-            }
-        }
+        reader.skipTags(flexible)
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -41,14 +31,7 @@ package struct ProduceRequest: RequestMessage {
         writer.int16(acks)
         writer.int32(timeoutMs)
         writer.structs(topicData, flexible, version)
-        if flexible {
-            var tags = writer.tags()
-            if isMirror {
-                writer.begin(10000, &tags)
-                writer.bool(isMirror)
-                writer.end(&tags)
-            }
-        }
+        writer.noTags(flexible)
     }
 
     /// What one of `topicData` holds.

@@ -17,14 +17,17 @@ import Testing
         return builder.finish()
     }
 
-    @discardableResult
     private func mirror(
-        _ offsets: [Range<Int64>], to replica: Replica, _ world: BrokerWorld
-    ) throws -> AppendedBatch {
+        _ offsets: [Range<Int64>], from start: Int64? = nil, in epoch: LeaderEpoch? = nil,
+        to replica: Replica, _ world: BrokerWorld
+    ) throws {
         var bytes = ByteBuffer()
         for offsets in offsets { bytes.append(batch(offsets).bytes) }
         var frame = bytes.mutableBytes
-        return try replica.append(mirrored: &frame, at: 0..<frame.byteCount, now: world.now)
+        try replica.append(
+            mirrored: &frame, at: 0..<frame.byteCount,
+            from: Offset(rawValue: start ?? offsets[0].lowerBound),
+            in: epoch ?? replica.status.leaderEpoch, now: world.now)
     }
 
     private func world() throws -> (BrokerWorld, Replica) {
@@ -35,8 +38,8 @@ import Testing
 
     @Test func `copied records keep their offsets, also where some are missing`() throws {
         let (world, replica) = try world()
-        let first = try mirror([100..<103, 105..<107], to: replica, world)
-        #expect(first.end.rawValue == 107)
+        try mirror([100..<103, 105..<107], to: replica, world)
+        #expect(replica.status.endOffset.rawValue == 107)
         #expect(replica.status.startOffset.rawValue == 100)
         try world.restart()
         let reopened = try world.replica("t")
@@ -47,8 +50,7 @@ import Testing
     @Test func `what is sent twice is there once`() throws {
         let (world, replica) = try world()
         try mirror([0..<3, 3..<5], to: replica, world)
-        let again = try mirror([0..<3, 3..<5, 5..<6], to: replica, world)
-        #expect(again.end.rawValue == 6)
+        try mirror([0..<3, 3..<5, 5..<6], to: replica, world)
         world.settle()
         #expect(try world.values(in: replica) == (0..<6).map { "\($0)" })
     }
@@ -59,6 +61,28 @@ import Testing
         try world.create("own")
         let own = try world.replica("own")
         #expect(throws: ReplicaError.policyViolation) { try mirror([0..<1], to: own, world) }
+        #expect(replica.status.endOffset == .zero)
+    }
+
+    @Test func `a copy begins where the partition does, before its first record`() throws {
+        let (world, replica) = try world()
+        try mirror([50..<52], from: 7, to: replica, world)
+        #expect(replica.status.startOffset.rawValue == 7)
+        #expect(replica.status.endOffset.rawValue == 52)
+    }
+
+    @Test func `a copy of a partition without records ends where that does`() throws {
+        let (world, replica) = try world()
+        try replica.skip(to: Offset(rawValue: 30), in: replica.status.leaderEpoch, now: world.now)
+        #expect(replica.status.endOffset.rawValue == 30)
+    }
+
+    @Test func `what an earlier leader has fetched is not appended`() throws {
+        let (world, first) = try world()
+        let epoch = first.status.leaderEpoch
+        try world.restart()
+        let replica = try world.replica("t")
+        #expect(throws: ReplicaError.self) { try mirror([9..<10], in: epoch, to: replica, world) }
         #expect(replica.status.endOffset == .zero)
     }
 }

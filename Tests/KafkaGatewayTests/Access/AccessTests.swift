@@ -1,3 +1,4 @@
+import Bytes
 import KafkaMessages
 import KafkaProtocol
 import Security
@@ -51,6 +52,21 @@ import Testing
         }
         let codes = try sample.codes(world, world.login("alice"))
         #expect(codes.isDisjoint(with: Self.refusals), "\(codes)")
+    }
+
+    @Test func `only the cluster's identity has a broker copy another cluster`() throws {
+        let world = try ApiWorld.withAuthorizer()
+        let alice = world.login("alice")
+        func code() throws -> Int16 {
+            try world.ask(DescribeProducers.self, on: alice) {
+                $0.mirror.id = Uuid(high: 1, low: 1)
+            }
+            .mirror.errorCode
+        }
+        try world.allow("alice", .read(.topic), .alter(.cluster), on: "*")
+        #expect(try code() == 31)
+        try world.allow("alice", .clusterAction, on: "*")
+        #expect(try code() == 0)
     }
 
     @Test func `a change of the ACLs counts at once`() throws {

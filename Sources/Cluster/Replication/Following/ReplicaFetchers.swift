@@ -114,7 +114,7 @@ final class ReplicaFetchers: Sendable {
 
 extension PartitionKey {
     /// Which of so many fetchers has the partition: partitions of a topic take turns.
-    fileprivate func share(of count: Int) -> Int {
+    func share(of count: Int) -> Int {
         Int((topic.low &+ UInt64(partition)) % UInt64(count))
     }
 }

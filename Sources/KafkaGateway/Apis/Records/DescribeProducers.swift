@@ -1,3 +1,4 @@
+import Bytes
 import Cluster
 package import KafkaMessages
 package import KafkaProtocol
@@ -7,6 +8,8 @@ import Syscalls
 /// is open there since when (KIP-664).
 ///
 /// Followers answer too: `kafka-transactions find-hanging` asks a broker about all its replicas.
+///
+/// With a tagged field, `strom mirror` has the broker copy another cluster (decision 9).
 package enum DescribeProducers: Api {
     package static let key = ApiKey.describeProducers
     package static let versions: ClosedRange<Int16> = 0...0
@@ -18,6 +21,7 @@ package enum DescribeProducers: Api {
         in context: RequestContext
     ) -> Outcome {
         var response = DescribeProducersResponse()
+        if !request.mirror.id.isZero { response.mirror = context.broker.mirror(request.mirror) }
         var told = 0
         for asked in request.topics {
             var topic = DescribeProducersResponse.Topics()

@@ -30,9 +30,6 @@ package enum Produce: Api {
         guard context.hasRoom(for: count, each: 800) else { return .close }
         do throws(ProduceRefusal) {
             guard -1...1 ~= request.acks else { throw ProduceRefusal(.invalidRequiredAcks) }
-            guard !request.isMirror else {
-                return append(request, on: .mirrored, frame: &frame, in: context)
-            }
             guard let producer = try transactionalProducer(of: request, frame.bytes, context)
             else { return append(request, on: .plain, frame: &frame, in: context) }
             return begin(request, by: producer, frame: &frame, in: context)
@@ -60,8 +57,6 @@ package enum Produce: Api {
     enum Terms {
         case plain
         case refused(ProduceRefusal)
-        /// The batches keep the offsets that they have in another cluster.
-        case mirrored
         /// In the order of the request's partitions.
         case each([BatchTerms])
 
@@ -69,7 +64,6 @@ package enum Produce: Api {
             switch self {
             case .plain: .plain
             case .refused(let refusal): .refused(refusal)
-            case .mirrored: .mirrored
             case .each(let terms): terms[number]
             }
         }
@@ -79,7 +73,6 @@ package enum Produce: Api {
     enum BatchTerms {
         case plain
         case inTransaction(TransactionalAppend)
-        case mirrored
         case refused(ProduceRefusal)
 
         /// What the log must still find valid when the batch is appended.

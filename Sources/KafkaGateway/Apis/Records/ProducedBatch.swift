@@ -18,14 +18,6 @@ enum ProducedBatch {
         guard case .inFrame(let range) = records else {
             throw ProduceRefusal(RecordBatchError.missing)
         }
-        if case .mirrored = terms {
-            do throws(ReplicaError) {
-                return try replica.append(
-                    mirrored: &frame, at: range, now: context.loop.wallTime)
-            } catch {
-                throw ProduceRefusal(error)
-            }
-        }
         var rules = BatchRules(replica.configuration, version: context.version)
         let memory = context.loop.memory
         rules.expansionLimit = memory.largestExpansion

@@ -1,74 +1,80 @@
 import Bytes
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import Syscalls
 import Telemetry
 
 /// What the threads of `strom mirror` tell each other.
 final class MirrorBoard: Sendable {
+    typealias Topic = DescribeProducersRequest.Mirror.Topics
+    typealias Report = DescribeProducersResponse.Mirror
+
     private let state = Lock(State())
 
     private struct State {
-        var partitions: [PartitionName] = []
-        var places: [PartitionName: Place] = [:]
+        var topics: [Topic] = []
+        /// By the id of the copy and the partition; they stay while no leader reports.
+        var places: [Uuid: [Int32: Place]] = [:]
         var ids: [String: Uuid] = [:]
         var byteCount: Int64 = 0
         var isStopped = false
         var lastReport: (byteCount: Int64, left: Int64, time: Instant) = (0, 0, .now())
+
+        var partitionCount: Int { topics.reduce(0) { $0 + Int($1.partitionCount) } }
+        var current: [Place] { places.values.flatMap(\.values).filter(\.isCurrent) }
     }
 
     /// How far a partition is copied.
     struct Place: Equatable {
-        /// The next offset to copy.
+        /// The offset after the committed records of the copy.
         var next: Offset
-        /// The end of the partition in the other cluster, when it was looked at last.
+        /// The end of the partition in the other cluster, when its leader looked last.
         var end: Offset
+        /// Whether the last reports had it.
+        var isCurrent = true
     }
 
     // MARK: Partitions
 
-    /// Every `count`-th partition from a number on.
-    func partitions(share number: Int, of count: Int) -> [PartitionName] {
+    var topics: [Topic] { state.withLock { $0.topics } }
+
+    /// Says what is copied from now on.
+    func copy(_ topics: [Topic]) {
         state.withLock { state in
-            state.partitions.enumerated().filter { $0.offset % count == number }.map(\.element)
-        }
-    }
-
-    /// Says what is copied from now on; `ids` are those of the topics in the other cluster.
-    func copy(_ partitions: [PartitionName], ids: [String: Uuid] = [:]) {
-        state.withLock { state in
-            // A partition that was left out for a while may have another copy now.
-            let kept = Set(state.partitions).intersection(partitions)
-            state.places = state.places.filter { kept.contains($0.key) }
-            state.partitions = partitions
-            state.ids = ids
-        }
-    }
-
-    /// The id that a copied topic has in the other cluster.
-    func id(of topic: String) -> Uuid? { state.withLock { $0.ids[topic] } }
-
-    subscript(partition: PartitionName) -> Place? { state.withLock { $0.places[partition] } }
-
-    func note(_ place: Place, of partition: PartitionName, copied byteCount: Int) {
-        state.withLock { state in
-            state.places[partition] = place
-            state.byteCount += Int64(byteCount)
-        }
-    }
-
-    /// Has a partition's place be looked up again.
-    func forget(_ partition: PartitionName) {
-        state.withLock { $0.places[partition] = nil }
-    }
-
-    /// Whether every partition was copied to its end.
-    var isCaughtUp: Bool {
-        state.withLock { state in
-            state.partitions.allSatisfy { partition in
-                state.places[partition].map { $0.next >= $0.end } ?? false
+            state.topics = topics
+            state.ids = Dictionary(topics.map { ($0.name, $0.topicId) }) { $1 }
+            state.places = Dictionary(topics.map { ($0.topicId, state.places[$0.topicId] ?? [:]) })
+            {
+                $1
             }
         }
+    }
+
+    subscript(partition: PartitionName) -> Place? {
+        state.withLock { state in
+            state.ids[partition.topic].flatMap { state.places[$0]?[partition.index] }
+        }
+    }
+
+    /// Takes the reports of all brokers that have answered.
+    func note(_ reports: [Report]) {
+        state.withLock { state in
+            state.byteCount += reports.reduce(0) { $0 + $1.byteCount }
+            state.places = state.places.mapValues { places in
+                places.mapValues { Place(next: $0.next, end: $0.end, isCurrent: false) }
+            }
+            for entry in reports.flatMap(\.partitions) where entry.sourceEndOffset >= 0 {
+                state.places[entry.topicId]?[entry.partitionIndex] = Place(
+                    next: Offset(rawValue: entry.copiedOffset),
+                    end: Offset(rawValue: entry.sourceEndOffset))
+            }
+        }
+    }
+
+    /// Whether every partition is copied to its end.
+    var isCaughtUp: Bool {
+        state.withLock { $0.current.count { $0.next >= $0.end } == $0.partitionCount }
     }
 
     // MARK: The end
@@ -83,16 +89,16 @@ final class MirrorBoard: Sendable {
     func progress() -> MirrorProgress {
         state.withLock { state in
             let now = Instant.now()
-            let left = state.places.values.reduce(Int64(0)) {
+            let left = state.current.reduce(Int64(0)) {
                 $0 + max(0, $1.end.rawValue - $1.next.rawValue)
             }
             let last = state.lastReport
             state.lastReport = (state.byteCount, left, now)
             return MirrorProgress(
-                partitions: state.partitions.count, byteCount: state.byteCount, recordsLeft: left,
+                partitions: state.partitionCount, byteCount: state.byteCount, recordsLeft: left,
                 newBytes: state.byteCount - last.byteCount, fewerLeft: last.left - left,
                 milliseconds: max(1, now.milliseconds(since: last.time)),
-                waiting: state.partitions.count { state.places[$0] == nil })
+                waiting: state.partitionCount - state.current.count)
         }
     }
 }

@@ -15,7 +15,8 @@ struct MirrorRun: ParsableCommand {
             can be read, but only `strom mirror` writes to them until
             `strom mirror finish`.
 
-            It can be stopped at any time, and goes on where it was.
+            The brokers fetch the records themselves, so they must reach the other
+            cluster. It can be stopped at any time, and goes on where it was.
 
             EXAMPLES
               strom mirror --from kafka.example.org:9092
@@ -30,7 +31,7 @@ struct MirrorRun: ParsableCommand {
         transform: ByteCount.rate)
     var rate: Int?
 
-    @Option(help: "How many partitions are copied at the same time.")
+    @Option(help: "How many connections each broker opens to a broker of the other cluster.")
     var connections = 4
 
     @Flag(help: "End when everything is copied.")
@@ -56,22 +57,22 @@ struct MirrorRun: ParsableCommand {
         let follower = MirroredCluster(
             mirror, from: source.client(), to: try options.client(), board: board)
         try follower.update()
-        let threads = try (0..<connections).map { number in
-            try Thread.start(name: "strom-mirror-\(number)") { [connections, rate] in
-                let pace = rate.map { Pace(bytesPerSecond: Double($0) / Double(connections)) }
-                MirrorCopier(from: source.client(), to: target.client(), board: board, pace: pace)
-                    .run(share: number, of: connections)
-            }
+        let thread = try Thread.start(name: "strom-mirror") { [connections, rate] in
+            MirrorLeaders(
+                of: target.client(), from: source, board: board, connections: connections,
+                rate: rate
+            ).run()
         }
         let signal = try watch(follower, board, signals)
+        let progress = board.progress()
         board.stop()
-        for thread in threads { thread.join() }
+        thread.join()
         if let signal { Process.end(128 + signal) }
         try follower.update()
         guard follower.leftOut.isEmpty else {
             throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
         }
-        try report(board)
+        try report(progress)
     }
 
     /// Reports the progress until a signal comes, or everything is copied.
@@ -87,7 +88,7 @@ struct MirrorRun: ParsableCommand {
             if untilCaughtUp, board.isCaughtUp { return nil }
             guard Instant.now().milliseconds(since: lastReport) >= Self.reportMs else { continue }
             lastReport = .now()
-            try report(board)
+            try report(board.progress())
             do {
                 try follower.update()
             } catch let error as ClientError {
@@ -96,8 +97,7 @@ struct MirrorRun: ParsableCommand {
         }
     }
 
-    private func report(_ board: MirrorBoard) throws {
-        let progress = board.progress()
+    private func report(_ progress: MirrorProgress) throws {
         try options.json ? Output.print(progress.json) : Output.print([progress.line])
     }
 }

@@ -28,8 +28,7 @@ final class MirroredCluster {
 
     /// Copies what has changed.
     func update() throws {
-        let partitions = try topics.update(options, tell)
-        board.copy(partitions, ids: topics.ids)
+        board.copy(try topics.update(options, tell))
         copyGroups()
         attempt("ACLs") { () throws(ClientError) in
             let present = Set(try target.acls(matching: .init()))

@@ -8,8 +8,6 @@ import Syscalls
 struct MirroredTopics {
     private let source: KafkaClient
     private let target: KafkaClient
-    /// The ids that the topics of the last update have in the other cluster.
-    private(set) var ids: [String: Uuid] = [:]
     /// The topics that should be copied, and were not at the last update.
     private(set) var leftOut: [String] = []
     /// When the settings of a topic were compared last.
@@ -22,18 +20,20 @@ struct MirroredTopics {
         self.target = target
     }
 
-    /// - Returns: the partitions to copy.
+    /// - Returns: the topics to copy.
     mutating func update(
         _ options: MirrorOptions, _ tell: (String) -> Void
-    ) throws(ClientError) -> [PartitionName] {
+    ) throws(ClientError) -> [MirrorBoard.Topic] {
         let present = try target.topicsByName()
         let originals = try source.topicsByName()
         var leftOut = options.topics.filter { originals[$0] == nil && options.includes($0) }
         for name in leftOut { tell("the other cluster has no topic \(name)") }
-        var (partitions, ids) = ([PartitionName](), [String: Uuid]())
+        var copies: [MirrorBoard.Topic] = []
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where topic.errorCode == 0 && !topic.isInternal && options.includes(name) {
             let count = Int32(topic.partitions.count)
+            var entry = MirrorBoard.Topic()
+            (entry.name, entry.originalId, entry.partitionCount) = (name, topic.topicId, count)
             if let copy = present[name] {
                 guard let mark = try MirrorMark(of: name, in: target) else {
                     tell("topic \(name) exists, and is no copy; --exclude \(name) leaves it out")
@@ -49,22 +49,18 @@ struct MirroredTopics {
                 if copy.partitions.count < count {
                     try target.addPartitions(to: name, count: count)
                 }
-            } else if self.ids[name] != nil {
-                // The copiers forget how far the deleted copy was; the next update creates it.
-                leftOut.append(name)
-                continue
+                entry.topicId = copy.topicId
             } else {
                 let configs = try MirroredSettings(of: name, in: source, tell).own
-                _ = try target.createTopic(
+                entry.topicId = try target.createTopic(
                     name, partitions: count, configs: MirrorMark.configs(topic.topicId) + configs)
                 compared[name] = nil
             }
             try followSettings(of: name, tell)
-            ids[name] = topic.topicId
-            partitions += topic.partitions.map { PartitionName(name, $0.partitionIndex) }
+            copies.append(entry)
         }
-        (self.ids, self.leftOut) = (ids, leftOut)
-        return partitions.sorted()
+        self.leftOut = leftOut
+        return copies
     }
 
     private mutating func followSettings(of name: String, _ tell: (String) -> Void)

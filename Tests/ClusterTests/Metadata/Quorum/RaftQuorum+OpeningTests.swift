@@ -3,6 +3,7 @@ import KafkaProtocol
 import LogEngine
 import Raft
 import Simulation
+import Syscalls
 import Testing
 
 @testable import Cluster

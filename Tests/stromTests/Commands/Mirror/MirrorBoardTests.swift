@@ -1,4 +1,6 @@
+import Bytes
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import Telemetry
 import Testing
@@ -6,22 +8,31 @@ import Testing
 @testable import strom
 
 @Suite struct MirrorBoardTests {
-    @Test func `partitions are shared among threads, and all must come to their end`() {
-        let board = MirrorBoard()
-        let partitions = (0..<5 as Range<Int32>).map { PartitionName("t", $0) }
-        board.copy(partitions)
-        let shares = (0..<2).map { board.partitions(share: $0, of: 2) }
-        #expect(shares.map(\.count) == [3, 2])
-        #expect(Set(shares.joined()) == Set(partitions))
-        for partition in partitions {
-            #expect(!board.isCaughtUp)
-            board.note(place(7, of: 7), of: partition, copied: 10)
-        }
-        #expect(board.isCaughtUp)
-        board.note(place(7, of: 9), of: partitions[0], copied: 0)
+    private let board = MirrorBoard()
+
+    init() { board.copy([topic(1)]) }
+
+    @Test func `all partitions must come to their end`() {
+        board.note([report(0, 7, of: 7)])
+        #expect(!board.isCaughtUp && board.progress().waiting == 1)
+        board.note([report(0, 7, of: 7), report(1, 7, of: 9)])
+        #expect(!board.isCaughtUp && board.progress().recordsLeft == 2)
+        board.note([report(0, 7, of: 7), report(1, 9, of: 9)])
+        #expect(board.isCaughtUp && board.progress().byteCount == 50)
+    }
+
+    @Test func `a partition without a leader waits, and keeps its place for groups`() {
+        board.note([report(0, 7, of: 7), report(1, 9, of: 9)])
+        board.note([report(0, 7, of: 7), report(1, 9, of: -1)])
         #expect(!board.isCaughtUp)
-        #expect(board.progress().recordsLeft == 2)
-        #expect(board.progress().byteCount == 50)
+        #expect(board[PartitionName("t", 1)]?.next == Offset(rawValue: 9))
+    }
+
+    @Test func `a copy that is made anew begins without places`() {
+        board.note([report(0, 7, of: 7)])
+        board.copy([topic(2)])
+        board.note([report(0, 7, of: 7)])
+        #expect(board[PartitionName("t", 0)] == nil)
     }
 
     @Test func `the progress says what is left`() {
@@ -37,7 +48,18 @@ import Testing
         )
     }
 
-    private func place(_ next: Int64, of end: Int64) -> MirrorBoard.Place {
-        .init(next: Offset(rawValue: next), end: Offset(rawValue: end))
+    private func topic(_ id: UInt64) -> MirrorBoard.Topic {
+        var topic = MirrorBoard.Topic()
+        (topic.name, topic.topicId, topic.partitionCount) = ("t", Uuid(high: 0, low: id), 2)
+        return topic
+    }
+
+    private func report(_ index: Int32, _ copied: Int64, of end: Int64) -> MirrorBoard.Report {
+        var entry = MirrorBoard.Report.Partitions()
+        (entry.topicId, entry.partitionIndex) = (topic(1).topicId, index)
+        (entry.copiedOffset, entry.sourceEndOffset) = (copied, end)
+        var report = MirrorBoard.Report()
+        (report.partitions, report.byteCount) = ([entry], 10)
+        return report
     }
 }

@@ -1,0 +1,87 @@
+package import Configuration
+import KafkaClient
+package import KafkaMessages
+package import Security
+package import TLS
+
+/// How a broker reaches the cluster that it copies.
+///
+/// `strom mirror` sends keys, certificates and tokens themselves. So no request makes a broker read a file or ask an
+/// identity provider.
+package typealias MirrorSource = DescribeProducersRequest.Mirror.Source
+
+extension MirrorSource {
+    /// How the broker logs in; nil if it does not.
+    package var login: ClientLogin? {
+        get {
+            guard let mechanism = SaslMechanism(rawValue: mechanism) else { return nil }
+            var login = ClientLogin(mechanism, user: user, password: password)
+            login.extensions = Dictionary(extensions.map { ($0.name, $0.value) }) { $1 }
+            return login
+        }
+        set {
+            mechanism = newValue?.mechanism.rawValue ?? ""
+            (user, password) = (newValue?.user ?? "", newValue?.password ?? "")
+            extensions = (newValue?.extensions ?? [:]).map { name, value in
+                var entry = Extensions()
+                (entry.name, entry.value) = (name, value)
+                return entry
+            }
+        }
+    }
+
+    /// Has the broker use TLS; this reads the files.
+    package mutating func encrypt(with configuration: TLSConfiguration) throws(TLSError) {
+        tls.oldestVersion = Int16(configuration.versions.lowerBound)
+        tls.newestVersion = Int16(configuration.versions.upperBound)
+        tls.cipherSuites = configuration.cipherSuites
+        (tls.checksHost, tls.checksServer) = (configuration.checksHost, configuration.checksServer)
+        tls.key = try configuration.key?.bytes() ?? []
+        tls.certificates = try configuration.certificates?.bytes() ?? []
+        (tls.keyPassword, tls.trustPassword) = (
+            configuration.keyPassword, configuration.trustPassword
+        )
+        tls.trusted = try configuration.trusted.map { source throws(TLSError) in
+            var entry = Tls.Trusted()
+            entry.content = try source.bytes()
+            return entry
+        }
+    }
+
+    /// What ``encrypt(with:)`` was given; nil without TLS.
+    var encryption: TLSConfiguration? {
+        guard tls.newestVersion != 0 else { return nil }
+        func source(_ bytes: [UInt8]) -> TLSConfiguration.Source? {
+            bytes.isEmpty ? nil : .init("--from-config", .bytes(bytes))
+        }
+        var configuration = TLSConfiguration()
+        let newest = tls.newestVersion > 12 ? 13 : 12
+        configuration.versions = (tls.oldestVersion > 12 ? newest : 12)...newest
+        configuration.cipherSuites = tls.cipherSuites
+        (configuration.checksHost, configuration.checksServer) = (tls.checksHost, tls.checksServer)
+        (configuration.key, configuration.certificates) = (
+            source(tls.key), source(tls.certificates)
+        )
+        (configuration.keyPassword, configuration.trustPassword) = (
+            tls.keyPassword, tls.trustPassword
+        )
+        configuration.trusted = tls.trusted.compactMap { source($0.content) }
+        return configuration
+    }
+
+    /// Makes a client; `token` returns the newest token for OAUTHBEARER.
+    func client(token: @escaping @Sendable () -> String) throws(ClientError) -> KafkaClient {
+        var security = ClientSecurity()
+        do throws(TLSError) {
+            if let encryption { security.tls = try TLSContext(encryption, for: .client) }
+        } catch {
+            throw .notSecure(address: brokers, reason: error.sentence, nil)
+        }
+        let identity = ClientIdentity(
+            id: String(clientId.prefix(255)), software: softwareName, version: softwareVersion,
+            login: login, token: login?.mechanism == .oauthBearer ? token : nil)
+        return KafkaClient(
+            bootstrap: try BootstrapAddress.parse(brokers), identity: identity, security: security,
+            timeoutMs: max(1, timeoutMs))
+    }
+}

@@ -1,0 +1,86 @@
+import Bytes
+import Cluster
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import Syscalls
+
+/// Tells all brokers again and again what to copy, and notes how far they are.
+///
+/// A broker copies the partitions that it leads. It ends when its lease does, so a command that is killed leaves
+/// nothing running.
+final class MirrorLeaders {
+    private let target: KafkaClient
+    private let source: ClusterAccess
+    private let board: MirrorBoard
+    /// Bytes per second for all brokers together.
+    private let rate: Int?
+    private var order = DescribeProducersRequest.Mirror()
+    private var brokers: [Int32] = []
+    /// How many brokers had records to copy in the last round; nil before the first.
+    private var busy: Int?
+    /// What went wrong in the last round, and is not said again.
+    private var troubles: Set<String> = []
+
+    private static let roundMs = 200
+
+    init(
+        of target: KafkaClient, from source: ClusterAccess, board: MirrorBoard, connections: Int,
+        rate: Int?
+    ) {
+        self.target = target
+        self.source = source
+        self.board = board
+        self.rate = rate
+        var random = SystemRandomNumberGenerator()
+        order.id = .random(using: &random)
+        order.connections = Int32(connections)
+        order.leaseMs = max(source.timeoutMs, 10_000)
+    }
+
+    /// Renews the orders until the board says stop, and then ends them.
+    func run() {
+        while !board.isStopped {
+            round()
+            Thread.sleep(milliseconds: Self.roundMs)
+        }
+        (order.leaseMs, order.topics, order.source) = (0, [], MirrorSource())
+        for broker in brokers { _ = try? target.mirror(order, at: broker) }
+    }
+
+    private func round() {
+        var (reports, found) = ([MirrorBoard.Report](), [String]())
+        do throws(ClientError) {
+            brokers = try target.metadata(of: []).brokers.map(\.nodeId)
+            order.source = try source.forBrokers()
+            order.topics = board.topics
+            order.bytesPerSecond =
+                rate.map { Int64(max(1, $0 / max(1, busy ?? brokers.count))) } ?? -1
+            reports = brokers.compactMap { report(of: $0, noting: &found) }
+        } catch {
+            found.append(error.message)
+        }
+        board.note(reports)
+        busy = reports.count { report in
+            report.partitions.isEmpty && busy == nil
+                || report.partitions.contains { $0.copiedOffset < $0.sourceEndOffset }
+        }
+        for trouble in Set(found).subtracting(troubles).sorted() {
+            Notice.print("\(trouble); trying again")
+        }
+        troubles = Set(found)
+    }
+
+    private func report(of broker: Int32, noting troubles: inout [String]) -> MirrorBoard.Report? {
+        do throws(ClientError) {
+            let report = try target.mirror(order, at: broker)
+            troubles += report.partitions.compactMap(\.errorMessage).map {
+                "broker \(broker) cannot copy: \($0)"
+            }
+            return report
+        } catch {
+            troubles.append(error.message)
+            return nil
+        }
+    }
+}

@@ -1,0 +1,32 @@
+import Configuration
+import KafkaMessages
+import Security
+import Testing
+
+@testable import Cluster
+
+@Suite struct MirrorSourceTests {
+    @Test func `a broker gets the login of the command`() {
+        var source = MirrorSource()
+        #expect(source.login == nil && source.encryption == nil)
+        let login = ClientLogin(token: "secret", extensions: ["cluster": "a"])
+        source.login = login
+        #expect(source.login == login)
+    }
+
+    @Test func `a broker gets certificates, and no path to read`() throws {
+        var given = TLSConfiguration()
+        given.trusted = [.init("ssl.ca.location", .bytes([1, 2]))]
+        (given.versions, given.checksHost, given.trustPassword) = (13...13, false, "open")
+        var source = MirrorSource()
+        try source.encrypt(with: given)
+        given.trusted = [.init("--from-config", .bytes([1, 2]))]
+        #expect(source.encryption == given)
+    }
+
+    @Test func `versions of TLS that contradict each other give a range`() {
+        var source = MirrorSource()
+        (source.tls.oldestVersion, source.tls.newestVersion) = (99, -4)
+        #expect(source.encryption?.versions == 12...12)
+    }
+}

@@ -1,0 +1,94 @@
+"""The leaders of the copy fetch the records."""
+
+import json
+import pathlib
+import signal
+import subprocess
+import time
+from contextlib import contextmanager
+
+from lib.cluster import Cluster, until
+from lib.strom import Broker, binary
+from mirror.changes import catch_up, edges, pair, strom, write
+
+
+@contextmanager
+def mirroring(source, target, *options):
+    with subprocess.Popen([binary(), "mirror", "--from", source, "-b", target, "--json", *options],
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as running:
+        try:
+            yield running
+        finally:
+            running.kill()
+
+
+def fill(source, count):
+    strom("perf", "produce", "t", "--count", str(count), "--size", "1000", to=source)
+
+
+def copiers(broker):
+    names = []
+    for task in pathlib.Path(f"/proc/{broker.pid}/task").iterdir():
+        try:
+            names.append((task / "comm").read_text())
+        except OSError:
+            continue
+    return sum(name.startswith("strom-mirror") for name in names)
+
+
+def records(cluster):
+    return sorted(strom("consume", "t", "--from", "beginning", "--to", "end", "--json", to=cluster).splitlines())
+
+
+def without_the_command():
+    """Records arrive while the command stands still; the copying ends with the command, or with its lease."""
+    with Broker() as source, Broker() as target:
+        strom("topic", "create", "t", to=source.bootstrap)
+        for number in (signal.SIGTERM, signal.SIGKILL):
+            with mirroring(source.bootstrap, target.bootstrap, "--timeout", "10") as running:
+                until(lambda: copiers(target) == 4, "the copiers")
+                running.send_signal(signal.SIGSTOP)
+                write(source.bootstrap, 3)
+                until(lambda: edges(target.bootstrap) == edges(source.bootstrap), "the records", 5)
+                running.send_signal(signal.SIGCONT)
+                running.send_signal(number)
+                until(lambda: copiers(target) == 0, "the end of the copiers", 3 if number == signal.SIGTERM else 15)
+
+
+def at_a_rate():
+    """The leaders keep the rate."""
+    with pair() as (source, target):
+        fill(source, 8000)
+        begun = time.monotonic()
+        told = json.loads(catch_up(source, target, "--rate", "2MB", "--json").splitlines()[-1])
+        assert told["copiedBytes"] > 8_000_000 and time.monotonic() - begun > 2.4, told
+
+
+def while_brokers_die():
+    """New leaders of both clusters go on where the copy ends."""
+    settings = ["default.replication.factor=3"]
+    with Cluster.joined(3, settings) as source, Cluster.joined(3, settings) as target:
+        strom("topic", "create", "t", "--partitions", "6", to=source.bootstrap)
+        fill(source.bootstrap, 12_000)
+        with mirroring(source.bootstrap, target.bootstrap, "--rate", "2MB", "--until-caught-up") as running:
+            for cluster in (target, source):
+                time.sleep(1.5)
+                cluster.nodes[1].end_only(signal.SIGKILL)
+            assert running.wait(90) == 0, running.stderr.read()
+        assert records(target.bootstrap) == records(source.bootstrap)
+
+
+def refused_by_the_source():
+    """The command says why a broker cannot copy."""
+    with pair() as (source, target):
+        write(source, 3)
+        catch_up(source, target)
+        strom("config", "set", "--topic", "t", "strom.mirror=false", to=target)
+        write(target, 1)
+        strom("config", "set", "--topic", "t", "strom.mirror=true", to=target)
+        with mirroring(source, target) as running:
+            told = running.stderr.readline()
+            assert "broker 1 cannot copy" in told and "more records" in told, told
+
+
+CASES = [without_the_command, at_a_rate, while_brokers_die, refused_by_the_source]
