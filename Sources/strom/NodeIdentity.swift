@@ -32,14 +32,20 @@ enum NodeIdentity {
             given.adopt(clusterID: cluster.id)
             if !given.namesNode { given.adopt(nodeID: (cluster.nodes.max() ?? 0) + 1) }
         } catch {
-            let isDenied =
-                if case .refused(.clusterAuthorizationFailed, _, _) = error { true } else { false }
-            throw Failure(
-                "cannot join the cluster: \(error.message)",
-                advice: isDenied
-                    ? "Add the principal with which this node connects to super.users on all nodes: "
-                        + "User:ANONYMOUS if the listener has no login."
-                    : "--join takes the address of a running broker of the cluster.")
+            throw Failure("cannot join the cluster: \(error.message)", advice: advice(for: error))
+        }
+    }
+
+    private static func advice(for error: ClientError) -> String {
+        switch error {
+        case .refused(.clusterAuthorizationFailed, _, _):
+            "Add the principal with which this node connects to super.users on all nodes: "
+                + "User:ANONYMOUS if the listener has no login."
+        case .loginFailed:
+            "Check sasl.mechanism.inter.broker.protocol, and the user and password in the "
+                + "listener's sasl.jaas.config."
+        case .notSecure: "Check the listener's protocol and its ssl.* settings on both nodes."
+        default: "--join takes the address of a running broker of the cluster."
         }
     }
 

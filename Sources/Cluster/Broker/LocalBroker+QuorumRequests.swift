@@ -74,7 +74,9 @@ extension LocalBroker {
         let isRunning = quorum.state.withLock { state in
             voter == state.node.local.key || state.node.liveFollowers.contains(voter)
         }
-        let isShrinking = isRunning && quorum.view.voterCount <= QuorumGrowth.size
+        let isShrinking =
+            isRunning && configuration.quorum.voters.isEmpty
+            && quorum.view.voterCount <= QuorumGrowth.size
         if isShrinking { setGrowth(false) }
         pass(request) { [weak self] _, response in
             if isShrinking, response.errorCode != 0 { self?.setGrowth(nil) }

@@ -107,15 +107,22 @@ extension ClusterOverview {
         let partitions =
             node.solePartitions == 0
             ? "" : ", and \(Count.of(node.solePartitions, "partition")) with it"
+        let sentence = "node \(node.id) is down\(partitions)"
+        let restart = "Start it again with the options and the data directory that it had."
+        guard !hasNamedVoters || node.isVoter != true else {
+            return ClusterProblem(
+                node: node.id, sentence: sentence,
+                advice: "\(restart) If its disk is lost, start it with an empty one.")
+        }
         var steps: [String] = []
         if node.isVoter == true { steps.append("strom cluster remove-voter \(node.id)\(options)") }
         if node.isBroker { steps.append("strom cluster unregister \(node.id)\(options)") }
         return ClusterProblem(
-            node: node.id, sentence: "node \(node.id) is down\(partitions)",
+            node: node.id, sentence: sentence,
             advice: node.isVoter == false
                 ? "If `strom cluster recover` took its vote, let it --join with an empty data directory and "
                     + "node.id=\(node.id). Otherwise start it again as it was."
-                : "Start it again with the options and the data directory that it had.",
+                : restart,
             commands: leader == nil || steps.isEmpty
                 ? []
                 : [
@@ -151,15 +158,17 @@ extension ClusterOverview {
         return ClusterProblem(
             node: nil, sentence: "there are two voters, and both must run",
             advice: "Three voters allow one to fail.",
-            commands: [
-                candidate.map {
-                    .init(
-                        purpose: "add the third",
-                        line: "strom cluster add-voter \($0.id)\(options)")
-                }
-                    ?? .init(
-                        purpose: "on a third machine, start a node",
-                        line: "strom serve --join \(address)")
-            ])
+            commands: hasNamedVoters
+                ? []
+                : [
+                    candidate.map {
+                        .init(
+                            purpose: "add the third",
+                            line: "strom cluster add-voter \($0.id)\(options)")
+                    }
+                        ?? .init(
+                            purpose: "on a third machine, start a node",
+                            line: "strom serve --join \(address)")
+                ])
     }
 }

@@ -27,6 +27,8 @@ struct ClusterOverview {
     let singleTopics: [String]
     /// The brokers that clients can use.
     let usableBrokers: Int
+    /// Whether `controller.quorum.voters` names the voters, so that no command changes them.
+    var hasNamedVoters = false
 
     /// A node that has asked for no metadata for this long is down; the leader resigns after the same time.
     static let longestSilenceMs: Int64 = 3000

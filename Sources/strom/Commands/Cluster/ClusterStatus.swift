@@ -54,7 +54,12 @@ struct ClusterStatus: ParsableCommand {
         do {
             let quorum = try patient.quorumWithNodes()
             let moves = (try? patient.reassignments()) ?? []
-            return ClusterOverview(cluster, metadata, quorum, reached: reached, moves: moves)
+            var overview = ClusterOverview(
+                cluster, metadata, quorum, reached: reached, moves: moves)
+            overview.hasNamedVoters = try client.features().contains {
+                $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
+            }
+            return overview
         } catch {
             guard error.isPassing else { throw error }
         }

@@ -185,4 +185,18 @@ struct ClusterOverviewTests {
         #expect(overview.problems().map(\.node) == [nil, 1, 3])
         #expect(commands(overview).isEmpty)
     }
+
+    @Test func `voters that the settings name get no command that is refused`() {
+        var overview = overview(voters: [Copy(node: 1), Copy(node: 2, ago: nil)])
+        overview.hasNamedVoters = true
+        #expect(overview.problems().count == 2 && commands(overview).isEmpty)
+    }
+
+    @Test func `a partition whose running replica is not in sync is stranded`() {
+        let overview = overview(
+            voters: [Copy(node: 1), Copy(node: 2, ago: nil), Copy(node: 3)],
+            partitions: [([2, 3], [2], -1), ([2], [2], -1)])
+        #expect(overview.strandedPartitions == ["t:0"])
+        #expect(overview.failedPartitions.isEmpty && overview.lostPartitions.isEmpty)
+    }
 }
