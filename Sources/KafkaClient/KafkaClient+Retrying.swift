@@ -48,9 +48,14 @@ extension KafkaClient {
     }
 
     /// Waits until the broker reads requests again, after this client has exceeded a quota.
-    func waitForQuota(of connection: BrokerConnection) {
+    func waitForQuota(of connection: BrokerConnection) throws(ClientError) {
         let restMs = connection.quotaRestMs
         guard restMs > 0 else { return }
+        guard restMs <= longestQuotaWaitMs else {
+            throw .refused(
+                .throttlingQuotaExceeded, subject: connection.address.description,
+                message: "A quota makes this client wait.")
+        }
         if restMs >= Self.patienceMs {
             whileSlowedDown?(restMs)
             whileSlowedDown = nil

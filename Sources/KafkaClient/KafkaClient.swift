@@ -24,6 +24,8 @@ package final class KafkaClient {
     package var whileWaiting: (ClientError) -> Void = { _ in }
     /// Called once if a quota of the cluster makes this client wait for long; it is given the milliseconds.
     package var whileSlowedDown: ((Int64) -> Void)?
+    /// If a quota asks for a longer wait, requests fail instead.
+    package var longestQuotaWaitMs: Int64 = 3_600_000
 
     /// Nothing is connected yet.
     package init(
@@ -74,12 +76,13 @@ package final class KafkaClient {
         _ destination: Destination, _ body: (BrokerConnection) throws(ClientError) -> Result
     ) throws(ClientError) -> Result {
         let connection = try connection(to: destination)
-        waitForQuota(of: connection)
+        try waitForQuota(of: connection)
         do throws(ClientError) {
             return try body(connection)
         } catch {
             switch error {
-            case .connectionLost, .timedOut, .malformedAnswer: connections[connection.address] = nil
+            case .connectionLost, .timedOut, .malformedAnswer, .notSecure:
+                connections[connection.address] = nil
             default: break
             }
             throw error

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 
 from lib.cluster import Cluster, until
 from lib.strom import Broker, binary
-from mirror.changes import catch_up, edges, pair, strom, write
+from mirror.changes import catch_up, edges, pair, refusal_to_finish, strom, write
 
 
 @contextmanager
@@ -89,6 +89,20 @@ def refused_by_the_source():
         with mirroring(source, target) as running:
             told = running.stderr.readline()
             assert "broker 1 cannot copy" in told and "more records" in told, told
+        assert "behind the original" in refusal_to_finish(source, target)
 
 
-CASES = [without_the_command, at_a_rate, while_brokers_die, refused_by_the_source]
+def under_a_quota():
+    """A quota of the other cluster slows the copy down; one that would stop it for hours is reported."""
+    with pair() as (source, target):
+        fill(source, 3000)
+        strom("quota", "set", "--client", "strom-mirror", "consumer_byte_rate=300000", to=source)
+        assert "cannot copy" not in catch_up(source, target)
+        strom("quota", "set", "--client", "strom-mirror", "consumer_byte_rate=10", to=source)
+        fill(source, 1000)
+        with mirroring(source, target, "--timeout", "2") as running:
+            assert any("quota" in line for line in running.stderr)
+        assert edges(target)[1] >= 3000
+
+
+CASES = [without_the_command, at_a_rate, under_a_quota, while_brokers_die, refused_by_the_source]

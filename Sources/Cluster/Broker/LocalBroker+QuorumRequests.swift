@@ -1,3 +1,4 @@
+import Configuration
 package import KafkaMessages
 import KafkaProtocol
 package import LogEngine

@@ -8,7 +8,7 @@ import Syscalls
 /// The requests to the other cluster.
 extension MirrorCopier {
     /// How long a partition rests that has no new records, and one that has failed.
-    private static let restMs: (idle: Int64, failed: Int64) = (200, 1000)
+    private static let restMs: (idle: Int64, failed: Int64) = (500, 1000)
 
     /// Fetches the next batches of the partitions, and appends them.
     func fetch(_ copies: [Copy], maxBytes: Int, _ settings: MirrorSource) {
@@ -72,6 +72,7 @@ extension MirrorCopier {
     private func take(_ copy: Copy, from fetched: inout FetchedBatches, _ client: KafkaClient) {
         do throws(ClientError) {
             guard let part = fetched.parts[copy.position.partition] else {
+                if fetched.isThrottled { return }
                 throw copy.refusal(.unknownServerError, "The other cluster has left it out.")
             }
             guard part.code != .offsetOutOfRange else { return try passDeleted(copy, client) }

@@ -41,8 +41,8 @@ final class MirrorCopier {
         let position: FetchedBatches.Position
     }
 
-    private static let idleMs = 50
-    private static let commitMs = 2
+    /// How long the thread sleeps: without work, for the rate, and longer by so much while it awaits a commit.
+    private static let sleepMs = (idle: 250, rate: 50, commit: 2)
     private static let fetchBytes: Int64 = 4 << 20
 
     init(_ job: MirrorJob, share number: Int, of count: Int, on broker: LocalBroker) {
@@ -61,7 +61,8 @@ final class MirrorCopier {
                 fetch(inTurn(due), maxBytes: Int(min(Self.fetchBytes, rate / 4 + 1)), order.source)
                 restMs = 0
             } else {
-                restMs = min(awaitsCommit ? restMs + Self.commitMs : .max, Self.idleMs)
+                let longest = due.isEmpty ? Self.sleepMs.idle : Self.sleepMs.rate
+                restMs = awaitsCommit ? min(restMs + Self.sleepMs.commit, longest) : longest
                 Thread.sleep(milliseconds: restMs)
             }
         }

@@ -80,8 +80,11 @@ extension MirrorSource {
         let identity = ClientIdentity(
             id: String(clientId.prefix(255)), software: softwareName, version: softwareVersion,
             login: login, token: login?.mechanism == .oauthBearer ? token : nil)
-        return KafkaClient(
+        let client = KafkaClient(
             bootstrap: try BootstrapAddress.parse(brokers), identity: identity, security: security,
             timeoutMs: max(1, timeoutMs))
+        // A thread that sleeps does not notice the end of its job.
+        client.longestQuotaWaitMs = 10_000
+        return client
     }
 }

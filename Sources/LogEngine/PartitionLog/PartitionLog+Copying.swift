@@ -52,13 +52,10 @@ extension PartitionLog {
     package static func soundHeader(
         of bytes: RawSpan, for offset: Offset
     ) throws(LogError) -> RecordBatchHeader {
-        do throws(RecordBatchError) {
-            let batch = try RecordBatch(atFrontOf: bytes)
-            try batch.validate()
-            return batch.header
-        } catch {
-            throw .corruptBatch(at: offset)
-        }
+        guard let batch = try? RecordBatch(atFrontOf: bytes), (try? batch.validate()) != nil,
+            batch.header.hasPossibleOffsets
+        else { throw .corruptBatch(at: offset) }
+        return batch.header
     }
 
     /// The size of the sound batches that follow the log without a gap, as far as the active segment takes them.

@@ -92,7 +92,15 @@ struct MirrorFinish: ParsableCommand {
         var missing = 0
         for partition in partitions {
             let end = ends[partition]?.offset ?? .zero
-            missing += Int(max(0, end.rawValue - (copied[partition]?.offset.rawValue ?? 0)))
+            let copy = copied[partition]?.offset ?? .zero
+            guard ends[partition] != nil, copy <= end else {
+                throw Failure(
+                    ends[partition] == nil
+                        ? "partition \(partition) has no leader in the other cluster"
+                        : "the copy of \(partition) ends at \(copy), behind the original at \(end)",
+                    advice: "Check the topic in both clusters. --force opens the copy as it is.")
+            }
+            missing += Int(end.rawValue - copy.rawValue)
         }
         guard missing == 0 else {
             throw Failure(

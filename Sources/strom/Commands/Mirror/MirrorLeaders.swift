@@ -17,12 +17,13 @@ final class MirrorLeaders {
     private let rate: Int?
     private var order = DescribeProducersRequest.Mirror()
     private var brokers: [Int32] = []
-    /// How many brokers had records to copy in the last round; nil before the first.
-    private var busy: Int?
+    /// When each broker last had records to copy; at first all count.
+    private var lastBusy: [Int32: Instant] = [:]
     /// What went wrong in the last round, and is not said again.
     private var troubles: Set<String> = []
 
     private static let roundMs = 200
+    private static let busyMs: Int64 = 3000
 
     init(
         of target: KafkaClient, from source: ClusterAccess, board: MirrorBoard, connections: Int,
@@ -54,26 +55,30 @@ final class MirrorLeaders {
             brokers = try target.metadata(of: []).brokers.map(\.nodeId)
             order.source = try source.forBrokers()
             order.topics = board.topics
-            order.bytesPerSecond =
-                rate.map { Int64(max(1, $0 / max(1, busy ?? brokers.count))) } ?? -1
+            order.bytesPerSecond = rate.map { Int64(max(1, $0 / busyCount())) } ?? -1
             reports = brokers.compactMap { report(of: $0, noting: &found) }
         } catch {
             found.append(error.message)
         }
         board.note(reports)
-        busy = reports.count { report in
-            report.partitions.isEmpty && busy == nil
-                || report.partitions.contains { $0.copiedOffset < $0.sourceEndOffset }
-        }
         for trouble in Set(found).subtracting(troubles).sorted() {
             Notice.print("\(trouble); trying again")
         }
         troubles = Set(found)
     }
 
+    /// Among how many brokers the rate is shared.
+    private func busyCount() -> Int {
+        let now = Instant.now()
+        for broker in brokers where lastBusy[broker] == nil { lastBusy[broker] = now }
+        return max(1, lastBusy.values.count { now.milliseconds(since: $0) < Self.busyMs })
+    }
+
     private func report(of broker: Int32, noting troubles: inout [String]) -> MirrorBoard.Report? {
         do throws(ClientError) {
             let report = try target.mirror(order, at: broker)
+            let isBehind = report.partitions.contains { $0.copiedOffset < $0.sourceEndOffset }
+            if isBehind || report.byteCount > 0 { lastBusy[broker] = .now() }
             troubles += report.partitions.compactMap(\.errorMessage).map {
                 "broker \(broker) cannot copy: \($0)"
             }
