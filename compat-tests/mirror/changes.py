@@ -1,5 +1,6 @@
 """`strom mirror` while the topics of the other cluster change."""
 
+import json
 import subprocess
 from contextlib import contextmanager
 
@@ -15,6 +16,10 @@ def strom(*words, to, succeeds=True):
     done = subprocess.run([binary(), *words, "-b", to], capture_output=True, text=True, timeout=120)
     assert (done.returncode == 0) == succeeds, (words, done.returncode, done.stdout, done.stderr)
     return done.stdout + done.stderr
+
+
+def last_report(told):
+    return json.loads([line for line in told.splitlines() if line.startswith("{")][-1])
 
 
 @contextmanager
@@ -88,6 +93,9 @@ def missing():
         catch_up(source, target)
         strom("topic", "create", "late", to=source)
         assert "late is not copied" in refusal_to_finish(source, target)
+        strom("topic", "create", "late", to=target)
+        assert "is no copy" in catch_up(source, target, succeeds=False)
+        assert "is no copy" in refusal_to_finish(source, target)
         strom("mirror", "finish", "--from", source, "--exclude", "late", to=target)
         assert not setting(target, "strom.mirror.topic.id")
 

@@ -1,6 +1,5 @@
 """The leaders of the copy fetch the records."""
 
-import json
 import pathlib
 import signal
 import subprocess
@@ -9,7 +8,7 @@ from contextlib import contextmanager
 
 from lib.cluster import Cluster, until
 from lib.strom import Broker, binary
-from mirror.changes import catch_up, edges, pair, refusal_to_finish, strom, write
+from mirror.changes import catch_up, edges, last_report, pair, refusal_to_finish, strom, write
 
 
 @contextmanager
@@ -60,7 +59,7 @@ def at_a_rate():
     with pair() as (source, target):
         fill(source, 8000)
         begun = time.monotonic()
-        told = json.loads(catch_up(source, target, "--rate", "2MB", "--json").splitlines()[-1])
+        told = last_report(catch_up(source, target, "--rate", "2MB", "--json"))
         assert told["copiedBytes"] > 8_000_000 and time.monotonic() - begun > 2.4, told
 
 
@@ -86,9 +85,8 @@ def refused_by_the_source():
         strom("config", "set", "--topic", "t", "strom.mirror=false", to=target)
         write(target, 1)
         strom("config", "set", "--topic", "t", "strom.mirror=true", to=target)
-        with mirroring(source, target) as running:
-            told = running.stderr.readline()
-            assert "broker 1 cannot copy" in told and "more records" in told, told
+        told = catch_up(source, target, "--timeout", "2", succeeds=False)
+        assert "broker 1 cannot copy" in told and "more records" in told, told
         assert "behind the original" in refusal_to_finish(source, target)
 
 

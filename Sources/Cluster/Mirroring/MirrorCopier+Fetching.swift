@@ -124,7 +124,7 @@ extension MirrorCopier {
         guard start > copy.position.offset else {
             throw copy.refusal(
                 .offsetOutOfRange,
-                "The copy has more records than the other cluster, where the topic may have been created again."
+                "The copy has more records than the other cluster. If the topic was created again there, delete the copy."
             )
         }
         originals[copy.key]?.start = start

@@ -123,4 +123,7 @@ struct AclPrincipal: ExpressibleByArgument, Equatable {
 extension AclOperation: ExpressibleByArgument {
     /// Reads the name of an operation.
     public init?(argument: String) { self.init(argument) }
+
+    /// The names for the help.
+    public static var allValueStrings: [String] { allCases.map { "\($0)".lowercased() } }
 }

@@ -19,6 +19,7 @@ final class MirrorBoard: Sendable {
         var ids: [String: Uuid] = [:]
         var byteCount: Int64 = 0
         var isStopped = false
+        var failure: Failure?
         var lastReport: (byteCount: Int64, left: Int64, time: Instant) = (0, 0, .now())
 
         var partitionCount: Int { topics.reduce(0) { $0 + Int($1.partitionCount) } }
@@ -80,6 +81,11 @@ final class MirrorBoard: Sendable {
     // MARK: The end
 
     func stop() { state.withLock { $0.isStopped = true } }
+
+    /// Why the command has to end; nil while it can go on.
+    var failure: Failure? { state.withLock { $0.failure } }
+
+    func fail(_ failure: Failure) { state.withLock { $0.failure = $0.failure ?? failure } }
 
     var isStopped: Bool { state.withLock { $0.isStopped } }
 

@@ -32,7 +32,8 @@ struct MirrorFinish: ParsableCommand {
         let topics = try copies(target)
         guard !topics.isEmpty else {
             throw Failure(
-                "there is no copied topic", advice: "`strom mirror --from` copies topics.")
+                "there is no copied topic",
+                advice: "Either all are open already, or `strom mirror --from` has not run.")
         }
         let partitions = topics.flatMap { topic in
             topic.partitions.map { PartitionName(topic.name ?? "", $0.partitionIndex) }
@@ -71,7 +72,12 @@ struct MirrorFinish: ParsableCommand {
                     "topic \(name) is not copied",
                     advice: "Run \(run), or leave it out with --exclude \(name).")
             }
-            guard let mark = try MirrorMark(of: name, in: target) else { continue }
+            guard let mark = try MirrorMark(of: name, in: target) else {
+                throw Failure(
+                    "topic \(name) exists here, and is no copy",
+                    advice: "If it was opened before, leave it out with --exclude \(name). "
+                        + "Otherwise delete it, and run \(run).")
+            }
             guard mark.isOf(topic.topicId) else {
                 throw Failure(
                     "topic \(name) was created again in the other cluster",

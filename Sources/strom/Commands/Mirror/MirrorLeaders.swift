@@ -15,6 +15,10 @@ final class MirrorLeaders {
     private let board: MirrorBoard
     /// Bytes per second for all brokers together.
     private let rate: Int?
+    /// How long a trouble may last while nothing is copied; nil for ever.
+    private let patienceMs: Int64?
+    /// When records were copied last, or nothing went wrong.
+    private var lastSuccess = Instant.now()
     private var order = DescribeProducersRequest.Mirror()
     private var brokers: [Int32] = []
     /// When each broker last had records to copy; at first all count.
@@ -27,12 +31,13 @@ final class MirrorLeaders {
 
     init(
         of target: KafkaClient, from source: ClusterAccess, board: MirrorBoard, connections: Int,
-        rate: Int?
+        rate: Int?, givesUp: Bool
     ) {
         self.target = target
         self.source = source
         self.board = board
         self.rate = rate
+        patienceMs = givesUp ? Int64(source.timeoutMs) : nil
         var random = SystemRandomNumberGenerator()
         order.id = .random(using: &random)
         order.connections = Int32(connections)
@@ -61,10 +66,19 @@ final class MirrorLeaders {
             found.append(error.message)
         }
         board.note(reports)
-        for trouble in Set(found).subtracting(troubles).sorted() {
+        if found.isEmpty || reports.contains(where: { $0.byteCount > 0 }) { lastSuccess = .now() }
+        tell(Set(found))
+    }
+
+    private func tell(_ found: Set<String>) {
+        for trouble in found.subtracting(troubles).sorted() {
             Notice.print("\(trouble); trying again")
         }
-        troubles = Set(found)
+        troubles = found
+        guard let patienceMs, Instant.now().milliseconds(since: lastSuccess) > patienceMs,
+            let first = found.min()
+        else { return }
+        board.fail(Failure(first, advice: "--timeout SECONDS waits longer."))
     }
 
     /// Among how many brokers the rate is shared.
@@ -83,6 +97,14 @@ final class MirrorLeaders {
                 "broker \(broker) cannot copy: \($0)"
             }
             return report
+        } catch .refused(.clusterAuthorizationFailed, _, _) {
+            board.fail(
+                Failure(
+                    "the cluster of --bootstrap does not let this user copy records",
+                    advice:
+                        "`strom acl add --allow USER --operation cluster_action --cluster` allows it."
+                ))
+            return nil
         } catch {
             troubles.append(error.message)
             return nil

@@ -57,10 +57,10 @@ struct MirrorRun: ParsableCommand {
         let follower = MirroredCluster(
             mirror, from: source.client(), to: try options.client(), board: board)
         try follower.update()
-        let thread = try Thread.start(name: "strom-mirror") { [connections, rate] in
+        let thread = try Thread.start(name: "strom-mirror") { [connections, rate, untilCaughtUp] in
             MirrorLeaders(
                 of: target.client(), from: source, board: board, connections: connections,
-                rate: rate
+                rate: rate, givesUp: untilCaughtUp
             ).run()
         }
         let signal = try watch(follower, board, signals)
@@ -68,6 +68,7 @@ struct MirrorRun: ParsableCommand {
         board.stop()
         thread.join()
         if let signal { Process.end(128 + signal) }
+        if let failure = board.failure { throw failure }
         try follower.update()
         guard follower.leftOut.isEmpty else {
             throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
@@ -75,7 +76,7 @@ struct MirrorRun: ParsableCommand {
         try report(progress)
     }
 
-    /// Reports the progress until a signal comes, or everything is copied.
+    /// Reports the progress until a signal comes, everything is copied, or the copying has failed.
     private func watch(
         _ follower: MirroredCluster, _ board: MirrorBoard, _ signals: borrowing Signals
     ) throws -> Int32? {
@@ -85,7 +86,7 @@ struct MirrorRun: ParsableCommand {
                 Signals.endAtNext()
                 return signal
             }
-            if untilCaughtUp, board.isCaughtUp { return nil }
+            if untilCaughtUp && board.isCaughtUp || board.failure != nil { return nil }
             guard Instant.now().milliseconds(since: lastReport) >= Self.reportMs else { continue }
             lastReport = .now()
             try report(board.progress())

@@ -37,6 +37,7 @@ struct MirroredTopics {
             if let copy = present[name] {
                 guard let mark = try MirrorMark(of: name, in: target) else {
                     tell("topic \(name) exists, and is no copy; --exclude \(name) leaves it out")
+                    leftOut.append(name)
                     continue
                 }
                 guard mark.isOf(topic.topicId) else {
