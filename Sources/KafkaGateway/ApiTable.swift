@@ -134,7 +134,7 @@ extension ApiTable {
             loop.image.quotas.isEmpty
             ? row.begin(&frame, position, context) : row.beginMeasured(&frame, position, context)
         if loop.memory.endWork() { return .later }
-        if case .forward = outcome { return context.forward(frame.bytes) }
+        if case .forward = outcome, !connection.isForwarded { return context.forward(frame.bytes) }
         return outcome
     }
 

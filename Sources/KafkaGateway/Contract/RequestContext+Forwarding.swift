@@ -37,10 +37,12 @@ private struct ForwardedWait: Waiting {
     }
 
     mutating func finish(in loop: LoopContext) -> Reply? {
-        guard case .answered(let bytes, let end) = answer.current else {
-            let isOver = answer.current != nil || loop.isDue(deadline)
-            return isOver ? .endOfConnection : nil
+        // Another thread gives the answer, so it is read once.
+        switch answer.current {
+        case nil: loop.isDue(deadline) ? .endOfConnection : nil
+        case .unknown: .endOfConnection
+        case .answered(let bytes, let end):
+            loop.image.end >= end || loop.isDue(deadline) ? Reply(contents: bytes) : nil
         }
-        return loop.image.end >= end || loop.isDue(deadline) ? Reply(contents: bytes) : nil
     }
 }

@@ -28,6 +28,9 @@ package enum Envelope: Api {
             return .wait(WrappedWait(waiting: waiting, header: context.replyHeader))
         case .later: return .later
         case .forward: return .reply(context.reply(refusal(.notController)))
+        case .close where !context.loop.isServing:
+            // A node can lead the quorum before its broker takes part. The other broker asks again.
+            return .reply(context.reply(refusal(.notController)))
         case .silence, .silenceAndPause, .close:
             return .reply(context.reply(refusal(.invalidRequest)))
         }
