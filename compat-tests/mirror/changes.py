@@ -91,6 +91,7 @@ def missing():
         admin.create_partitions([NewPartitions("t", 2)])["t"].result(20)
         assert "partitions that are not copied" in refusal_to_finish(source, target)
         catch_up(source, target)
+        assert "no topic typo" in strom("mirror", "finish", "--from", source, "t", "typo", to=target, succeeds=False)
         strom("topic", "create", "late", to=source)
         assert "late is not copied" in refusal_to_finish(source, target)
         strom("topic", "create", "late", to=target)

@@ -95,7 +95,7 @@ final class MirrorBoard: Sendable {
     func progress() -> MirrorProgress {
         state.withLock { state in
             let now = Instant.now()
-            let left = state.current.reduce(Int64(0)) {
+            let left = state.places.values.flatMap(\.values).reduce(Int64(0)) {
                 $0 + max(0, $1.end.rawValue - $1.next.rawValue)
             }
             let last = state.lastReport
@@ -119,7 +119,7 @@ struct MirrorProgress: Equatable {
     /// By how many records fewer are left than at the last report.
     let fewerLeft: Int64
     let milliseconds: Int64
-    /// How many partitions have not begun, or have failed; their records are not counted.
+    /// How many partitions have not begun, or have failed; their records count as they were last known.
     var waiting = 0
 
     private var bytesPerSecond: Int64 { newBytes * 1000 / milliseconds }

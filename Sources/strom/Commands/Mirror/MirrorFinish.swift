@@ -27,6 +27,8 @@ struct MirrorFinish: ParsableCommand {
 
     @OptionGroup var options: ClientOptions
 
+    private static let copying = "`strom mirror --until-caught-up` with the same options"
+
     func run() throws {
         let target = try options.client()
         let topics = try copies(target)
@@ -64,28 +66,34 @@ struct MirrorFinish: ParsableCommand {
     /// Refuses if the other cluster has topics or partitions without a copy.
     private func checkTopics(_ source: KafkaClient, _ target: KafkaClient) throws {
         let present = try target.topicsByName()
-        let run = "`strom mirror --from \(mirror.from) --until-caught-up`"
-        for (name, topic) in try source.topicsByName().sorted(by: { $0.key < $1.key })
+        let originals = try source.topicsByName()
+        if let name = mirror.topics.first(where: { originals[$0] == nil && mirror.includes($0) }) {
+            throw Failure(
+                "the other cluster has no topic \(name)",
+                advice: "Check the name. --force opens a copy whose original is gone.")
+        }
+        for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where !topic.isInternal && mirror.includes(name) {
             guard let copy = present[name] else {
                 throw Failure(
                     "topic \(name) is not copied",
-                    advice: "Run \(run), or leave it out with --exclude \(name).")
+                    advice: "Run \(Self.copying), or leave it out with --exclude \(name).")
             }
             guard let mark = try MirrorMark(of: name, in: target) else {
                 throw Failure(
                     "topic \(name) exists here, and is no copy",
                     advice: "If it was opened before, leave it out with --exclude \(name). "
-                        + "Otherwise delete it, and run \(run).")
+                        + "Otherwise delete it, and run \(Self.copying).")
             }
             guard mark.isOf(topic.topicId) else {
                 throw Failure(
                     "topic \(name) was created again in the other cluster",
-                    advice: "Delete the copy, and run \(run).")
+                    advice: "Delete the copy, and run \(Self.copying).")
             }
             guard copy.partitions.count >= topic.partitions.count else {
                 throw Failure(
-                    "topic \(name) has partitions that are not copied", advice: "Run \(run).")
+                    "topic \(name) has partitions that are not copied",
+                    advice: "Run \(Self.copying).")
             }
         }
     }
@@ -95,7 +103,8 @@ struct MirrorFinish: ParsableCommand {
     ) throws {
         let ends = try source.offsets(.end, of: partitions)
         let copied = try target.offsets(.end, of: partitions)
-        var missing = 0
+        let starts = try source.offsets(.beginning, of: partitions)
+        var (missing, isBehind) = (0, false)
         for partition in partitions {
             let end = ends[partition]?.offset ?? .zero
             let copy = copied[partition]?.offset ?? .zero
@@ -106,13 +115,14 @@ struct MirrorFinish: ParsableCommand {
                         : "the copy of \(partition) ends at \(copy), behind the original at \(end)",
                     advice: "Check the topic in both clusters. --force opens the copy as it is.")
             }
-            missing += Int(end.rawValue - copy.rawValue)
+            isBehind = isBehind || copy < end
+            missing += max(copy, min(starts[partition]?.offset ?? copy, end)).distance(to: end)
         }
-        guard missing == 0 else {
+        guard !isBehind else {
+            let what = missing == 0 ? "the end of a partition" : Count.of(missing, "record")
             throw Failure(
-                "\(Count.of(missing, "record")) of the other cluster \(missing == 1 ? "is" : "are") not copied",
-                advice: "Stop its producers, and run `strom mirror --from \(mirror.from) "
-                    + "--until-caught-up`.")
+                "\(what) of the other cluster \(missing > 1 ? "are" : "is") not copied",
+                advice: "Stop its producers, and run \(Self.copying).")
         }
     }
 
