@@ -196,6 +196,9 @@ class Watch(Client):
             found = clients.ends(self.admin, [(self.topic, partition) for partition in range(self.partitions)], timeout=3)
         except KafkaException as problem:
             self.meet(problem.args[0], "for the ends")
+        except TimeoutError:
+            # librdkafka can overrun the time-out that it was given.
+            self.meet(KafkaError(KafkaError._TIMED_OUT), "for the ends")
         else:
             # A negative offset stands for a leader that the client has not reached.
             self.ends += [End(place[1], asked, offset) for place, offset in found.items() if offset >= 0]
