@@ -24,11 +24,11 @@ def controller_lost(rounds: int) -> None:
             (signal.SIGTERM, rounds, 0.05),
             (signal.SIGSTOP, max(2, rounds // 5), FETCH_TIMEOUT + 0.5),
         ):
-            with Memory(cluster.nodes):
-                for _ in range(2):
-                    without_controller(cluster, how)
             # Not beside the watchers: they keep the interpreter busy, the longer the more topics there are.
             times = [without_controller(cluster, how) for _ in range(count)]
+            with Memory(cluster.nodes):
+                for _ in range(count):
+                    without_controller(cluster, how)
             print(
                 f"  new controller after {how.name}: slowest of {count} {max(times) * 1000:.0f} ms, "
                 f"median {median(times) * 1000:.0f} ms (goal {goal * 1000:.0f} ms)",

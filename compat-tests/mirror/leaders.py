@@ -74,7 +74,8 @@ def while_brokers_die():
                 time.sleep(1.5)
                 cluster.nodes[1].end_only(signal.SIGKILL)
             assert running.wait(90) == 0, running.stderr.read()
-        assert records(target.bootstrap) == records(source.bootstrap)
+        copied = records(target.bootstrap)
+        assert len(copied) == 12_000 and copied == records(source.bootstrap)
 
 
 def refused_by_the_source():
@@ -87,7 +88,7 @@ def refused_by_the_source():
         strom("config", "set", "--topic", "t", "strom.mirror=true", to=target)
         told = catch_up(source, target, "--timeout", "2", succeeds=False)
         assert "broker 1 cannot copy" in told and "more records" in told, told
-        assert "behind the original" in refusal_to_finish(source, target)
+        assert "longer than the original" in refusal_to_finish(source, target)
 
 
 def under_a_quota():
@@ -99,7 +100,7 @@ def under_a_quota():
         strom("quota", "set", "--client", "strom-mirror", "consumer_byte_rate=10", to=source)
         fill(source, 1000)
         with mirroring(source, target, "--timeout", "2") as running:
-            assert any("quota" in line for line in running.stderr)
+            assert any("THROTTLING_QUOTA_EXCEEDED" in line for line in running.stderr)
         assert edges(target)[1] >= 3000
 
 

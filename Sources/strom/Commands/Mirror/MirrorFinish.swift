@@ -112,7 +112,7 @@ struct MirrorFinish: ParsableCommand {
                 throw Failure(
                     ends[partition] == nil
                         ? "partition \(partition) has no leader in the other cluster"
-                        : "the copy of \(partition) ends at \(copy), behind the original at \(end)",
+                        : "the copy of \(partition) is longer than the original: it ends at \(copy), not \(end)",
                     advice: "Check the topic in both clusters. --force opens the copy as it is.")
             }
             isBehind = isBehind || copy < end
