@@ -227,7 +227,8 @@ final class ReplicaHosting: Sendable {
         for directory in directories {
             do throws(Errno) {
                 let foreign = try directory.retired.sortOut(
-                    against: image, deleted: deleted, on: node)
+                    against: image, deleted: deleted, known: directory.known.withLock { $0 },
+                    on: node)
                 directory.known.withLock { known in
                     for partition in foreign { known.forget(partition) }
                 }

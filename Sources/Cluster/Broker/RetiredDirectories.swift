@@ -12,7 +12,7 @@ final class RetiredDirectories: Sendable {
     private let disk: any Disk
     private let notices: Notices
     private let deleted = Lock(Removals())
-    /// Whether ``sortOut(against:deleted:on:)`` has found copies from other data directories.
+    /// Whether ``sortOut(against:deleted:known:on:)`` has found copies from other data directories.
     let hasCopies = Lock(false)
 
     /// The directories that are to be removed.
@@ -32,11 +32,12 @@ final class RetiredDirectories: Sendable {
     /// Sorts out the directories before logs are opened: those of deleted topics will be removed, and
     /// those that belong to no topic of the image get another name.
     ///
-    /// `deleted` are topics whose deletion was committed, maybe just before the broker was killed.
+    /// `deleted` are topics whose deletion was committed, maybe just before the broker was killed. `known` is
+    /// what the checkpoints say.
     ///
     /// - Returns: the partitions whose directories were renamed.
     func sortOut(
-        against image: MetadataImage, deleted: Set<Uuid>, on node: Int32
+        against image: MetadataImage, deleted: Set<Uuid>, known: KnownLogs, on node: Int32
     ) throws(Errno) -> [TopicPartition] {
         var setAside: [TopicPartition] = []
         for entry in try disk.list("") where entry.isDirectory {
@@ -51,13 +52,28 @@ final class RetiredDirectories: Sendable {
             {
                 let topic = image.topics[partition.topic]
                 let replicas = topic?.partition(partition.partition.rawValue)?.replicas
-                let owner = replicas?.contains(node) == true ? topic?.id : nil
+                var owner = replicas?.contains(node) == true ? topic?.id : nil
+                if try isNameless(partition, known) { owner = nil }
                 if try self.setAside(partition, unlessOf: owner, deleted: deleted) {
                     setAside.append(partition)
                 }
             }
         }
         return setAside
+    }
+
+    /// Whether the power went before the first sync of a log, and left records without the id of their topic.
+    ///
+    /// They were never durable, and may be those of an earlier topic with the same name (RP6).
+    private func isNameless(_ partition: TopicPartition, _ known: KnownLogs) throws(Errno) -> Bool {
+        let directory = partition.description
+        guard !known.isClean, known.history(of: partition).recoveryPoint == .zero,
+            try PartitionMetadata.load(from: directory, on: disk) == nil
+        else { return false }
+        for entry in try disk.list(directory) where entry.name.hasSuffix(".log") {
+            if try disk.open("\(directory)/\(entry.name)", .read).size() > 0 { return true }
+        }
+        return false
     }
 
     /// Renames the directory of a partition, if there is one, unless it belongs to the topic.

@@ -32,4 +32,19 @@ import Testing
         tick(atMs: 5000)
         #expect(try !world.disk.list("").contains { $0.name.hasPrefix("t-0") })
     }
+
+    @Test(arguments: [false, true])
+    func `RP6: records without the id of their topic are used only after a stop in order`(
+        isClean: Bool
+    ) throws {
+        let world = try BrokerWorld()
+        try world.create("t")
+        try world.append(["a"], to: world.replica("t"))
+        world.settle()
+        if isClean { #expect(world.broker.stop()) }
+        world.disk.corrupt("t-0/\(PartitionMetadata.fileName)") { $0 = $0.map { _ in 0 } }
+        try world.begin(clean: isClean)
+        #expect(try world.values(in: world.replica("t")) == (isClean ? ["a"] : []))
+        #expect(world.disk.files.keys.contains { $0.contains("-stray/") } == !isClean)
+    }
 }
