@@ -36,6 +36,11 @@ package enum LogError: Error, Equatable, Sendable {
             false
         }
     }
+
+    /// Whether the disk has refused for want of room, descriptors or memory, which others give back.
+    package var isShortage: Bool {
+        if case .disk(let error) = self { error.isFullDisk || error.passes } else { self == .full }
+    }
 }
 
 /// Where a log is damaged.

@@ -27,7 +27,7 @@ extension LocalBroker {
     private func checkDirectories(now: Instant) {
         guard hosting.directories.count > 1 else { return }
         for replica in replicas.all {
-            guard case .disk(let error)? = replica.failure,
+            guard case .disk(let error)? = replica.failure, !replica.isHalfCut,
                 let directory = hosting.directory(of: replica),
                 directory !== hosting.directories[0], directory.fail(error, at: now)
             else { continue }

@@ -5,7 +5,10 @@ import Telemetry
 /// Records that followers remove because their leader does not have them.
 extension LocalBroker {
     static var truncationChores: [Chore] {
-        [Chore { broker, _ in broker.truncateFollowers() }]
+        [
+            Chore(everyMs: 1000) { broker, round in broker.reopenHalfCut(now: round.wallTime) },
+            Chore { broker, _ in broker.truncateFollowers() },
+        ]
     }
 
     /// Does the truncations that wait, all with one change of the checkpoints.
@@ -48,7 +51,24 @@ extension LocalBroker {
             }
         } catch {
             notices.tellTrouble(of: replica)
+            if replica.isHalfCut, error != .outOfService { halfCut.withLock { $0.append(replica) } }
         }
         truncation.done()
+    }
+
+    /// Puts the logs in service again whose truncation has found no room, or no descriptor.
+    ///
+    /// One that the disk still refuses waits for the next call.
+    private func reopenHalfCut(now: Timestamp) {
+        for replica in halfCut.withLock({ $0 }) {
+            do throws(LogError) {
+                let first = try replica.reopen(on: nodeID, now: now)
+                if let first { hosting.fetchers.surroundings.truncate(first) }
+                hosting.fetchers.resume(PartitionKey(replica))
+            } catch {
+                notices.tellTrouble(of: replica)
+            }
+        }
+        halfCut.withLock { $0.removeAll { !$0.isHalfCut } }
     }
 }

@@ -52,7 +52,7 @@ extension Replica.State {
 
     /// The row holds on when the log goes out of service, also over restarts: without it, the next one
     /// would take what is damaged for a torn tail, and cut off all behind it (ST9).
-    fileprivate func checkpointRow(of partition: TopicPartition) -> Replica.CheckpointRow? {
+    func checkpointRow(of partition: TopicPartition) -> Replica.CheckpointRow? {
         if case .deleted = service { return nil }
         if let unopened {
             return .init(

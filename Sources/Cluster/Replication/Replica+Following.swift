@@ -71,76 +71,6 @@ extension Replica {
                 && !state.inSync.members.contains(broker)
         }
     }
-
-    // MARK: Truncation
-
-    /// Where a follower parts from the leader of its epoch (KIP-101, KIP-279).
-    enum Divergence: Sendable {
-        /// The leader's log ends the epoch there.
-        case epoch(EpochEnd)
-        /// The leader has no records near the follower's end; its log starts there.
-        case outOfRange(leaderStart: Offset)
-        /// What the follower lacks is in the object store, up to there.
-        case tiered(end: Offset, ProducerStates?)
-    }
-
-    /// Has the checkpoints promise no more than what is left after the truncation.
-    ///
-    /// They must be on the disk before ``truncate(at:from:now:)``.
-    func prepareTruncation(at divergence: Divergence, from position: FetchPosition) {
-        state.withLock { state in
-            guard state.isStill(at: position), let log = state.log else { return }
-            let end = state.end(after: divergence)
-            state.promiseLimit = log.recoveryPoint(beforeTruncationTo: end)
-        }
-    }
-
-    /// Removes the records that the leader does not have, unless the log has changed since `position`.
-    ///
-    /// The caller may wait for the disk, and writes no checkpoint of the log meanwhile.
-    ///
-    /// - Returns: the offsets that were removed below the high watermark, if any.
-    func truncate(
-        at divergence: Divergence, from position: FetchPosition, now: Timestamp
-    ) throws(LogError) -> Range<Offset>? {
-        var lost: Range<Offset>?
-        try changeEnd { state, log throws(LogError) in
-            defer { state.promiseLimit = nil }
-            guard state.isStill(at: position) else { return }
-            let end = state.end(after: divergence)
-            if end < state.highWatermark { lost = end..<state.highWatermark }
-            switch divergence {
-            case .epoch: try log.truncate(to: end, now: now)
-            case .outOfRange: try log.restart(at: end, now: now)
-            case .tiered(_, let producers):
-                try log.restart(at: end, producers: producers, now: now)
-            }
-        }
-        return lost
-    }
-
-    /// Has `body` remove records from the end of the log, while nobody syncs or reads it.
-    func changeEnd(
-        _ body: (inout State, PartitionLog) throws(LogError) -> Void
-    ) throws(LogError) {
-        var loops: [LoopWatch] = []
-        try syncs.pausing(self) { () throws(LogError) in
-            loops = try state.withLock { state throws(LogError) in
-                guard state.isOnline, let log = state.log else { throw .outOfService }
-                do throws(LogError) {
-                    try body(&state, log)
-                } catch {
-                    state.note(error)
-                    throw error
-                }
-                state.syncedEnd = log.endOffset
-                state.highWatermark = min(
-                    max(state.highWatermark, log.startOffset), log.endOffset)
-                return state.takeWatchers()
-            }
-        }
-        tell(loops)
-    }
 }
 
 extension Replica.State {
@@ -162,12 +92,6 @@ extension Replica.State {
         return Replica.FetchPosition(
             offset: end, startOffset: startOffset, leaderEpoch: epoch, lastEpoch: last ?? .none,
             highWatermark: highWatermark)
-    }
-
-    /// Whether the log still ends where it did when the leader found it to differ.
-    fileprivate func isStill(at position: Replica.FetchPosition) -> Bool {
-        guard let now = fetchPosition(in: position.leaderEpoch) else { return false }
-        return now.offset == position.offset && now.lastEpoch <= position.lastEpoch
     }
 
     /// Appends whole batches, after their checksums were found right.
@@ -204,18 +128,5 @@ extension Replica.State {
         log?.advanced(highWatermark: end)
         progress.noteChange()
         return takeAllWatchers()
-    }
-
-    /// Where the log ends after a truncation.
-    fileprivate func end(after divergence: Replica.Divergence) -> Offset {
-        switch divergence {
-        case .outOfRange(let leaderStart): return leaderStart
-        case .tiered(let end, _): return end
-        case .epoch(let leader):
-            let own = log?.epochs.endOffset(for: leader.epoch, logEnd: endOffset)
-            guard let own else { return min(leader.endOffset, endOffset) }
-            guard own.epoch == leader.epoch else { return min(own.startOffset, endOffset) }
-            return min(leader.endOffset, own.startOffset, endOffset)
-        }
     }
 }

@@ -16,8 +16,7 @@ extension Replica {
     func assume(
         _ image: PartitionImage, on broker: Int32, _ configuration: TopicConfiguration
     ) -> Truncation? {
-        var behind: (FetchPosition, tierEnd: Offset)?
-        let loops = state.withLock { state in
+        let beginning = state.withLock { state in
             state.configure(configuration)
             state.isShared = image.replicas.count > 1
             state.isRecovering = image.leaderRecoveryState == PartitionImage.isRecovering
@@ -28,21 +27,27 @@ extension Replica {
                 leader: broker, isNewEpoch: isNewEpoch)
             guard isNewEpoch else {
                 // A deletion may have waited for a follower that is not in sync any more.
-                return state.advance() + (state.durableStart > .zero ? state.takeAllWatchers() : [])
+                let loops =
+                    state.advance() + (state.durableStart > .zero ? state.takeAllWatchers() : [])
+                return EpochBeginning(loops: loops)
             }
-            let tierEnd = image.leader == broker ? state.missedTierEnd : nil
-            guard image.leader == broker, tierEnd == nil else {
-                state.role = .following(leader: image.leader, epoch: image.leaderEpoch)
-                if let tierEnd {
-                    behind = state.fetchPosition(in: image.leaderEpoch).map { ($0, tierEnd) }
-                }
-                return state.takeWatchers()
-            }
-            return state.lead(in: image.leaderEpoch)
+            return state.begin(image.leaderEpoch, under: image.leader, on: broker)
         }
+        return carryOut(beginning)
+    }
+
+    /// What is left to do for a new epoch when the lock is let go.
+    struct EpochBeginning {
+        let loops: [LoopWatch]
+        /// Where the log of a new leader ends, if it lacks records that the object store has.
+        var behind: (FetchPosition, tierEnd: Offset)?
+    }
+
+    /// - Returns: what has to be done before this broker can lead.
+    func carryOut(_ beginning: EpochBeginning) -> Truncation? {
         requestSync()
-        tell(loops)
-        return behind.map { position, end in
+        tell(beginning.loops)
+        return beginning.behind.map { position, end in
             Truncation(replica: self, divergence: .tiered(end: end, nil), position: position) {
                 self.lead(in: position.leaderEpoch)
             }
@@ -59,6 +64,7 @@ extension Replica {
     func fail(_ error: LogError) {
         let loops = state.withLock { state in
             if state.isOnline { state.service = .failed(error) }
+            state.isHalfCut = false
             return state.takeWatchers()
         }
         tell(loops)
@@ -71,6 +77,17 @@ extension Replica.State {
         configuration = new
         let kept = tier != nil && new.copiesToTier ? new.ofLocalCopies : new
         if let log, log.configuration != kept { log.configuration = kept }
+    }
+
+    /// Takes the role that `broker` has in an epoch.
+    mutating func begin(
+        _ epoch: LeaderEpoch, under leader: Int32, on broker: Int32
+    ) -> Replica.EpochBeginning {
+        let tierEnd = leader == broker ? missedTierEnd : nil
+        guard leader != broker || tierEnd != nil else { return .init(loops: lead(in: epoch)) }
+        role = .following(leader: leader, epoch: epoch)
+        let behind = tierEnd.flatMap { end in fetchPosition(in: epoch).map { ($0, end) } }
+        return .init(loops: takeWatchers(), behind: behind)
     }
 
     /// Begins an epoch as its leader, at the present end of the log.

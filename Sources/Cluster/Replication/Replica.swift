@@ -13,7 +13,8 @@ import Syscalls
 /// - `Replica+Opening`: its log is found on the disk
 /// - `Replica+Leading`: appends of producers and coordinators, the high watermark
 /// - `Replica+Followers`: what the leader knows of them, the in-sync set
-/// - `Replica+Following`: what a follower fetches and truncates
+/// - `Replica+Following`: what a follower fetches
+/// - `Replica+Truncation`: what a follower removes
 /// - `Replica+Reading`, `Replica+Lookup`: fetches; offsets by time and by epoch
 /// - `Replica+Waiting`: who is told of an advance
 /// - `Replica+Syncing`: when the log is synced, and what that moves
@@ -94,8 +95,10 @@ package final class Replica: Sendable {
         var followerWatchers: [LoopWatch] = []
         /// The lowest high watermark that one of them knows and wants to see raised.
         var followerHighWatermark = Offset(rawValue: .max)
-        /// While records are about to be truncated: what the checkpoints may promise at most.
+        /// Until a truncation is done: what the checkpoints may promise at most.
         var promiseLimit: Offset?
+        /// A shortage has ended a truncation halfway; the log is out of service until it is opened again.
+        var isHalfCut = false
         /// What was appended as the leader, since the broker started.
         var appended = Appended()
         /// Learns of every sync.

@@ -33,6 +33,11 @@ extension PartitionLog {
         producers = other.producers
         verifications = other.verifications
         refused = other.refused
+        succeed(other)
+    }
+
+    /// Continues the counts of the log whose place this one takes, so that work begun there is outdated here.
+    func succeed(_ other: PartitionLog) {
         generation = max(generation, other.generation) + 1
         removals = other.removals + 1
         let more = other.appendedByteCount - appendedByteCount

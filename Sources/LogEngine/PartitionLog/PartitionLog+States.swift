@@ -14,21 +14,29 @@ extension PartitionLog {
 
     /// Removes all segments and begins an empty one.
     func startAnew(at offset: Offset) throws(Errno) {
+        try removeAllSegments(butFileOf: offset)
+        try beginSegment(at: offset)
+    }
+
+    /// Removes the segments, newest first; the file that begins at `kept` stays until it is replaced.
+    func removeAllSegments(butFileOf kept: Offset?) throws(Errno) {
         wasPutRight = true
-        let fresh = SegmentFile(path(offset, .log) + SegmentName.prefixSuffix, in: files)
-        if active?.baseOffset != offset || active?.isEmpty == false {
-            for base in [active?.baseOffset].compactMap({ $0 })
-                + closed.reversed().map(\.baseOffset)
-            where base != offset {
-                try removeFiles(of: base)
-            }
+        for base in [active?.baseOffset].compactMap({ $0 }) + closed.reversed().map(\.baseOffset)
+        where base != kept {
+            try removeFiles(of: base)
         }
         active?.file.close()
+        active = nil
         for segment in closed { for file in segment.allFiles { file.close() } }
         closed.removeAll()
         unsyncedIndexes.removeAll()
         unsynced.removeAll()
+    }
+
+    /// Makes the only segment of a log that is empty at `offset`.
+    func beginSegment(at offset: Offset) throws(Errno) {
         // A file of that name is replaced and not emptied: somebody may be reading it.
+        let fresh = SegmentFile(path(offset, .log) + SegmentName.prefixSuffix, in: files)
         _ = try fresh.opened(.truncate)
         try fresh.rename(to: path(offset, .log))
         for kind in [SegmentName.Kind.offsetIndex, .timeIndex, .transactionIndex] {

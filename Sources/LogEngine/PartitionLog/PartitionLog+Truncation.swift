@@ -12,8 +12,8 @@ extension PartitionLog {
     /// cut for damage, and a start after it makes the cut durable where this could not. Those who read
     /// the cut part go on reading it (a copy is made of what is kept).
     ///
-    /// - Throws: ``LogError/disk(_:)``; then the log is out of service. ``LogError/full`` where what is
-    ///   held finds no room; then nothing was cut.
+    /// - Throws: ``LogError/disk(_:)``; then the log is out of service, see ``reopened(_:now:)``.
+    ///   ``LogError/full`` where what is held finds no room; then nothing was cut.
     package func truncate(to offset: Offset, now: Timestamp) throws(LogError) {
         try checkInService()
         guard offset < endOffset else { return }
@@ -30,7 +30,7 @@ extension PartitionLog {
     /// Removes all records; the log is empty at `offset` then.
     ///
     /// For a replica that gets what lies before `offset` from elsewhere, also what is known of the producers there. The
-    /// conditions are those of ``truncate(to:now:)``.
+    /// conditions are those of ``truncate(to:now:)``, but the checkpoint files promise nothing.
     package func restart(
         at offset: Offset, producers known: ProducerStates? = nil, now: Timestamp
     ) throws(LogError) {
@@ -38,11 +38,29 @@ extension PartitionLog {
         if segmentCount == 0 { try makeDirectory() }
         try change(now: now) { () throws(Errno) in
             try releaseReaders()
-            try startAnew(at: offset)
+            try removeAllSegments(butFileOf: known == nil ? offset : nil)
+            if let known {
+                // The new segment says that the restart is done, so the producers precede it.
+                newFiles.append(try ProducerSnapshots(in: directory, on: disk).write(known))
+                newNames.append(directory)
+                try syncAll()
+            }
+            try beginSegment(at: offset)
             epochs = EpochHistory()
-            guard let known else { return }
-            newFiles.append(try ProducerSnapshots(in: directory, on: disk).write(known))
         }
+    }
+
+    /// The log as a start would find it now, after a truncation has failed halfway.
+    ///
+    /// This one is given up.
+    package func reopened(_ recovery: RecoveryPlan, now: Timestamp) throws(LogError) -> PartitionLog
+    {
+        abandon()
+        let log = try PartitionLog(
+            opening: directory, in: files, topicID: topicID, configuration: configuration,
+            recovery: recovery, now: now)
+        log.succeed(self)
+        return log
     }
 
     /// Has `body` take records away, and recovers what stands beside the log.

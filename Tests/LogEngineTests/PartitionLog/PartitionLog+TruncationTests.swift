@@ -55,6 +55,27 @@ import Testing
         #expect(test.log.endOffset.rawValue > offset)
     }
 
+    @Test(arguments: [CrashKind.kill, .powerLoss], 0..<40)
+    func `a log that has begun again knows the producers that it was told of, also after a crash`(
+        kind: CrashKind, changes: Int
+    ) throws {
+        let leader = try filled()
+        let test = try TestLog(seed: UInt64(changes))
+        try test.append(2)
+        try test.sync()
+        test.disk.crash(kind, after: changes)
+        let end = leader.log.endOffset
+        try? test.log.restart(at: end, producers: leader.log.producers, now: test.now)
+        test.disk.crash(kind)
+        test.disk.restart()
+        try test.reopen()
+        guard test.log.endOffset == end else {
+            #expect(changes < 30 && test.log.endOffset.rawValue <= 2)
+            return
+        }
+        #expect(try test.append(batch: TestBatch(2, producer: 5, sequence: 58)).isDuplicate)
+    }
+
     @Test func `below the start, all goes, and the log is empty there`() throws {
         let test = try filled()
         try test.log.raiseStart(to: Offset(rawValue: 20))

@@ -165,7 +165,8 @@ extension ReplicaFetcher {
                 done: { [weak self] in self?.resume(key, in: followed.epoch) }))
     }
 
-    private func resume(_ key: PartitionKey, in epoch: LeaderEpoch) {
+    /// Ends the pause of a partition, and fetches it from where its log ends now.
+    func resume(_ key: PartitionKey, in epoch: LeaderEpoch) {
         pause(key, in: epoch, until: surroundings.clock())
         interrupt()
     }

@@ -61,7 +61,6 @@ final class ReplicaFetcher: Sendable {
     /// ``interrupt()`` follows, once for all partitions of an image.
     func add(_ replica: Replica, as key: PartitionKey, in epoch: LeaderEpoch) {
         replica.tellAdvances(to: self)
-        let position = replica.fetchPosition(in: epoch)
         let followed = Followed(replica: replica, epoch: epoch, since: surroundings.clock())
         state.withLock { state in
             state.partitions[key] = followed
@@ -70,7 +69,7 @@ final class ReplicaFetcher: Sendable {
             state.session.set(nil, for: key)
         }
         // A leader until now may have records that are not on its disk yet: it is fetched when they are.
-        if let position { store([(key, replica, position.offset)]) }
+        if let end = replica.fetchPosition(in: epoch)?.offset { store([(key, replica, end)]) }
     }
 
     /// Copies a partition no more.

@@ -85,6 +85,15 @@ final class ReplicaFetchers: Sendable {
         }
     }
 
+    /// Copies a partition again whose log was out of service; any thread may call it.
+    func resume(_ key: PartitionKey) {
+        let (epoch, fetcher) = state.withLock { state in
+            let known = state.places[key]
+            return (known?.epoch, known.flatMap { state.fetchers[$0.place] })
+        }
+        if let epoch { fetcher?.resume(key, in: epoch) }
+    }
+
     /// Fetches what was added since the last call.
     func begin() {
         let changed = state.withLock { state in

@@ -143,6 +143,12 @@ extension CopiedPartition {
         private(set) var replica: Replica
         /// What was removed below the high watermark.
         private(set) var lost: [Range<Offset>] = []
+        /// Runs before each truncation, when the checkpoints are lowered.
+        var beforeTruncation: (() -> Void)?
+        /// Why truncations have failed.
+        private(set) var failures: [LogError] = []
+        /// What the checkpoints on the disk say, if a truncation has not ended.
+        private var lowered: Replica.CheckpointRow?
 
         init(_ id: Int32, _ configuration: TopicConfiguration) {
             disk = SimulatedDisk(seed: UInt64(id))
@@ -172,7 +178,8 @@ extension CopiedPartition {
 
         /// Ends without a word, and starts again with what the last checkpoint says.
         func crash(_ kind: CrashKind) {
-            let row = replica.checkpoint()
+            let row = lowered ?? replica.checkpoint()
+            lowered = nil
             disk.crash(kind)
             disk.restart()
             fetchers.forget(PartitionKey(replica))
@@ -185,12 +192,16 @@ extension CopiedPartition {
         fileprivate func truncate() {
             for each in fetchers.surroundings.takeTruncations() {
                 each.replica.prepareTruncation(at: each.divergence, from: each.position)
-                do {
+                lowered = each.replica.checkpointRow
+                beforeTruncation?()
+                do throws(LogError) {
                     let range = try each.replica.truncate(
                         at: each.divergence, from: each.position, now: Self.now)
                     if let range { lost.append(range) }
+                    lowered = nil
                 } catch {
-                    Issue.record(error)
+                    failures.append(error)
+                    if beforeTruncation == nil { Issue.record(error) }
                 }
                 each.done()
             }

@@ -1,0 +1,160 @@
+import Configuration
+import EventLoop
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// Records that a follower removes because its leader does not have them.
+extension Replica {
+    /// Where a follower parts from the leader of its epoch (KIP-101, KIP-279).
+    enum Divergence: Sendable {
+        /// The leader's log ends the epoch there.
+        case epoch(EpochEnd)
+        /// The leader has no records near the follower's end; its log starts there.
+        case outOfRange(leaderStart: Offset)
+        /// What the follower lacks is in the object store, up to there.
+        case tiered(end: Offset, ProducerStates?)
+    }
+
+    /// Has the checkpoints promise no more than what is left after the truncation.
+    ///
+    /// They must be on the disk before ``truncate(at:from:now:)``.
+    func prepareTruncation(at divergence: Divergence, from position: FetchPosition) {
+        state.withLock { state in
+            guard state.isStill(at: position), let log = state.log else { return }
+            state.promiseLimit = state.promise(before: divergence, of: log)
+        }
+    }
+
+    /// Removes the records that the leader does not have, unless the log has changed since `position`.
+    ///
+    /// The caller may wait for the disk, and writes no checkpoint of the log meanwhile.
+    ///
+    /// - Returns: the offsets that were removed below the high watermark, if any.
+    func truncate(
+        at divergence: Divergence, from position: FetchPosition, now: Timestamp
+    ) throws(LogError) -> Range<Offset>? {
+        var lost: Range<Offset>?
+        try changeEnd { state, log throws(LogError) in
+            defer { if log.isInService { state.promiseLimit = nil } }
+            guard state.isStill(at: position) else { return }
+            let end = state.end(after: divergence)
+            if end < state.highWatermark { lost = end..<state.highWatermark }
+            do throws(LogError) {
+                switch divergence {
+                case .epoch: try log.truncate(to: end, now: now)
+                case .outOfRange: try log.restart(at: end, now: now)
+                case .tiered(_, let producers):
+                    try log.restart(at: end, producers: producers, now: now)
+                }
+            } catch {
+                guard !log.isInService else { throw error }
+                state.service = .failed(error)
+                state.isHalfCut = error.isShortage
+                throw error
+            }
+        }
+        return lost
+    }
+
+    /// Has `body` remove records from the end of the log, while nobody syncs or reads it.
+    func changeEnd(
+        _ body: (inout State, PartitionLog) throws(LogError) -> Void
+    ) throws(LogError) {
+        var loops: [LoopWatch] = []
+        try syncs.pausing(self) { () throws(LogError) in
+            loops = try state.withLock { state throws(LogError) in
+                guard state.isOnline, let log = state.log else { throw .outOfService }
+                do throws(LogError) {
+                    try body(&state, log)
+                } catch {
+                    state.note(error)
+                    throw error
+                }
+                state.takeOverEnd()
+                return state.takeWatchers()
+            }
+        }
+        tell(loops)
+    }
+
+    // MARK: After a shortage
+
+    /// Whether ``reopen(on:now:)`` is due.
+    var isHalfCut: Bool { state.withLock { $0.awaitsReopening } }
+
+    /// Opens the log as a start would, after a shortage has ended its truncation halfway (ST4).
+    ///
+    /// The leader then says again where the logs part. The caller waits for the disk.
+    ///
+    /// - Returns: what has to be done before this broker can lead.
+    func reopen(on broker: Int32, now: Timestamp) throws(LogError) -> Truncation? {
+        let beginning = try state.withLock { state throws(LogError) -> EpochBeginning? in
+            guard state.awaitsReopening else { return nil }
+            try state.reopenLog(of: partition, now: now)
+            let leader = if case .following(let id, _) = state.role { id } else { broker }
+            return state.begin(state.leaderEpoch, under: leader, on: broker)
+        }
+        return beginning.flatMap(carryOut)
+    }
+}
+
+extension Replica.State {
+    /// Whether the log still ends where it did when the leader found it to differ.
+    fileprivate func isStill(at position: Replica.FetchPosition) -> Bool {
+        guard let now = fetchPosition(in: position.leaderEpoch) else { return false }
+        return now.offset == position.offset && now.lastEpoch <= position.lastEpoch
+    }
+
+    /// Where the log ends after a truncation.
+    fileprivate func end(after divergence: Replica.Divergence) -> Offset {
+        switch divergence {
+        case .outOfRange(let leaderStart): return leaderStart
+        case .tiered(let end, _): return end
+        case .epoch(let leader):
+            let own = log?.epochs.endOffset(for: leader.epoch, logEnd: endOffset)
+            guard let own else { return min(leader.endOffset, endOffset) }
+            guard own.epoch == leader.epoch else { return min(own.startOffset, endOffset) }
+            return min(leader.endOffset, own.startOffset, endOffset)
+        }
+    }
+
+    /// What the checkpoints may promise of a log whose truncation can be interrupted at any point.
+    fileprivate func promise(before divergence: Replica.Divergence, of log: PartitionLog) -> Offset
+    {
+        let end = end(after: divergence)
+        // Otherwise all segments go.
+        guard case .epoch = divergence, end >= log.startOffset else { return .zero }
+        return log.recoveryPoint(beforeTruncationTo: end)
+    }
+
+    fileprivate var awaitsReopening: Bool {
+        if case .failed = service { isHalfCut } else { false }
+    }
+
+    fileprivate mutating func reopenLog(of partition: TopicPartition, now: Timestamp)
+        throws(LogError)
+    {
+        let row = checkpointRow(of: partition)
+        let history = LogHistory(
+            isClean: false, recoveryPoint: row?.recoveryPoint ?? .zero,
+            highWatermark: row?.highWatermark ?? .zero, logStart: startOffset, cleanedTo: cleanedTo)
+        do throws(LogError) {
+            log = try log?.reopened(
+                history.plan(isSync: configuration.durability == .sync), now: now)
+        } catch {
+            service = .failed(error)
+            isHalfCut = error.isShortage
+            throw error
+        }
+        (service, isHalfCut, promiseLimit, opened) = (.online, false, nil, Replica.Extent())
+        takeOverEnd()
+    }
+
+    /// Follows a log whose end has changed, and is on the disk.
+    fileprivate mutating func takeOverEnd() {
+        guard let log else { return }
+        syncedEnd = log.endOffset
+        highWatermark = min(max(highWatermark, log.startOffset), log.endOffset)
+    }
+}
