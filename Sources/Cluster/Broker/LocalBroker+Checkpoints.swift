@@ -129,7 +129,7 @@ extension LocalBroker {
         var checkpoint = OffsetCheckpoint()
         var rows: [(Replica, Offset)] = []
         for replica in used {
-            let start = replica.status.startOffset
+            let start = replica.checkpointStart
             guard start > .zero else { continue }
             checkpoint.offsets[replica.partition] = start
             rows.append((replica, start))

@@ -8,9 +8,14 @@ import Telemetry
 
 /// A broker with several data directories (KIP-112, KIP-858).
 extension LocalBroker {
-    /// Looks for directories that have failed.
+    /// Looks for directories that have failed, and for logs that can be opened again.
     static var directoryChores: [Chore] {
-        [Chore(everyMs: 1000) { broker, round in broker.checkDirectories(now: round.now) }]
+        [
+            Chore(everyMs: 1000) { broker, round in
+                broker.checkDirectories(now: round.now)
+                broker.hosting.reopenInterrupted(in: broker.image, now: round.wallTime)
+            }
+        ]
     }
 
     /// Tells the controller where replicas are.
@@ -27,7 +32,7 @@ extension LocalBroker {
     private func checkDirectories(now: Instant) {
         guard hosting.directories.count > 1 else { return }
         for replica in replicas.all {
-            guard case .disk(let error)? = replica.failure, !replica.isHalfCut,
+            guard case .disk(let error)? = replica.failure, !replica.isInterrupted,
                 let directory = hosting.directory(of: replica),
                 directory !== hosting.directories[0], directory.fail(error, at: now)
             else { continue }

@@ -5,10 +5,7 @@ import Telemetry
 /// Records that followers remove because their leader does not have them.
 extension LocalBroker {
     static var truncationChores: [Chore] {
-        [
-            Chore(everyMs: 1000) { broker, round in broker.reopenHalfCut(now: round.wallTime) },
-            Chore { broker, _ in broker.truncateFollowers() },
-        ]
+        [Chore { broker, _ in broker.truncateFollowers() }]
     }
 
     /// Does the truncations that wait, all with one change of the checkpoints.
@@ -27,15 +24,18 @@ extension LocalBroker {
                 && storeCheckpoints(of: hosting.share(of: directory, in: used), in: directory)
         }
         for each in truncations {
-            if stored.contains(where: { $0 === hosting.directory(of: each.replica) }) {
-                truncate(each)
-            } else {
-                hosting.fetchers.surroundings.truncate(each)
+            let isDone =
+                stored.contains { $0 === hosting.directory(of: each.replica) } && truncate(each)
+            if isDone {
+                each.done()
+            } else if each.replica.status.isOnline {
+                hosting.fetchers.surroundings.postpone(each)
             }
         }
     }
 
-    private func truncate(_ truncation: Truncation) {
+    /// - Returns: false if the disk has refused.
+    private func truncate(_ truncation: Truncation) -> Bool {
         let replica = truncation.replica
         do throws(LogError) {
             let lost = try replica.truncate(
@@ -49,26 +49,11 @@ extension LocalBroker {
                         "to": "\(lost.upperBound)",
                     ])
             }
+            return true
         } catch {
+            hosting.noteIfInterrupted(replica)
             notices.tellTrouble(of: replica)
-            if replica.isHalfCut, error != .outOfService { halfCut.withLock { $0.append(replica) } }
+            return false
         }
-        truncation.done()
-    }
-
-    /// Puts the logs in service again whose truncation has found no room, or no descriptor.
-    ///
-    /// One that the disk still refuses waits for the next call.
-    private func reopenHalfCut(now: Timestamp) {
-        for replica in halfCut.withLock({ $0 }) {
-            do throws(LogError) {
-                let first = try replica.reopen(on: nodeID, now: now)
-                if let first { hosting.fetchers.surroundings.truncate(first) }
-                hosting.fetchers.resume(PartitionKey(replica))
-            } catch {
-                notices.tellTrouble(of: replica)
-            }
-        }
-        halfCut.withLock { $0.removeAll { !$0.isHalfCut } }
     }
 }

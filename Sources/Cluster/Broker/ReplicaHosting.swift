@@ -7,7 +7,8 @@ import Telemetry
 
 /// Keeps this broker's replicas at what the image says: opens, configures, retires.
 ///
-/// One caller at a time: the publisher of images, or the start of the broker before it.
+/// One caller at a time: the publisher of images, or the start of the broker before it. Only
+/// `ReplicaHosting+Reopening` is for the thread that looks after files.
 final class ReplicaHosting: Sendable {
     /// The data directories, that with the metadata log first.
     let directories: [HostedDirectory]
@@ -23,6 +24,8 @@ final class ReplicaHosting: Sendable {
     let transactions: TransactionCoordinator
     let assignments = Lock(DirectoryAssignments())
     private let interruptedMoves = Lock<[(TopicPartition, HostedDirectory)]>([])
+    /// The replicas whose logs are to be opened again.
+    let interrupted = Lock<[Replica]>([])
     /// Why the broker cannot go on with the directories that are left.
     let failure = Lock<ClusterError?>(nil)
     let notices: Notices
@@ -315,7 +318,7 @@ final class ReplicaHosting: Sendable {
             return add(
                 Replica(
                     unopened: partition, of: topic.id, configuration: configuration,
-                    syncs: syncs, because: .disk(error)))
+                    files: directory.files, syncs: syncs, because: .disk(error)))
         }
         return add(
             Replica(
@@ -325,7 +328,7 @@ final class ReplicaHosting: Sendable {
     }
 
     /// Where the only replica of a partition begins if its files are lost: behind what the object store holds.
-    private func tierEnd(of topic: TopicImage, _ index: Int32) -> Offset {
+    func tierEnd(of topic: TopicImage, _ index: Int32) -> Offset {
         guard let partition = topic.partition(index), partition.replicas == [node]
         else { return .zero }
         return partition.tier?.endOffset ?? .zero
@@ -334,6 +337,7 @@ final class ReplicaHosting: Sendable {
     @discardableResult
     private func add(_ replica: Replica) -> Replica {
         replicas.add(replica)
+        noteIfInterrupted(replica)
         notices.tellTrouble(of: replica)
         return replica
     }

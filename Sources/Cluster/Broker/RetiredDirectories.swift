@@ -67,7 +67,8 @@ final class RetiredDirectories: Sendable {
     /// They were never durable, and may be those of an earlier topic with the same name (RP6).
     private func isNameless(_ partition: TopicPartition, _ known: KnownLogs) throws(Errno) -> Bool {
         let directory = partition.description
-        guard !known.isClean, known.history(of: partition).recoveryPoint == .zero,
+        let history = known.history(of: partition)
+        guard !history.isClean, history.recoveryPoint == .zero, history.highWatermark == .zero,
             try PartitionMetadata.load(from: directory, on: disk) == nil
         else { return false }
         for entry in try disk.list(directory) where entry.name.hasSuffix(".log") {

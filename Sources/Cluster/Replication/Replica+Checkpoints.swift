@@ -44,11 +44,17 @@ extension Replica {
 
     /// What the checkpoints are to hold by now; nil as for ``checkpoint()``.
     var checkpointRow: CheckpointRow? { state.withLock { $0.checkpointRow(of: partition) } }
+
+    /// What the checkpoint of starts is to hold by now.
+    var checkpointStart: Offset { state.withLock { $0.checkpointStart } }
 }
 
 extension Replica.State {
     /// Whether there is, or was, anything on the disk that the checkpoints may tell of.
     var hasPast: Bool { log?.isUnused == false || unopened != nil }
+
+    /// After an unclean election a truncation may move the start back.
+    var checkpointStart: Offset { min(startOffset, checkpointLimits?.start ?? startOffset) }
 
     /// The row holds on when the log goes out of service, also over restarts: without it, the next one
     /// would take what is damaged for a torn tail, and cut off all behind it (ST9).
@@ -63,7 +69,7 @@ extension Replica.State {
         // With `async` the high watermark runs ahead of the disk: that much is promised to nobody.
         // What is not committed may be truncated, also if it is on the disk.
         let recoveryPoint = isShared ? min(log.recoveryPoint, highWatermark) : log.recoveryPoint
-        let limit = promiseLimit ?? log.endOffset
+        let limit = checkpointLimits?.promise ?? log.endOffset
         return .init(
             partition: partition, recoveryPoint: min(recoveryPoint, limit),
             highWatermark: min(highWatermark, syncedEnd, limit))

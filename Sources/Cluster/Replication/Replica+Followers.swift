@@ -10,14 +10,16 @@ extension Replica {
     ///
     /// A fetch that the leader rejects, or that finds the follower's log to differ, says nothing.
     ///
-    /// - Returns: when the follower may become a member of the in-sync set; nil if it lacks records.
+    /// - Returns: when the in-sync set may change: the follower has caught up, or is to replace this leader.
     func note(
         fetchBy follower: Int32, brokerEpoch: Int64, at offset: Offset, _ request: ReadRequest,
         now: Instant
     ) -> NextProposal? {
         let (next, isStuck, loops) = state.withLock {
             state -> (NextProposal?, Bool, [LoopWatch]) in
-            guard state.accepts(request, at: offset) else { return (nil, false, []) }
+            guard state.accepts(request, at: offset) else {
+                return (state.successors?.contains(follower) == true ? .now : nil, false, [])
+            }
             let isKnown = state.inSync.note(
                 follower, brokerEpoch: brokerEpoch, end: offset, leaderEnd: state.endOffset, at: now
             )
@@ -74,15 +76,15 @@ extension Replica {
     /// Decides which change of the in-sync set is due; nil for none.
     ///
     /// A follower leaves the set after it was behind for `longestLagMs`. One of the `eligible` brokers joins it
-    /// when it has caught up.
+    /// when it has caught up. A leader whose log is out of service leaves it to the other members (ST3).
     /// A proposal without an answer is made again. Each one says that an unclean election is over.
     func proposeInSync(
         longestLagMs: Int64, now: Instant, eligible: Set<Int32>
     ) -> InSyncProposal? {
         state.withLock { state in
-            guard state.isOnline, state.isLeading else { return nil }
+            guard state.isLeading, state.isOnline || state.successors != nil else { return nil }
             let set =
-                state.inSync.proposal
+                state.inSync.proposal ?? state.successors
                 ?? state.dueInSyncSet(longestLagMs: longestLagMs, now: now, eligible)
             guard let set else { return nil }
             return InSyncProposal(
@@ -145,6 +147,13 @@ extension Replica.State {
         } catch {
             return false
         }
+    }
+
+    /// The other members of the in-sync set, if there are any and this leader's log is out of service.
+    fileprivate var successors: [Int32]? {
+        guard isLeading, service.failure != nil else { return nil }
+        let others = inSync.members.filter(inSync.followerIDs.contains)
+        return others.isEmpty ? nil : others
     }
 
     private var epochStart: Offset {

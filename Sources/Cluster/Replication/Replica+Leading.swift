@@ -1,4 +1,5 @@
 import Configuration
+import EventLoop
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls
@@ -138,6 +139,8 @@ extension Replica.State {
     /// fails takes the log out of service. A refused batch changes nothing.
     mutating func note(_ error: LogError) {
         if error == .full { isFull = true }
-        if error.isFinal { service = .failed(error) }
+        guard error.isFinal, isOnline else { return }
+        service = .failed(error)
+        news.note()
     }
 }

@@ -20,29 +20,25 @@ extension Replica {
         state.files = files
         state.recordedStart = history.logStart
         do throws(LogError) {
-            let log = try PartitionLog(
-                opening: partition.description, in: files, topicID: topicID,
-                configuration: configuration,
-                recovery: history.plan(
-                    isSync: configuration.durability == .sync, tierEnd: tierEnd), now: now)
-            // Its first segment says where it begins, also when the partition has more replicas later.
-            if log.segmentCount == 0, tierEnd > .zero { try log.restart(at: tierEnd, now: now) }
-            state.take(log, highWatermark: history.highWatermark)
+            try state.open(partition, of: topicID, in: files, history, tierEnd: tierEnd, now: now)
         } catch {
-            state.service = .failed(error)
+            state.service = Service(after: error)
             state.unopened = history
         }
         self.init(topicID: topicID, partition: partition, syncs: syncs, state: state)
     }
 
-    /// A replica whose log cannot be opened, for this reason.
+    /// A replica whose log cannot be opened, for this reason; `files` are those of its data directory, if any.
     convenience init(
-        unopened partition: TopicPartition, of topicID: Uuid,
-        configuration: TopicConfiguration, syncs: SyncQueue, because error: LogError
+        unopened partition: TopicPartition, of topicID: Uuid, configuration: TopicConfiguration,
+        files: OpenFiles? = nil, syncs: SyncQueue, because error: LogError
     ) {
-        let state = State(
-            service: .failed(error), configuration: configuration, highWatermark: .zero,
+        var state = State(
+            service: Service(after: error), configuration: configuration, highWatermark: .zero,
             syncedEnd: .zero, durableStart: .zero)
+        if case .interrupted = state.service {
+            (state.files, state.unopened) = (files, LogHistory.none)
+        }
         self.init(topicID: topicID, partition: partition, syncs: syncs, state: state)
     }
 
@@ -60,6 +56,21 @@ extension Replica {
 }
 
 extension Replica.State {
+    /// Opens the log; `tierEnd` is where it begins if it has no files.
+    mutating func open(
+        _ partition: TopicPartition, of topicID: Uuid, in files: OpenFiles, _ history: LogHistory,
+        tierEnd: Offset, now: Timestamp
+    ) throws(LogError) {
+        let log = try PartitionLog(
+            opening: partition.description, in: files, topicID: topicID,
+            configuration: configuration,
+            recovery: history.plan(isSync: configuration.durability == .sync, tierEnd: tierEnd),
+            now: now)
+        // Its first segment says where it begins, also when the partition has more replicas later.
+        if log.segmentCount == 0, tierEnd > .zero { try log.restart(at: tierEnd, now: now) }
+        take(log, highWatermark: history.highWatermark)
+    }
+
     /// Begins with a log that was found on the disk.
     ///
     /// Recovery has synced what it kept.

@@ -22,7 +22,9 @@ extension Replica {
     func prepareTruncation(at divergence: Divergence, from position: FetchPosition) {
         state.withLock { state in
             guard state.isStill(at: position), let log = state.log else { return }
-            state.promiseLimit = state.promise(before: divergence, of: log)
+            state.checkpointLimits = (
+                state.promise(before: divergence, of: log), state.end(after: divergence)
+            )
         }
     }
 
@@ -36,7 +38,7 @@ extension Replica {
     ) throws(LogError) -> Range<Offset>? {
         var lost: Range<Offset>?
         try changeEnd { state, log throws(LogError) in
-            defer { if log.isInService { state.promiseLimit = nil } }
+            defer { if log.isInService { state.checkpointLimits = nil } }
             guard state.isStill(at: position) else { return }
             let end = state.end(after: divergence)
             if end < state.highWatermark { lost = end..<state.highWatermark }
@@ -48,9 +50,7 @@ extension Replica {
                     try log.restart(at: end, producers: producers, now: now)
                 }
             } catch {
-                guard !log.isInService else { throw error }
-                state.service = .failed(error)
-                state.isHalfCut = error.isShortage
+                if !log.isInService { state.service = Service(after: error) }
                 throw error
             }
         }
@@ -76,26 +76,6 @@ extension Replica {
             }
         }
         tell(loops)
-    }
-
-    // MARK: After a shortage
-
-    /// Whether ``reopen(on:now:)`` is due.
-    var isHalfCut: Bool { state.withLock { $0.awaitsReopening } }
-
-    /// Opens the log as a start would, after a shortage has ended its truncation halfway (ST4).
-    ///
-    /// The leader then says again where the logs part. The caller waits for the disk.
-    ///
-    /// - Returns: what has to be done before this broker can lead.
-    func reopen(on broker: Int32, now: Timestamp) throws(LogError) -> Truncation? {
-        let beginning = try state.withLock { state throws(LogError) -> EpochBeginning? in
-            guard state.awaitsReopening else { return nil }
-            try state.reopenLog(of: partition, now: now)
-            let leader = if case .following(let id, _) = state.role { id } else { broker }
-            return state.begin(state.leaderEpoch, under: leader, on: broker)
-        }
-        return beginning.flatMap(carryOut)
     }
 }
 
@@ -128,33 +108,11 @@ extension Replica.State {
         return log.recoveryPoint(beforeTruncationTo: end)
     }
 
-    fileprivate var awaitsReopening: Bool {
-        if case .failed = service { isHalfCut } else { false }
-    }
-
-    fileprivate mutating func reopenLog(of partition: TopicPartition, now: Timestamp)
-        throws(LogError)
-    {
-        let row = checkpointRow(of: partition)
-        let history = LogHistory(
-            isClean: false, recoveryPoint: row?.recoveryPoint ?? .zero,
-            highWatermark: row?.highWatermark ?? .zero, logStart: startOffset, cleanedTo: cleanedTo)
-        do throws(LogError) {
-            log = try log?.reopened(
-                history.plan(isSync: configuration.durability == .sync), now: now)
-        } catch {
-            service = .failed(error)
-            isHalfCut = error.isShortage
-            throw error
-        }
-        (service, isHalfCut, promiseLimit, opened) = (.online, false, nil, Replica.Extent())
-        takeOverEnd()
-    }
-
     /// Follows a log whose end has changed, and is on the disk.
-    fileprivate mutating func takeOverEnd() {
+    mutating func takeOverEnd() {
         guard let log else { return }
         syncedEnd = log.endOffset
         highWatermark = min(max(highWatermark, log.startOffset), log.endOffset)
+        durableStart = min(durableStart, startOffset)
     }
 }

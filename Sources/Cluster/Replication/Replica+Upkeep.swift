@@ -64,7 +64,6 @@ extension Replica {
     func fail(_ error: LogError) {
         let loops = state.withLock { state in
             if state.isOnline { state.service = .failed(error) }
-            state.isHalfCut = false
             return state.takeWatchers()
         }
         tell(loops)
@@ -73,7 +72,7 @@ extension Replica {
 
 extension Replica.State {
     /// Takes a changed configuration into force.
-    fileprivate mutating func configure(_ new: TopicConfiguration) {
+    mutating func configure(_ new: TopicConfiguration) {
         configuration = new
         let kept = tier != nil && new.copiesToTier ? new.ofLocalCopies : new
         if let log, log.configuration != kept { log.configuration = kept }
@@ -239,7 +238,7 @@ extension Replica {
 
 extension Replica.State {
     fileprivate var trouble: Replica.Trouble? {
-        if case .failed(let error) = service { return .outOfService(error) }
+        if let error = service.failure { return .outOfService(error) }
         if isFull { return .full }
         if let unreadable { return .unreadable(unreadable) }
         if let tier, tier.log == nil, tier.pointer != nil { return .noStore }

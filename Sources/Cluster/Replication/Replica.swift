@@ -11,6 +11,7 @@ import Syscalls
 /// fulfilled, work for the disk's sync threads) leaves after the lock is let go.
 ///
 /// - `Replica+Opening`: its log is found on the disk
+/// - `Replica+Reopening`: its log is opened again after a shortage
 /// - `Replica+Leading`: appends of producers and coordinators, the high watermark
 /// - `Replica+Followers`: what the leader knows of them, the in-sync set
 /// - `Replica+Following`: what a follower fetches
@@ -95,10 +96,8 @@ package final class Replica: Sendable {
         var followerWatchers: [LoopWatch] = []
         /// The lowest high watermark that one of them knows and wants to see raised.
         var followerHighWatermark = Offset(rawValue: .max)
-        /// Until a truncation is done: what the checkpoints may promise at most.
-        var promiseLimit: Offset?
-        /// A shortage has ended a truncation halfway; the log is out of service until it is opened again.
-        var isHalfCut = false
+        /// Until a truncation is done: the highest recovery point and start that the checkpoints may have.
+        var checkpointLimits: (promise: Offset, start: Offset)?
         /// What was appended as the leader, since the broker started.
         var appended = Appended()
         /// Learns of every sync.
@@ -141,7 +140,22 @@ package final class Replica: Sendable {
         case online
         /// Nothing goes: the disk refused, or what lies on it is damaged.
         case failed(LogError)
+        /// A shortage has ended the opening or a truncation halfway; the log is to be opened again.
+        case interrupted(LogError)
         case deleted
+
+        /// The state of a log that `error` has left half opened or half cut.
+        init(after error: LogError) {
+            self = error.isShortage ? .interrupted(error) : .failed(error)
+        }
+
+        /// Why the log is out of service, unless it was deleted.
+        var failure: LogError? {
+            switch self {
+            case .failed(let error), .interrupted(let error): error
+            case .online, .deleted: nil
+            }
+        }
     }
 
     /// What this broker is to the partition.
@@ -206,11 +220,7 @@ package final class Replica: Sendable {
     }
 
     /// Why the log is out of service, if it is.
-    var failure: LogError? {
-        state.withLock { state -> LogError? in
-            if case .failed(let error) = state.service { error } else { nil }
-        }
-    }
+    var failure: LogError? { state.withLock { $0.service.failure } }
 
     /// How the replica stands now.
     package var status: Status {
@@ -321,7 +331,7 @@ extension Replica.State {
     func checkService() throws(ReplicaError) {
         switch service {
         case .online: return
-        case .failed(let error): throw .log(error)
+        case .failed(let error), .interrupted(let error): throw .log(error)
         case .deleted: throw .deleted
         }
     }

@@ -7,6 +7,7 @@ extension PartitionLog {
     func makeRoom(
         for header: RecordBatchHeader, byteCount: Int, now: Timestamp
     ) throws(LogError) {
+        if owesMetadata { try makeDirectory() }
         // The segment is asked in place. With a limit that reads the log meanwhile it would be copied.
         let limit = segmentBytes
         let isFull = active?.mustRoll(
@@ -145,6 +146,7 @@ extension PartitionLog {
         let file = try files.open(path(PartitionMetadata.fileName), .create)
         try file.write(PartitionMetadata(topicID: topicID).text, at: 0)
         newFiles.append(file)
+        owesMetadata = false
     }
 }
 

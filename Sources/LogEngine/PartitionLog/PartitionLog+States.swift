@@ -161,6 +161,7 @@ extension PartitionLog {
             try writeMetadata()
         } catch {
             guard error.isFullDisk else { throw error }
+            owesMetadata = true
         }
     }
 

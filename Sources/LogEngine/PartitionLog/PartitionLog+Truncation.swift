@@ -60,6 +60,7 @@ extension PartitionLog {
             opening: directory, in: files, topicID: topicID, configuration: configuration,
             recovery: recovery, now: now)
         log.succeed(self)
+        log.readers = readers
         return log
     }
 

@@ -82,6 +82,8 @@ package final class PartitionLog {
     var hasGaps = false
     /// Whether something was cut or removed when the log was opened.
     var wasPutRight = false
+    /// A full disk has refused `partition.metadata` when the log was opened; it precedes the next batch.
+    var owesMetadata = false
 
     /// What was made since the last sync, and must be synced with it.
     var newFiles: [any DiskFile] = []

@@ -47,4 +47,32 @@ import Testing
         #expect(try world.values(in: world.replica("t")) == (isClean ? ["a"] : []))
         #expect(world.disk.files.keys.contains { $0.contains("-stray/") } == !isClean)
     }
+
+    @Test func `records that a checkpoint tells of stay, though the id of their topic is damaged`()
+        throws
+    {
+        let world = try BrokerWorld(smallTail: 64 << 10)
+        try world.create("t")
+        try world.append(["a"], to: world.replica("t"))
+        world.settle()
+        world.broker.checkpoint(world.broker.replicas.inUse)
+        world.disk.corrupt("t-0/\(PartitionMetadata.fileName)") { $0[12] ^= 1 }
+        try world.crash(.kill)
+        #expect(try world.values(in: world.replica("t")) == ["a"])
+    }
+
+    @Test func `the id that a start had no room for is written with the next records`() throws {
+        let world = try BrokerWorld(smallTail: 64 << 10)
+        try world.create("t")
+        try world.append(["torn"], to: world.replica("t"))
+        world.disk.corrupt("t-0/\(PartitionMetadata.fileName)") { $0 = [] }
+        world.disk.corrupt("t-0/00000000000000000000.log") { $0 = [] }
+        world.disk.refuse(Refusal(of: [.write], with: .noSpace, suffix: "t-0/partition.metadata"))
+        try world.begin(clean: false)
+        world.disk.heal()
+        try world.append(["a"], to: world.replica("t"))
+        world.settle()
+        try world.crash(.kill)
+        #expect(try world.values(in: world.replica("t")) == ["a"])
+    }
 }

@@ -55,7 +55,8 @@ import Testing
     ) throws {
         for passing in 0... {
             let (world, values) = try parted(by: cause)
-            guard refuse(world, with: error, passing: passing), world[1].replica.isHalfCut else {
+            guard refuse(world, with: error, passing: passing), world[1].replica.isInterrupted
+            else {
                 #expect(passing > 5)
                 return
             }
@@ -82,7 +83,7 @@ import Testing
     @Test func `a log whose disk fails in a truncation stays out of service`() throws {
         let (world, _) = try parted(by: .otherRecords)
         try #require(refuse(world, with: .inputOutput, passing: 1))
-        #expect(!world[1].replica.isHalfCut)
+        #expect(!world[1].replica.isInterrupted)
         #expect(!world[1].replica.status.isOnline)
     }
 
@@ -107,5 +108,33 @@ import Testing
             world.settle()
             #expect(try world.values() == [values, values], "after \(changes) changes")
         }
+    }
+
+    @Test(arguments: [false, true])
+    func `RP2: a start that a truncation moves back stays there`(isInterrupted: Bool) throws {
+        let world = CopiedPartition()
+        world.elect(1)
+        try world.append("a", to: 1)
+        world.settle()
+        world.elect(1, isr: [1], live: [1])
+        for value in ["x", "y", "z"] { try world.append(value, to: 1) }
+        world.settle([1])
+        _ = try world[1].replica.deleteRecords(before: Offset(rawValue: 3))
+        world.elect(2, isr: [2], live: [2])
+        for value in ["b", "c", "d", "e"] { try world.append(value, to: 2) }
+        var start: Offset?
+        world[1].beforeTruncation = { [replica = world[1].replica, disk = world[1].disk] in
+            start = replica.checkpointStart
+            if isInterrupted { disk.refuse(Refusal(of: [.create], with: .noSpace, count: 1)) }
+        }
+        world.tell(1)
+        world.settle()
+        #expect(start?.rawValue ?? 3 <= 1)
+        #expect(world[1].replica.isInterrupted == isInterrupted)
+        world[1].beforeTruncation = nil
+        #expect(try world[1].replica.reopen(on: 1, now: CopiedPartition.Copy.now) == nil)
+        world[1].fetchers.resume(PartitionKey(world[1].replica))
+        world.settle()
+        #expect(try world.values()[0].suffix(4) == ["b", "c", "d", "e"])
     }
 }

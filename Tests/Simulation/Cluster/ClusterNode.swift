@@ -107,6 +107,11 @@ final class ClusterNode {
         return text.flatMap { try? MetaProperties($0) }
     }
 
+    /// Whether the disk has given a reason why a start fails.
+    func excuses(_ error: any Error) -> Bool {
+        disk.isDown || hasFullDisk || "\(error)".hasSuffix("\(Errno.tooManyOpenFiles)\")")
+    }
+
     /// Ends the process.
     func end() {
         life = nil

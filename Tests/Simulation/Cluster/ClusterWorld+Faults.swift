@@ -38,6 +38,7 @@ extension ClusterWorld {
         if random.happens(rates.fullDisk) { fillDisk(of: node) }
         if random.happens(rates.clockJump) { turnClock(of: node) }
         if random.happens(rates.voterChange) { removeVoter() }
+        refuseCalls(of: node)
         changeStore()
         try changeMetadata()
         try beginClients()
@@ -58,7 +59,7 @@ extension ClusterWorld {
                 checkers: checkers.records)
         } catch {
             try hold(
-                "RF13", node.disk.isDown || node.hasFullDisk,
+                "RF13", node.excuses(error),
                 "node \(node.index + 1) cannot start: \(error)")
             return stop(node)
         }

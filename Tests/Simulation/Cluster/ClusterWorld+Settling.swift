@@ -21,6 +21,7 @@ extension ClusterWorld {
         }
         // A controller that was paused learns first that there is another one.
         try pass(5_000)
+        try restartFailedLogs()
         try wait("the cluster does not settle") { self.isSettled }
         let before = checkers.topics.present.count
         try changeMetadataForSure()

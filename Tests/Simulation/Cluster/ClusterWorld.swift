@@ -15,6 +15,7 @@ internal import Syscalls
 /// - `ClusterWorld+Tier`: the object store
 /// - `ClusterWorld+Faults`: what befalls the nodes
 /// - `ClusterWorld+Clocks`, `ClusterWorld+Disks`: wrong clocks, full disks, damaged files
+/// - `ClusterWorld+Refusals`: calls that disks refuse
 /// - `ClusterWorld+Voters`: changes of the voters
 /// - `ClusterWorld+Settling`: the end, without faults
 /// - `Checkers`: what must hold
@@ -32,6 +33,8 @@ package final class ClusterWorld: SeededWorld {
     var topicCount = 0
     /// A file was damaged; at most one is.
     var hasDamagedFile = false
+    /// Chooses the calls that disks refuse, with some seeds.
+    var refusals: SeededGenerator?
     var clients: RecordClients?
     var committer: SimulatedCommitter?
     let hasRenewedTopic: Bool
@@ -60,6 +63,7 @@ package final class ClusterWorld: SeededWorld {
         hasRenewedTopic = workload.happens(0.3)
         let store = workload.happens(0.4) ? SimulatedStore(seed: workload.next()) : nil
         self.store = store
+        refusals = workload.happens(0.3) ? workload : nil
         var seeds = random
         let namesVoters = seeds.happens(0.5)
         nodes = (0..<count).map { index in
@@ -112,7 +116,7 @@ package final class ClusterWorld: SeededWorld {
             try join(node, life.broker)
         } catch {
             try hold(
-                "RF13", life.disk.isDown || node.hasFullDisk,
+                "RF13", node.excuses(error),
                 "node \(node.index + 1) cannot join: \(error)")
         }
         try follow(node, life)

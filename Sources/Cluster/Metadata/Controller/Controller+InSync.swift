@@ -74,7 +74,7 @@ extension Draft {
             // The batch is full; the leader asks again.
             return Answer(index, .operationNotAttempted)
         }
-        // The end of a reassignment may take the lead from the broker that asks.
+        // The broker that asks may have resigned, or the end of a reassignment may take the lead from it.
         guard next.leader == leader else { return Answer(index, .newLeaderElected) }
         return Answer(index, image.topics[topic.id]?.partition(index) ?? next)
     }
@@ -146,13 +146,15 @@ extension Wanted {
 
     /// Whether the members hold the partition, and the leader is one of them.
     ///
-    /// While it recovers from an unclean election it is alone, and that ends once.
+    /// A leader may also leave the partition to members of the present set (decision 10). While it recovers from
+    /// an unclean election it is alone, and that ends once.
     private func isConsistent(with partition: PartitionImage) -> Bool {
         let members = inSync.map(\.brokerId)
         let isRecovering = leaderRecoveryState == PartitionImage.isRecovering
+        let resigns = !members.isEmpty && members.allSatisfy(partition.isr.contains)
         return Set(members).count == members.count
             && members.allSatisfy(partition.replicas.contains)
-            && members.contains(partition.leader)
+            && (members.contains(partition.leader) || resigns)
             && (isRecovering || leaderRecoveryState == 0)
             && !(isRecovering && members.count > 1)
             && !(isRecovering && partition.leaderRecoveryState == 0)

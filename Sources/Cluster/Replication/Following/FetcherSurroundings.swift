@@ -20,7 +20,8 @@ final class FetcherSurroundings: Sendable {
         var throttledRate = Int64.max
         var fetcherCount: Int?
         var wallTime = Timestamp(rawValue: 0)
-        var truncations: [Truncation] = []
+        /// The newest one of each partition.
+        var truncations: [PartitionKey: Truncation] = [:]
         var whenTruncating: @Sendable () -> Void = {}
     }
 
@@ -87,19 +88,25 @@ final class FetcherSurroundings: Sendable {
 
     /// Has records removed soon, on a thread that may wait.
     func truncate(_ truncation: Truncation) {
-        let tell = state.withLock { state in
-            state.truncations.append(truncation)
-            return state.whenTruncating
+        postpone(truncation)
+        state.withLock { $0.whenTruncating }()
+    }
+
+    /// Leaves a truncation to the next round of upkeep, unless one of a later epoch waits.
+    func postpone(_ truncation: Truncation) {
+        let (key, epoch) = (PartitionKey(truncation.replica), truncation.position.leaderEpoch)
+        state.withLock { state in
+            guard state.truncations[key]?.position.leaderEpoch ?? epoch <= epoch else { return }
+            state.truncations[key] = truncation
         }
-        tell()
     }
 
     /// Takes the truncations that are to be done.
     func takeTruncations() -> [Truncation] {
         state.withLock { state in
             guard !state.truncations.isEmpty else { return [] }
-            defer { state.truncations = [] }
-            return state.truncations
+            defer { state.truncations = [:] }
+            return state.truncations.sorted { $0.key < $1.key }.map(\.value)
         }
     }
 }

@@ -190,5 +190,6 @@ struct Truncation: Sendable {
     let divergence: Replica.Divergence
     /// Where the log ended then.
     let position: Replica.FetchPosition
+    /// Runs unless the disk refuses.
     let done: @Sendable () -> Void
 }

@@ -77,8 +77,18 @@ import Testing
         }
     }
 
-    @Test(arguments: [[2, 3], [1, 1], [1, 4], []] as [[Int32]])
-    func `the members are replicas, each once, and the leader among them`(inSync: [Int32]) throws {
+    @Test func `a leader may leave its partition to those in sync, and to no others`() throws {
+        let world = try MemberWorld(brokers: 1...3)
+        try world.create("t", on: [[1, 2, 3]])
+        #expect(code(try alter(world, inSync: [1, 3])) == .none)
+        #expect(code(try alter(world, inSync: [2, 3])) == .invalidRequest)
+        #expect(code(try alter(world, inSync: [3])) == .newLeaderElected)
+        #expect(world.leaders("t") == [3])
+        #expect(world.image.topics["t"]?.partitions[0].isr == [3])
+    }
+
+    @Test(arguments: [[1, 1], [1, 4], []] as [[Int32]])
+    func `the members are replicas, each once, and at least one`(inSync: [Int32]) throws {
         let world = try MemberWorld(brokers: 1...4)
         try world.create("t", on: [[1, 2, 3]])
         #expect(code(try alter(world, inSync: inSync)) == .invalidRequest)

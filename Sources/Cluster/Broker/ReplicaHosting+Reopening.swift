@@ -1,0 +1,39 @@
+import Bytes
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// Logs that a shortage of room or descriptors has taken out of service return by themselves.
+extension ReplicaHosting {
+    /// Has the log of a replica opened again, if a shortage has interrupted it.
+    func noteIfInterrupted(_ replica: Replica) {
+        if replica.isInterrupted { interrupted.withLock { $0.append(replica) } }
+    }
+
+    /// Opens these logs; one that the disk still refuses waits for the next call.
+    func reopenInterrupted(in image: MetadataImage, now: Timestamp) {
+        let due = interrupted.withLock { interrupted in
+            defer { interrupted = [] }
+            return interrupted
+        }
+        for replica in due {
+            guard let directory = directory(of: replica), directory.isOnline else { continue }
+            reopen(replica, in: directory, image, now: now)
+            noteIfInterrupted(replica)
+            notices.tellTrouble(of: replica)
+        }
+    }
+
+    private func reopen(
+        _ replica: Replica, in directory: HostedDirectory, _ image: MetadataImage, now: Timestamp
+    ) {
+        let (partition, id) = (replica.partition, replica.topicID)
+        guard let topic = image.topics[id] else { return }
+        let end = tierEnd(of: topic, partition.partition.rawValue)
+        let first = try? replica.reopen(on: node, tierEnd: end, now: now) { () throws(Errno) in
+            _ = try directory.retired.setAside(partition, unlessOf: id)
+        }
+        if let first { fetchers.surroundings.truncate(first) }
+        if replica.status.isOnline { fetchers.resume(PartitionKey(replica)) }
+    }
+}

@@ -1,0 +1,62 @@
+import Bytes
+import Configuration
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// A log whose opening or truncation has found no room or no descriptor (ST4, ST5).
+extension Replica {
+    /// Whether ``reopen(on:tierEnd:now:clearPlace:)`` is due.
+    var isInterrupted: Bool { state.withLock { $0.isInterrupted } }
+
+    /// Opens the log as a start after a crash would; a follower's leader then says again where their logs part.
+    ///
+    /// `clearPlace` sets aside the directory of another topic. The caller waits for the disk.
+    ///
+    /// - Returns: what has to be done before this broker can lead.
+    func reopen(
+        on broker: Int32, tierEnd: Offset = .zero, now: Timestamp,
+        clearPlace: () throws(Errno) -> Void = {}
+    ) throws(LogError) -> Truncation? {
+        let beginning = try state.withLock { state throws(LogError) -> EpochBeginning? in
+            guard state.isInterrupted else { return nil }
+            do throws(LogError) {
+                do throws(Errno) { try clearPlace() } catch { throw .disk(error) }
+                try state.reopen(partition, of: topicID, tierEnd: tierEnd, now: now)
+            } catch {
+                state.service = Service(after: error)
+                throw error
+            }
+            let leader = if case .following(let id, _) = state.role { id } else { broker }
+            return state.begin(state.leaderEpoch, under: leader, on: broker)
+        }
+        return beginning.flatMap(carryOut)
+    }
+}
+
+extension Replica.State {
+    fileprivate var isInterrupted: Bool {
+        if case .interrupted = service { true } else { false }
+    }
+
+    fileprivate mutating func reopen(
+        _ partition: TopicPartition, of topicID: Uuid, tierEnd: Offset, now: Timestamp
+    ) throws(LogError) {
+        guard let files else { throw .outOfService }
+        let row = checkpointRow(of: partition)
+        let history = LogHistory(
+            isClean: false, recoveryPoint: row?.recoveryPoint ?? .zero,
+            highWatermark: row?.highWatermark ?? .zero, logStart: checkpointStart,
+            cleanedTo: cleanedTo)
+        if let cut = log {
+            log = try cut.reopened(
+                history.plan(isSync: configuration.durability == .sync), now: now)
+        } else {
+            try open(partition, of: topicID, in: files, history, tierEnd: tierEnd, now: now)
+        }
+        (service, unopened, checkpointLimits, opened) = (.online, nil, nil, Replica.Extent())
+        configure(configuration)
+        takeOverEnd()
+        log?.advanced(highWatermark: highWatermark)
+    }
+}

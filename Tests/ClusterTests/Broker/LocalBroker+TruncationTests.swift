@@ -1,0 +1,43 @@
+import KafkaProtocol
+import LogEngine
+import Simulation
+import Syscalls
+import Testing
+
+@testable import Cluster
+
+@Suite struct LocalBroker_TruncationTests {
+    /// Has an empty replica follow broker 2 in an epoch, and begin again at offset 100.
+    private func restart(
+        _ world: BrokerWorld, in epoch: Int32, done: @escaping @Sendable () -> Void
+    ) throws {
+        let (replica, epoch) = (try world.replica("t"), LeaderEpoch(rawValue: epoch))
+        let image = PartitionImage(
+            replicas: [1, 2], isr: [2], leader: 2, leaderEpoch: epoch,
+            partitionEpoch: epoch.rawValue, directories: [])
+        replica.assume(image, on: 1, replica.configuration)
+        world.broker.hosting.fetchers.surroundings.truncate(
+            Truncation(
+                replica: replica, divergence: .tiered(end: Offset(rawValue: 100), nil),
+                position: try #require(replica.fetchPosition(in: epoch)), done: done))
+    }
+
+    @Test func `ST4: only the newest truncation waits for room, and is done when it has got some`()
+        throws
+    {
+        let world = try BrokerWorld()
+        try world.create("t")
+        let done = Lock<[Int32]>([])
+        world.disk.refuse(Refusal(of: [.makeDirectory], with: .noSpace))
+        for epoch in [5, 6] as [Int32] {
+            try restart(world, in: epoch) { done.withLock { $0.append(epoch) } }
+            world.broker.tick(.files, now: Instant(nanoseconds: 0), wallTime: world.now)
+            #expect(!world.broker.upkeep.withLock { $0.isWanted })
+        }
+        #expect(done.withLock { $0 } == [])
+        world.disk.heal()
+        world.broker.truncateFollowers()
+        #expect(done.withLock { $0 } == [6])
+        #expect(try world.replica("t").status.endOffset.rawValue == 100)
+    }
+}
