@@ -1,4 +1,5 @@
 import Bytes
+import KafkaProtocol
 import LogEngine
 import Syscalls
 
@@ -10,6 +11,7 @@ final class HostedDirectory: Sendable {
     let takesPartitions: Bool
     let files: OpenFiles
     let retired: RetiredDirectories
+    let copies: MarkedCopies
     /// What its checkpoints said when the broker was started.
     let known: Lock<KnownLogs>
     /// What the checkpoints on the disk hold; nil if that is not known.
@@ -33,6 +35,7 @@ final class HostedDirectory: Sendable {
         self.takesPartitions = takesPartitions
         files = OpenFiles(on: premises.disk, limit: openFiles, smallTail: smallTail)
         retired = RetiredDirectories(on: premises.disk, notices: notices)
+        copies = MarkedCopies(on: premises.disk, retired)
         known = Lock(try KnownLogs(isClean: premises.wasStoppedClean, from: premises.disk))
         state = Lock(State(id: premises.id, formerIDs: premises.formerIDs))
     }
@@ -58,6 +61,13 @@ final class HostedDirectory: Sendable {
     var replicaCount: Int { state.withLock { $0.replicaCount } }
 
     func count(_ change: Int) { state.withLock { $0.replicaCount += change } }
+
+    /// Removes from the place of a topic's partition what is not its log: a copy, or the log of another topic.
+    func clearPlace(for partition: TopicPartition, of topic: Uuid) throws(Errno) {
+        try copies.discard(partition)
+        guard try retired.setAside(partition, unlessOf: topic) else { return }
+        known.withLock { $0.forget(partition) }
+    }
 
     // MARK: Failure
 

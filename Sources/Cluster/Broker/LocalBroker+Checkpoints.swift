@@ -124,7 +124,7 @@ extension LocalBroker {
     /// For a partition that still has the directory of a deleted log they wait on: until that is removed,
     /// a start of the broker forgets both.
     @discardableResult
-    private func storeStarts(of used: [Replica], in directory: HostedDirectory) -> Bool {
+    func storeStarts(of used: [Replica], in directory: HostedDirectory) -> Bool {
         let starts = directory.starts
         var checkpoint = OffsetCheckpoint()
         var rows: [(Replica, Offset)] = []

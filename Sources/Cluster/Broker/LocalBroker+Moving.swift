@@ -7,8 +7,7 @@ import Telemetry
 
 /// Replicas that move between the data directories of this broker (KIP-113).
 ///
-/// A directory `NAME.ID-future` beside the copy says that it is not complete, `NAME.ID-moved` that it is. What a
-/// crash leaves is sorted out by ``ReplicaPlaces``.
+/// ``MarkedCopies`` keeps the state of each copy on the disk. What a crash leaves is sorted out by ``ReplicaPlaces``.
 extension LocalBroker {
     /// Whether replicas can move.
     package var hasSeveralDirectories: Bool {
@@ -54,8 +53,8 @@ extension LocalBroker {
     /// - Returns: whether there may be more to copy now.
     package func copyMoving(now: Timestamp, progress: (Int) -> Void = { _ in }) -> Bool {
         for move in moving.withLock({ $0.all(in: .waiting) }) {
-            if move.isCancelled {
-                moving.withLock { $0.end(move) }
+            if move.isCancelled || !move.target.isOnline {
+                forget(move)
             } else {
                 begin(move, now: now)
             }
@@ -64,6 +63,7 @@ extension LocalBroker {
         for move in moving.withLock({ $0.all(in: .copying) }) {
             do throws(LogError) {
                 guard !move.isCancelled else { throw .outOfService }
+                if let failure = move.target.failure { throw .disk(failure.error) }
                 let count = try move.replica.copyNext(now: now)
                 progress(count)
                 if count > Self.shortRest { hasMore = true } else { try announce(move) }
@@ -81,16 +81,10 @@ extension LocalBroker {
         let partition = move.replica.partition
         // Compaction would remove records that the copy has, and the marks of their deletion.
         guard cleaning.withLock({ $0.busy.insert(partition).inserted }) else { return }
-        let disk = move.target.files.disk
         do throws(LogError) {
-            do throws(Errno) {
-                try disk.removeTree(partition.description)
-                try disk.makeDirectory(move.marker(.future))
-                try disk.syncDirectory("")
-            } catch {
-                throw .disk(error)
+            try move.replica.beginCopy(in: move.target.files, now: now) { () throws(Errno) in
+                try move.target.copies.begin(partition, of: move.replica.topicID)
             }
-            try move.replica.beginCopy(in: move.target.files, now: now)
             moving.withLock { $0.set(.copying, of: move) }
             notices.log.info(
                 "moving a partition to another data directory",
@@ -140,35 +134,21 @@ extension LocalBroker {
 
     private func complete(_ move: ReplicaMoves.Move, now: Timestamp) {
         let replica = move.replica
-        guard let source = hosting.directory(of: replica),
+        guard let source = hosting.directory(of: replica), move.target.isOnline,
             !moving.withLock({ $0.isCancelled(move) })
         else { return end(move, because: .outOfService, now: now) }
-        let (from, to) = (source.files.disk, move.target.files.disk)
         let old = RetiredName(
             partition: replica.partition, topicID: replica.topicID, kind: .deleted
         ).description
+        // Records that were deleted during the move are in the copy.
+        guard
+            storeStarts(
+                of: hosting.share(of: move.target, in: replicas.inUse) + [replica], in: move.target)
+        else { return end(move, because: .full, now: now) }
         do throws(LogError) {
             // Nothing is acknowledged while one disk may have what the other lacks.
             try syncs.pausing(replica) { () throws(LogError) in
-                while try replica.copyNext(now: now) > 0 {}
-                try replica.syncCopy(on: to)
-                do throws(Errno) {
-                    try to.rename(move.marker(.future), to: move.marker(.moved))
-                    try to.syncDirectory("")
-                } catch {
-                    throw .disk(error)
-                }
-                try replica.replaceLogByCopy(now: now) { () throws(Errno) in
-                    try from.rename(replica.partition.description, orMake: old)
-                }
-                do throws(Errno) {
-                    try from.syncDirectory("")
-                } catch {
-                    // The old directory may be back after a restart. Without the marker the metadata decides.
-                    try? to.removeTree(move.marker(.moved))
-                    guard (try? to.syncDirectory("")) == nil else { return }
-                    replica.fail(.disk(error))
-                }
+                try replaceLog(of: move, on: source.files.disk, renaming: old, now: now)
             }
         } catch {
             return end(move, because: error, now: now)
@@ -176,10 +156,9 @@ extension LocalBroker {
         source.count(-1)
         move.target.count(1)
         source.retired.removeLater(old)
-        let used = replicas.inUse
-        if storeCheckpoints(of: hosting.share(of: move.target, in: used), in: move.target) {
-            try? to.removeTree(move.marker(.moved))
-        }
+        _ = storeCheckpoints(
+            of: hosting.share(of: move.target, in: replicas.inUse), in: move.target)
+        try? move.target.copies.adopt(replica.partition)
         cleaning.withLock { _ = $0.busy.remove(replica.partition) }
         moving.withLock { $0.end(move) }
         notices.log.info(
@@ -187,24 +166,43 @@ extension LocalBroker {
             ["partition": "\(replica.partition)", "directory": move.target.path])
     }
 
+    /// Completes the copy, and gives the old log on `source` the name `old`.
+    private func replaceLog(
+        of move: ReplicaMoves.Move, on source: any Disk, renaming old: String, now: Timestamp
+    ) throws(LogError) {
+        let (replica, copies) = (move.replica, move.target.copies)
+        while try replica.copyNext(now: now) > 0 {}
+        try replica.syncCopy(on: move.target.files.disk)
+        do throws(Errno) {
+            try copies.complete(replica.partition, of: replica.topicID)
+        } catch {
+            throw .disk(error)
+        }
+        try replica.replaceLogByCopy(now: now) { () throws(Errno) in
+            try source.rename(replica.partition.description, orMake: old)
+        }
+        do throws(Errno) {
+            try source.syncDirectory("")
+        } catch {
+            // The old directory may be back after a restart. Without the marker the metadata decides.
+            if (try? copies.adopt(replica.partition)) == nil { replica.fail(.disk(error)) }
+        }
+    }
+
     /// Gives a move up.
     ///
-    /// A copy of a log that was cut meanwhile begins anew.
+    /// A copy begins anew if its log was cut meanwhile, or has deleted records that it lacks.
     private func end(_ move: ReplicaMoves.Move, because error: LogError, now: Timestamp) {
-        let (replica, disk) = (move.replica, move.target.files.disk)
-        replica.dropCopy()
-        try? disk.removeTree(replica.partition.description)
-        for kind in [RetiredName.Kind.future, .moved] { try? disk.removeTree(move.marker(kind)) }
+        let replica = move.replica
+        // What the disk refuses stays marked as a copy.
+        replica.dropCopy { try? move.target.copies.discard(replica.partition) }
         cleaning.withLock { _ = $0.busy.remove(replica.partition) }
         if error == .outOfService, replica.status.isOnline,
             !moving.withLock({ $0.isCancelled(move) })
         {
             return moving.withLock { $0.set(.waiting, of: move) }
         }
-        if let source = hosting.directory(of: replica) {
-            hosting.assignments.withLock { $0.note(source.id, of: PartitionKey(replica)) }
-        }
-        moving.withLock { $0.end(move) }
+        forget(move)
         guard error != .outOfService else { return }
         notices.log.error(
             "cannot move a partition to another data directory",
@@ -214,17 +212,18 @@ extension LocalBroker {
             ])
     }
 
+    /// Forgets a move without a copy; the controller may have been told of it.
+    private func forget(_ move: ReplicaMoves.Move) {
+        if let source = hosting.directory(of: move.replica) {
+            hosting.assignments.withLock { $0.note(source.id, of: PartitionKey(move.replica)) }
+        }
+        moving.withLock { $0.end(move) }
+    }
+
     /// Makes ``waitForMoves()`` return false.
     func endMoves() {
         moving.withLock { $0.isStopping = true }
         moving.wakeAll()
-    }
-}
-
-extension ReplicaMoves.Move {
-    /// The name of the directory that says how far the copy is.
-    fileprivate func marker(_ kind: RetiredName.Kind) -> String {
-        RetiredName(partition: replica.partition, topicID: replica.topicID, kind: kind).description
     }
 }
 

@@ -14,13 +14,15 @@ extension LocalBroker {
     func truncateFollowers() {
         let truncations = hosting.fetchers.surroundings.takeTruncations()
         guard !truncations.isEmpty else { return }
-        for each in truncations {
-            each.replica.prepareTruncation(at: each.divergence, from: each.position)
+        for each in truncations
+        where each.replica.prepareTruncation(at: each.divergence, from: each.position) {
+            cleaning.withLock { $0.hasNews = true }
         }
+        let hasCleanedOffsets = storeCleanedOffsets()
         // Without the checkpoints the next start could take what is removed for damage.
         let used = replicas.inUse
         let stored = hosting.directories.filter { directory in
-            directory.isOnline
+            directory.isOnline && hasCleanedOffsets
                 && storeCheckpoints(of: hosting.share(of: directory, in: used), in: directory)
         }
         for each in truncations {

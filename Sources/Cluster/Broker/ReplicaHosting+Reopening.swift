@@ -31,7 +31,7 @@ extension ReplicaHosting {
         guard let topic = image.topics[id] else { return }
         let end = tierEnd(of: topic, partition.partition.rawValue)
         let first = try? replica.reopen(on: node, tierEnd: end, now: now) { () throws(Errno) in
-            _ = try directory.retired.setAside(partition, unlessOf: id)
+            try directory.clearPlace(for: partition, of: id)
         }
         if let first { fetchers.surroundings.truncate(first) }
         if replica.status.isOnline { fetchers.resume(PartitionKey(replica)) }

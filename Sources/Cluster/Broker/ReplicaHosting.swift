@@ -219,6 +219,8 @@ final class ReplicaHosting: Sendable {
         let hadPast = replica.retire()
         directory?.count(-1)
         directory?.retired.retire(replica.partition, of: replica.topicID, hadPast: hadPast)
+        // What the disk refuses is tried again before the name is used.
+        for other in directories { try? other.copies.discard(replica.partition) }
     }
 
     // MARK: Opening
@@ -231,7 +233,7 @@ final class ReplicaHosting: Sendable {
             do throws(Errno) {
                 let foreign = try directory.retired.sortOut(
                     against: image, deleted: deleted, known: directory.known.withLock { $0 },
-                    on: node)
+                    copies: directory.copies, on: node)
                 directory.known.withLock { known in
                     for partition in foreign { known.forget(partition) }
                 }
@@ -311,9 +313,7 @@ final class ReplicaHosting: Sendable {
         let directory = ReplicaPlaces(in: self).directory(
             forNew: image, of: topic.id, index, on: node)
         do throws(Errno) {
-            if try directory.retired.setAside(partition, unlessOf: topic.id) {
-                directory.known.withLock { $0.forget(partition) }
-            }
+            try directory.clearPlace(for: partition, of: topic.id)
         } catch {
             return add(
                 Replica(

@@ -7,7 +7,7 @@ import Syscalls
 final class ReplicaPlaces {
     private let hosting: ReplicaHosting
     private var directories: [HostedDirectory] { hosting.directories }
-    /// The directories with a log of each partition.
+    /// The data directories that have a directory of each partition.
     private lazy var found = findLogs()
 
     /// The replicas that are in no directory.
@@ -17,51 +17,42 @@ final class ReplicaPlaces {
         self.hosting = hosting
     }
 
-    /// Lists all logs, and sorts out what interrupted moves have left.
-    ///
-    /// A copy counts if it is complete and the old log is gone.
+    /// Lists the directories of partitions, be they logs or copies.
     private func findLogs() -> [TopicPartition: [Int]] {
         var found: [TopicPartition: [Int]] = [:]
-        var copies: [(partition: TopicPartition, number: Int, marker: String)] = []
         for (number, directory) in directories.enumerated() {
-            let names = ((try? directory.files.disk.list("")) ?? []).filter(\.isDirectory)
-                .map(\.name)
-            let (futures, moved) = (
-                Self.markers(.future, in: names), Self.markers(.moved, in: names)
-            )
-            for partition in names.compactMap(TopicPartition.init(directoryName:)) {
-                let stem = RetiredName.stem(of: partition)
-                if let marker = futures[stem] {
-                    directory.retired.discard(partition, markedBy: marker)
-                    hosting.noteInterruptedMove(of: partition, to: directory)
-                } else if let marker = moved[stem] {
-                    copies.append((partition, number, marker))
-                } else {
-                    found[partition, default: []].append(number)
-                }
-            }
-        }
-        for (partition, number, marker) in copies {
-            let directory = directories[number]
-            if found[partition] == nil {
-                found[partition] = [number]
-                try? directory.files.disk.removeTree(marker)
-            } else {
-                directory.retired.discard(partition, markedBy: marker)
-                hosting.noteInterruptedMove(of: partition, to: directory)
+            for entry in (try? directory.files.disk.list("")) ?? [] where entry.isDirectory {
+                guard let partition = TopicPartition(directoryName: entry.name) else { continue }
+                found[partition, default: []].append(number)
             }
         }
         return found
     }
 
-    /// The markers of a kind by the stems of their partitions.
-    private static func markers(
-        _ kind: RetiredName.Kind, in names: [String]
-    ) -> [String: String] {
-        let pairs = names.compactMap { name in
-            RetiredName.stem(in: name, kind).map { ($0, name) }
+    /// Finds the logs of a partition, and sorts out what an interrupted move has left.
+    ///
+    /// A copy counts if it is complete and the old log is gone. Another one stays as long as the old log may be in
+    /// a directory that cannot be used, since the metadata may name the directory of the copy already.
+    private func clues(to name: TopicPartition, assigned: Uuid, known: Int?) -> ReplicaPlace.Clues {
+        let all = found[name] ?? []
+        var clues = ReplicaPlace.Clues(
+            found: all.filter { directories[$0].copies.stage(of: name) == nil }, assigned: assigned,
+            known: known, hasUnusable: !hosting.unusable.isEmpty)
+        for (number, directory) in directories.enumerated() {
+            guard let stage = directory.copies.stage(of: name) else { continue }
+            if stage == .moved, clues.found.isEmpty, all.contains(number) {
+                clues.found = [number]
+                try? directory.copies.adopt(name)
+                continue
+            }
+            let mayBeElsewhere = clues.found.isEmpty && clues.hasUnusable
+            let isDiscarded = !mayBeElsewhere && (try? directory.copies.discard(name)) != nil
+            if isDiscarded, stage == .future || all.contains(number) {
+                hosting.noteInterruptedMove(of: name, to: directory)
+            }
+            if clues.known == number, !isDiscarded || all.contains(number) { clues.known = nil }
         }
-        return Dictionary(pairs) { first, _ in first }
+        return clues
     }
 
     /// The directory of a replica that the broker had before it was started; nil if it is offline.
@@ -71,18 +62,16 @@ final class ReplicaPlaces {
         let (assigned, known) = assignment(of: partition, on: node)
         let key = PartitionKey(topic: topic, partition: name.partition.rawValue)
         if directories.count == 1, known != nil || isAlone(assigned),
-            !directories[0].retired.hasCopies.withLock({ $0 })
+            directories[0].copies.isEmpty
         {
             return known == nil ? take(0) : take(0, for: key, unless: assigned)
         }
-        let logs = found[name] ?? []
-        let place = ReplicaPlace(
-            ReplicaPlace.Clues(
-                found: logs, assigned: assigned, known: known,
-                hasUnusable: !hosting.unusable.isEmpty))
-        switch place {
+        let clues = clues(to: name, assigned: assigned, known: known)
+        switch ReplicaPlace(clues) {
         case .directory(let number):
-            for other in logs where other != number { setAside(name, in: directories[other]) }
+            for other in clues.found where other != number {
+                setAside(name, in: directories[other])
+            }
             return take(number, for: key, unless: assigned)
         case .anywhere: return take(emptiest, for: key, unless: assigned)
         case .nowhere(let reason):

@@ -12,8 +12,6 @@ final class RetiredDirectories: Sendable {
     private let disk: any Disk
     private let notices: Notices
     private let deleted = Lock(Removals())
-    /// Whether ``sortOut(against:deleted:known:on:)`` has found copies from other data directories.
-    let hasCopies = Lock(false)
 
     /// The directories that are to be removed.
     private struct Removals {
@@ -33,27 +31,28 @@ final class RetiredDirectories: Sendable {
     /// those that belong to no topic of the image get another name.
     ///
     /// `deleted` are topics whose deletion was committed, maybe just before the broker was killed. `known` is
-    /// what the checkpoints say.
+    /// what the checkpoints say. `copies` learns of its markers.
     ///
     /// - Returns: the partitions whose directories were renamed.
     func sortOut(
-        against image: MetadataImage, deleted: Set<Uuid>, known: KnownLogs, on node: Int32
+        against image: MetadataImage, deleted: Set<Uuid>, known: KnownLogs, copies: MarkedCopies,
+        on node: Int32
     ) throws(Errno) -> [TopicPartition] {
         var setAside: [TopicPartition] = []
-        for entry in try disk.list("") where entry.isDirectory {
+        let entries = try disk.list("").filter(\.isDirectory)
+        for entry in entries { copies.note(entry.name) }
+        for entry in entries {
             if RetiredName.stem(ofDeleted: entry.name) != nil {
                 removeLater(entry.name)
-            } else if RetiredName.stem(in: entry.name, .future) != nil
-                || RetiredName.stem(in: entry.name, .moved) != nil
-            {
-                hasCopies.withLock { $0 = true }
             } else if let partition = TopicPartition(directoryName: entry.name),
                 partition != MetadataLog.partition
             {
                 let topic = image.topics[partition.topic]
                 let replicas = topic?.partition(partition.partition.rawValue)?.replicas
                 var owner = replicas?.contains(node) == true ? topic?.id : nil
-                if try isNameless(partition, known) { owner = nil }
+                if copies.stage(of: partition) == nil, try isNameless(partition, known) {
+                    owner = nil
+                }
                 if try self.setAside(partition, unlessOf: owner, deleted: deleted) {
                     setAside.append(partition)
                 }
@@ -160,17 +159,6 @@ final class RetiredDirectories: Sendable {
             defer { reserve.take() }
             try disk.rename(directory, to: name)
         }
-    }
-
-    /// Gives up a copy of a partition that another data directory has.
-    func discard(_ partition: TopicPartition, markedBy marker: String) {
-        let name = RetiredName(partition: partition, topicID: .zero, kind: .deleted).description
-        if (try? disk.rename(partition.description, to: name)) != nil {
-            removeLater(name)
-        } else {
-            try? disk.removeTree(partition.description)
-        }
-        try? disk.removeTree(marker)
     }
 
     // MARK: Removal

@@ -43,6 +43,7 @@ extension Replica: LogHolder {
     func compact(
         now: Timestamp, within limits: CompactionLimits, progress: @escaping (Int) -> Bool
     ) -> Bool {
+        let truncations = state.withLock { $0.log?.truncations }
         let (cleanedTo, stableEnd) = compactionBounds
         guard let stableEnd else { return false }
         do throws(LogError) {
@@ -53,7 +54,7 @@ extension Replica: LogHolder {
                 of: work, within: limits, random: &random, progress: progress)
             guard try compaction.run(on: self) else { return false }
             state.withLock { state in
-                state.cleanedTo = compaction.end
+                if state.log?.truncations == truncations { state.cleanedTo = compaction.end }
                 state.compactionFailure = nil
             }
             return true

@@ -66,6 +66,7 @@ extension Replica {
         let (loops, canMove) = state.withLock { state in
             state.service = .deleted
             state.log?.abandon()
+            state.copy?.log.abandon()
             return (state.takeWatchers(), !state.isBeingWritten)
         }
         tell(loops)

@@ -18,7 +18,10 @@ extension Replica {
         let (next, isStuck, loops) = state.withLock {
             state -> (NextProposal?, Bool, [LoopWatch]) in
             guard state.accepts(request, at: offset) else {
-                return (state.successors?.contains(follower) == true ? .now : nil, false, [])
+                let canLead =
+                    state.service.failure != nil && state.inSync.members.contains(follower)
+                if canLead { state.hasSuccessor = true }
+                return (state.successors == nil ? nil : .now, false, [])
             }
             let isKnown = state.inSync.note(
                 follower, brokerEpoch: brokerEpoch, end: offset, leaderEnd: state.endOffset, at: now
@@ -149,9 +152,9 @@ extension Replica.State {
         }
     }
 
-    /// The other members of the in-sync set, if there are any and this leader's log is out of service.
+    /// The other members of the in-sync set, if this leader's log is out of service and one of them can lead.
     fileprivate var successors: [Int32]? {
-        guard isLeading, service.failure != nil else { return nil }
+        guard isLeading, hasSuccessor else { return nil }
         let others = inSync.members.filter(inSync.followerIDs.contains)
         return others.isEmpty ? nil : others
     }

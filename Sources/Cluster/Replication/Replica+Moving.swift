@@ -13,6 +13,8 @@ extension Replica {
         let files: OpenFiles
         /// How often the log had been cut when the copy began.
         let truncations: Int
+        /// Where the log began then.
+        let startOffset: Offset
         /// How far the log was compacted then.
         let cleanedTo: Offset?
     }
@@ -36,17 +38,25 @@ extension Replica {
     }
 
     /// Begins to copy the log to the directory with these files.
-    func beginCopy(in files: OpenFiles, now: Timestamp) throws(LogError) {
-        guard let view = state.withLock({ $0.isOnline ? $0.log?.view() : nil }) else {
-            throw .outOfService
+    ///
+    /// `mark` prepares the place of the copy, while the partition's name cannot go to another topic.
+    func beginCopy(
+        in files: OpenFiles, now: Timestamp, mark: () throws(Errno) -> Void
+    ) throws(LogError) {
+        let ground = state.withLock {
+            $0.isOnline ? $0.log.map { ($0.view(), $0.truncations) } : nil
         }
+        guard let (view, truncations) = ground else { throw .outOfService }
         // The first batch may begin before the first offset that can be read.
         let first = try view.firstBatchOffset ?? view.endOffset
         try state.withLock { state throws(LogError) in
             guard state.isOnline, let log = state.log else { throw .outOfService }
+            // Another move has brought the log there since this one was asked for.
+            guard state.files !== files else { throw .disk(.fileExists) }
+            do throws(Errno) { try mark() } catch { throw .disk(error) }
             state.copy = Copy(
                 log: try log.emptyCopy(from: first, in: files, now: now), files: files,
-                truncations: log.truncations, cleanedTo: state.cleanedTo)
+                truncations: truncations, startOffset: view.startOffset, cleanedTo: state.cleanedTo)
         }
     }
 
@@ -86,6 +96,9 @@ extension Replica {
             try state.log?.writeHeld()
             while let (view, position) = state.nextToCopy, view.endOffset > position {
                 let batches = try view.batches(toCopyFrom: position)
+                guard !batches.isEmpty else {
+                    throw .outOfOrder(position, expected: view.endOffset)
+                }
                 try state.copy?.log.append(copiesOf: unsafe batches.span.bytes, now: now)
             }
             guard state.nextToCopy != nil, let log = state.log, let copy = state.copy else {
@@ -95,6 +108,7 @@ extension Replica {
             do throws(Errno) { try giveUp() } catch { throw .disk(error) }
             log.abandon()
             state.log = copy.log
+            state.configure(state.configuration)
             state.files = copy.files
             state.cleanedTo = copy.cleanedTo
             state.opened = Extent()
@@ -105,11 +119,13 @@ extension Replica {
         requestSync()
     }
 
-    /// Gives the copy up.
-    func dropCopy() {
+    /// Gives the copy up; `discard` removes its files, unless the partition's name may be another topic's by now.
+    func dropCopy(_ discard: () -> Void) {
         state.withLock { state in
             state.copy?.log.abandon()
             state.copy = nil
+            if case .deleted = state.service { return }
+            discard()
         }
     }
 }
@@ -117,7 +133,9 @@ extension Replica {
 extension Replica.State {
     /// The log, and the offset from which on its records are missing in the copy; nil if that is of no use.
     fileprivate var nextToCopy: (LogView, Offset)? {
-        guard isOnline, let log, let copy, copy.truncations == log.truncations else { return nil }
+        guard isOnline, let log, let copy, copy.truncations == log.truncations,
+            log.startOffset <= max(copy.log.endOffset, copy.startOffset)
+        else { return nil }
         return (log.view(), copy.log.endOffset)
     }
 }

@@ -19,12 +19,15 @@ extension Replica {
     /// Has the checkpoints promise no more than what is left after the truncation.
     ///
     /// They must be on the disk before ``truncate(at:from:now:)``.
-    func prepareTruncation(at divergence: Divergence, from position: FetchPosition) {
+    ///
+    /// - Returns: whether the checkpoint of compaction is one of them.
+    @discardableResult
+    func prepareTruncation(at divergence: Divergence, from position: FetchPosition) -> Bool {
         state.withLock { state in
-            guard state.isStill(at: position), let log = state.log else { return }
-            state.checkpointLimits = (
-                state.promise(before: divergence, of: log), state.end(after: divergence)
-            )
+            guard state.isStill(at: position), let log = state.log else { return false }
+            let end = state.end(after: divergence)
+            state.checkpointLimits = (state.promise(before: divergence, of: log), end)
+            return state.forgetCompaction(behind: end)
         }
     }
 
@@ -114,5 +117,14 @@ extension Replica.State {
         syncedEnd = log.endOffset
         highWatermark = min(max(highWatermark, log.startOffset), log.endOffset)
         durableStart = min(durableStart, startOffset)
+        forgetCompaction(behind: log.endOffset)
+    }
+
+    /// Has the log compacted from its start again if compacted records go: those in their place are not.
+    @discardableResult
+    fileprivate mutating func forgetCompaction(behind end: Offset) -> Bool {
+        guard let cleaned = cleanedTo, cleaned > end else { return false }
+        cleanedTo = nil
+        return true
     }
 }

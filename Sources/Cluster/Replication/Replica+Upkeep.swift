@@ -91,6 +91,7 @@ extension Replica.State {
 
     /// Begins an epoch as its leader, at the present end of the log.
     fileprivate mutating func lead(in epoch: LeaderEpoch) -> [LoopWatch] {
+        hasSuccessor = false
         log?.assignEpoch(epoch)
         log?.forgetVerifications()
         role = .leading(epoch: epoch, start: log?.endOffset ?? .zero)

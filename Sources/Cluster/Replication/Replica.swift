@@ -60,6 +60,8 @@ package final class Replica: Sendable {
         var minInsyncReplicas = 1
         /// Whether the leader was elected from outside the in-sync set, and the controller waits to hear that it leads.
         var isRecovering = false
+        /// Whether a member of the in-sync set has fetched in this epoch since the log went out of service.
+        var hasSuccessor = false
         /// Whether other brokers have copies, so that what is not committed may be truncated.
         var isShared = false
         /// What consumers see ends here; it never goes back in an epoch.

@@ -17,6 +17,8 @@ import Testing
         world[1].disk.refuse(Refusal(of: [.sync], with: .inputOutput))
         try world.append("a", to: 1)
         world.settle([1])
+        // As long as nobody fetches, the others may be no better off.
+        #expect(leader.proposeInSync(longestLagMs: 30_000, now: now, eligible: [1, 2, 3]) == nil)
         let next = leader.note(fetchBy: 3, brokerEpoch: 3, at: .zero, ReadRequest(), now: now)
         let proposal = leader.proposeInSync(longestLagMs: 30_000, now: now, eligible: [1, 2, 3])
         #expect(next == (isr.contains(3) ? .now : nil))

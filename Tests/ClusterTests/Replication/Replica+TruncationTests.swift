@@ -137,4 +137,14 @@ import Testing
         world.settle()
         #expect(try world.values()[0].suffix(4) == ["b", "c", "d", "e"])
     }
+
+    @Test func `records in the place of compacted ones do not count as compacted`() throws {
+        let (world, _) = try parted(by: .otherRecords)
+        world[1].replica.state.withLock { $0.cleanedTo = Offset(rawValue: 4) }
+        var stored: Offset? = .zero
+        world[1].beforeTruncation = { [replica = world[1].replica] in stored = replica.cleanedTo }
+        world.tell(1)
+        world.settle()
+        #expect(stored == nil && world[1].replica.cleanedTo == nil)
+    }
 }
