@@ -14,14 +14,15 @@ from conformance.lib.logs import values
 from lib.cluster import Cluster, Node, until
 from words import NAMES, await_voters
 
-OUT_OF_RANGE, MOVED = 1, 6
+OUT_OF_RANGE, MOVED, STORAGE_ERROR = 1, 6, 56
 SETTINGS = ["broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=300", "strom.admin.listener=HTTP://127.0.0.1:0"]
 
 
-def copied(connection: Connection, brokers: list[int], name: str) -> None:
+def copied(connection: Connection, brokers: list[int], name: str, settings: dict[str, str] | None = None) -> None:
     """Creates a topic with one partition, which the first of these brokers leads."""
     place = {"PartitionIndex": 0, "BrokerIds": brokers}
-    wish = {"Name": name, "NumPartitions": -1, "ReplicationFactor": -1, "Assignments": [place]}
+    configs = [{"Name": key, "Value": value} for key, value in (settings or {}).items()]
+    wish = {"Name": name, "NumPartitions": -1, "ReplicationFactor": -1, "Assignments": [place], "Configs": configs}
     answer = connection.call("CreateTopics", 4, {"timeoutMs": 10000, "Topics": [wish]}, timeout=15)
     assert answer["Topics"][0]["ErrorCode"] == 0, answer
 
@@ -82,6 +83,25 @@ def refilled(_: int) -> None:
             until(lambda: state(cluster.nodes[0], name) == (ids[0], sorted(ids)), "all in sync")
             # Behind the batches lies room for more.
             assert log_of(last, name).read_bytes().rstrip(b"\0") == sound.rstrip(b"\0")
+
+
+def resigned(_: int) -> None:
+    """Another broker leads when the log of a leader fails, and has all acknowledged records."""
+    with Cluster.joined(3, SETTINGS) as cluster:
+        await_voters(cluster)
+        name, (first, second, third) = next(NAMES), cluster.nodes
+        with connect(to=first.bootstrap) as connection:
+            copied(connection, [first.node, second.node, third.node], name, {"segment.bytes": "1048576"})
+            assert connection.produce(name, [b"a" * 600_000])["ErrorCode"] == 0
+            # The next batch needs a new segment, which finds no directory.
+            shutil.rmtree(Path(first.data, f"{name}-0"))
+            assert connection.produce(name, [b"b" * 600_000])["ErrorCode"] == STORAGE_ERROR
+        begun = time.monotonic()
+        until(lambda: state(second, name) == (second.node, [second.node, third.node]), "another leader", 5)
+        print(f"  after {time.monotonic() - begun:.1f} s")
+        with connect(to=second.bootstrap) as connection:
+            answer = connection.produce(name, [b"c"])
+            assert (answer["ErrorCode"], answer["BaseOffset"]) == (0, 1), answer
 
 
 def deleted(_: int) -> None:
