@@ -14,7 +14,9 @@ import Testing
         case otherRecords, deletedAtLeader
     }
 
-    /// Broker 2 leads, and broker 1 has not heard of it. Each batch has a segment of its own.
+    /// Broker 2 leads, and broker 1 has not heard of it.
+    ///
+    /// Each batch has a segment of its own.
     ///
     /// - Returns: also the values of the leader.
     private func parted(by cause: Cause) throws -> (CopiedPartition, [String]) {
