@@ -21,7 +21,7 @@ class Course:
         holds = asked("ceilings") or any(case.twin for case in cases)
         if holds:
             self.step("ceilings", self.look)
-        if asked("start") and "strom" in self.known.stroms and "start" not in self.result:
+        if asked("start") and self.known.stroms and "start" not in self.result:
             self.step("start", self.start)
         for case in to_come:
             self.step(case.key, lambda: self.case(case, timetable))
@@ -50,10 +50,12 @@ class Course:
         self.result["ceilings"] = ceilings.best(looks)
 
     def start(self):
-        tools.say(f"{self.pace.starts} starts")
-        path = self.known.stroms["strom"]
-        self.result["start"] = tools.figures("start-probe", "--runs", self.pace.starts, "--in", self.known.place, "--",
-                                             path, "serve", "--data-dir", "{data}", "--port", "0")
+        """The goals are of the last build; the starts of all stand side by side."""
+        starts = self.result["starts"] = {}
+        for name, path in self.known.stroms.items():
+            tools.say(f"{self.pace.starts} starts: {name}")
+            self.result["start"] = starts[name] = tools.figures(
+                "start-probe", "--runs", self.pace.starts, "--in", self.known.place, "--", path, "serve", "--data-dir", "{data}", "--port", "0")
         self.result["binary_mib"], self.result["stripped_mib"] = (size / 2**20 for size in (os.path.getsize(path), stripped_size(path)))
 
     def case(self, case, timetable):

@@ -63,8 +63,9 @@ class Report:
         start = self.result.get("start")
         if not start:
             return None
-        rows = [(name, f"{v['median']:.2f}", f"{v['p99']:.2f}", f"{v['min']:.2f}") for name, v in start.items() if isinstance(v, dict)]
-        return (f"### W15: start, {start['runs']} runs\n\n" + table(["", "median", "p99", "smallest"], rows)
+        rows = [(name, broker, *(f"{each[name][figure]:.2f}" for figure in ("median", "p99", "min")))
+                for name, v in start.items() if isinstance(v, dict) for broker, each in self.result.get("starts", {"strom": start}).items()]
+        return (f"### W15: start, {start['runs']} runs\n\n" + table(["", "broker", "median", "p99", "smallest"], rows)
                 + f"\n\nThe binary has {self.result['binary_mib']:.1f} MiB, stripped {self.result['stripped_mib']:.1f} MiB.")
 
     # ------------------------------------------------------------ drawings

@@ -7,7 +7,7 @@ from statistics import median
 
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node
-from words import LOST, NAMES, TOPIC_EXISTS, Memory, await_voters, controller, create, known, quorum, topics
+from words import LOST, NAMES, TOPIC_EXISTS, Memory, await_voters, controller, create, delete_topics, known, quorum, topics
 
 # Kafka's default: so long a follower waits for a controller that is silent.
 FETCH_TIMEOUT = 2.0
@@ -25,7 +25,11 @@ def controller_lost(rounds: int) -> None:
             (signal.SIGSTOP, max(2, rounds // 5), FETCH_TIMEOUT + 0.5),
         ):
             # Not beside the watchers: they keep the interpreter busy, the longer the more topics there are.
-            times = [without_controller(cluster, how) for _ in range(count)]
+            times = []
+            for _ in range(count):
+                times.append(without_controller(cluster, how))
+                # A round leaves up to a hundred topics, and a broker that stops hands over its partitions first.
+                delete_topics(controller(cluster.nodes))
             with Memory(cluster.nodes):
                 for _ in range(count):
                     without_controller(cluster, how)

@@ -67,6 +67,13 @@ def create(connection: Connection, name: str, on: Iterable[int] = (), seconds: f
     return answer["Topics"][0]["ErrorCode"]
 
 
+def delete_topics(node: Node) -> None:
+    """Deletes all topics."""
+    with connect(to=node.bootstrap) as connection:
+        answer = connection.call("DeleteTopics", 3, {"TopicNames": list(topics(node)), "TimeoutMs": 20000}, timeout=25)
+    assert all(topic["ErrorCode"] == 0 for topic in answer["Responses"]), answer
+
+
 def topics(node: Node) -> dict[str, int]:
     """The topics that a broker knows, and how many partitions each has."""
     with connect(to=node.bootstrap) as connection:

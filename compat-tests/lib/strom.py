@@ -63,8 +63,11 @@ class Broker:
 
     def _first_line(self):
         out, text, deadline = self.process.stdout, b"", time.time() + self.seconds
+        # Not select(), which takes no descriptor above 1023.
+        readable = select.poll()
+        readable.register(out, select.POLLIN)
         while not text.endswith(b"\n") and time.time() < deadline:
-            if select.select([out], [], [], 0.1)[0]:
+            if readable.poll(100):
                 piece = os.read(out.fileno(), 4096)
                 if not piece:
                     break

@@ -1,5 +1,4 @@
 internal import Cluster
-internal import Configuration
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls
@@ -26,25 +25,34 @@ extension ClusterWorld {
     }
 
     /// Starts the nodes again that have a log whose sync has failed, as their operator would.
-    ///
-    /// Such a log leads no partition by then that another member of the in-sync set could lead.
     func restartFailedLogs() throws {
-        for node in nodes where node.disk.hasFailedSync && !failedReplicas(of: node).isEmpty {
+        let failed = nodes.filter { node in
+            node.disk.hasFailedSync
+                && node.life?.broker.replicas.all.contains { !$0.status.isOnline } == true
+        }
+        for node in failed {
             try wait("a log that has failed keeps the lead", breaking: "ST3") {
-                self.failedReplicas(of: node).allSatisfy {
-                    $0.leader != node.configuration.nodeID || $0.isr.count == 1
-                }
+                !self.hindersSuccessor(node)
             }
+        }
+        for node in failed where node.life != nil {
             node.disk.crash(.kill)
             stop(node)
         }
     }
 
-    /// The partitions of a node's replicas that are out of service.
-    private func failedReplicas(of node: ClusterNode) -> [PartitionImage] {
-        guard let broker = node.life?.broker else { return [] }
-        return broker.replicas.all.filter { !$0.status.isOnline }.compactMap { replica in
-            broker.image.topics[replica.topicID]?.partition(replica.partition.partition.rawValue)
+    /// Whether a node leads with a log that is out of service, though that of a member of the in-sync set is not.
+    private func hindersSuccessor(_ node: ClusterNode) -> Bool {
+        guard let broker = node.life?.broker else { return false }
+        return broker.replicas.all.contains { replica in
+            let (topic, index) = (replica.topicID, replica.partition.partition.rawValue)
+            guard !replica.status.isOnline,
+                let partition = broker.image.topics[topic]?.partition(index),
+                partition.leader == broker.nodeID
+            else { return false }
+            return partition.isr.contains { id in
+                nodes[Int(id) - 1].life?.broker.replica(of: topic, index)?.status.isOnline == true
+            }
         }
     }
 }
