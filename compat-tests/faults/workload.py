@@ -1,8 +1,10 @@
 """The clients of a round: they write and read all the time, and remember what they did and saw."""
 
+import json
 import random
 import threading
 import time
+from collections import deque
 
 from confluent_kafka import KafkaError, KafkaException, Message, Producer
 from confluent_kafka.admin import AdminClient
@@ -53,6 +55,7 @@ class Writer(Client):
         super().__init__(*place)  # type: ignore[arg-type]
         self.pause, self.number, self.life, self.transaction = pause, 0, 0, 0
         self.sent: list[Sent] = []
+        self.statistics = deque[str](maxlen=1)
         self.begin()
 
     def begin(self) -> None:
@@ -62,7 +65,8 @@ class Writer(Client):
 
     def settings(self) -> dict[str, object]:
         return {"bootstrap.servers": self.bootstrap, "enable.idempotence": True, "message.timeout.ms": 600_000,
-                "linger.ms": self.random.choice((0, 5, 50)), "log_level": 0}
+                "linger.ms": self.random.choice((0, 5, 50)), "log_level": 0,
+                "statistics.interval.ms": 10_000, "stats_cb": self.statistics.append}
 
     def step(self) -> None:
         self.send()
@@ -86,7 +90,18 @@ class Writer(Client):
 
     def finish(self) -> None:
         if waiting := self.producer.flush(clients.PATIENCE):
-            self.complaints.append(("stuck-producer", f"{self.name} waits for {waiting} records"))
+            self.complaints.append(("stuck-producer", f"{self.name} waits for {waiting} records; {self.standing()}"))
+
+    def standing(self) -> str:
+        """What librdkafka said last of itself: enough to tell whether it sends, and to whom."""
+        if not self.statistics:
+            return "no statistics"
+        told = json.loads(self.statistics[0])
+        brokers = [(each["nodeid"], each["state"], each["waitresp_cnt"], each["txidle"] // 10**6) for each in told["brokers"].values()]
+        partitions = [(each["partition"], each["leader"], each["msgs_inflight"])
+                      for each in told["topics"][self.topic]["partitions"].values()]
+        return (f"{time.time() - told['time']:.0f} s ago: {told['eos']['idemp_state']}; "
+                f"brokers (id, state, unanswered, seconds without a request) {brokers}; partitions (index, leader, in flight) {partitions}")
 
 
 class Transactor(Writer):
