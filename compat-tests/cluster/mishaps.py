@@ -137,7 +137,8 @@ def full_controller(_: int) -> None:
             write_metadata(connection, name, turn)
         controller(rest)
         until(lambda: connection.produce(name, [bytes(900_000)])["ErrorCode"] == 0, "an acknowledged record")
-        assert sorted(partitions(rest[0], name)[0]["IsrNodes"]) == [2, 3]
+        # The leader acts on the controller's answer, which can come before the new metadata.
+        until(lambda: sorted(partitions(rest[0], name)[0]["IsrNodes"]) == [2, 3], "the in-sync set without the full disk")
         until(lambda: brokers(rest[0]) == [2, 3], "the broker with old metadata is fenced")
         until(lambda: status(rest[0])[1]["state"] == "fenced", "the node is shown")
         assert full.says("the disk refuses the metadata log")
