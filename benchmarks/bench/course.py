@@ -50,12 +50,14 @@ class Course:
         self.result["ceilings"] = ceilings.best(looks)
 
     def start(self):
-        """The goals are of the last build; the starts of all stand side by side."""
+        """The starts of all builds stand side by side. The goals are of the one named strom, or else of the last."""
         starts = self.result["starts"] = {}
         for name, path in self.known.stroms.items():
             tools.say(f"{self.pace.starts} starts: {name}")
-            self.result["start"] = starts[name] = tools.figures(
-                "start-probe", "--runs", self.pace.starts, "--in", self.known.place, "--", path, "serve", "--data-dir", "{data}", "--port", "0")
+            starts[name] = tools.figures("start-probe", "--runs", self.pace.starts, "--in", self.known.place, "--",
+                                         path, "serve", "--data-dir", "{data}", "--port", "0")
+        judged = "strom" if "strom" in starts else list(starts)[-1]
+        self.result["start"], path = starts[judged], self.known.stroms[judged]
         self.result["binary_mib"], self.result["stripped_mib"] = (size / 2**20 for size in (os.path.getsize(path), stripped_size(path)))
 
     def case(self, case, timetable):

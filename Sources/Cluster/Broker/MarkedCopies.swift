@@ -19,7 +19,7 @@ final class MarkedCopies: Sendable {
         self.retired = retired
     }
 
-    /// Takes note of a directory that a start has found, if it is a marker.
+    /// Takes note of a directory, if it is a marker.
     func note(_ name: String) {
         let stem = RetiredName.stem(in: name, .future) ?? RetiredName.stem(in: name, .moved)
         if let stem { markers.withLock { $0[stem, default: []].append(name) } }

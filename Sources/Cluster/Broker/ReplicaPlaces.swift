@@ -29,11 +29,13 @@ final class ReplicaPlaces {
         return found
     }
 
-    /// Finds the logs of a partition, and sorts out what an interrupted move has left.
+    /// Sorts out what an interrupted move of a partition has left, and tells where its logs are then.
     ///
     /// A copy counts if it is complete and the old log is gone. Another one stays as long as the old log may be in
     /// a directory that cannot be used, since the metadata may name the directory of the copy already.
-    private func clues(to name: TopicPartition, assigned: Uuid, known: Int?) -> ReplicaPlace.Clues {
+    private func sortOutCopies(of name: TopicPartition, assigned: Uuid, known: Int?)
+        -> ReplicaPlace.Clues
+    {
         let all = found[name] ?? []
         var clues = ReplicaPlace.Clues(
             found: all.filter { directories[$0].copies.stage(of: name) == nil }, assigned: assigned,
@@ -45,7 +47,8 @@ final class ReplicaPlaces {
                 try? directory.copies.adopt(name)
                 continue
             }
-            let mayBeElsewhere = clues.found.isEmpty && clues.hasUnusable
+            let mayBeElsewhere =
+                clues.found.isEmpty && clues.hasUnusable && assigned != .lostDirectory
             let isDiscarded = !mayBeElsewhere && (try? directory.copies.discard(name)) != nil
             if isDiscarded, stage == .future || all.contains(number) {
                 hosting.noteInterruptedMove(of: name, to: directory)
@@ -66,7 +69,7 @@ final class ReplicaPlaces {
         {
             return known == nil ? take(0) : take(0, for: key, unless: assigned)
         }
-        let clues = clues(to: name, assigned: assigned, known: known)
+        let clues = sortOutCopies(of: name, assigned: assigned, known: known)
         switch ReplicaPlace(clues) {
         case .directory(let number):
             for other in clues.found where other != number {

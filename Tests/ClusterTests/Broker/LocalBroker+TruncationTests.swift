@@ -7,9 +7,10 @@ import Testing
 @testable import Cluster
 
 @Suite struct LocalBroker_TruncationTests {
-    /// Has an empty replica follow broker 2 in an epoch, and begin again at offset 100.
+    /// Has the replica follow broker 2 in an epoch, and begin again at an offset.
     private func restart(
-        _ world: BrokerWorld, in epoch: Int32, done: @escaping @Sendable () -> Void
+        _ world: BrokerWorld, at offset: Int64, in epoch: Int32,
+        done: @escaping @Sendable () -> Void
     ) throws {
         let (replica, epoch) = (try world.replica("t"), LeaderEpoch(rawValue: epoch))
         let image = PartitionImage(
@@ -18,7 +19,7 @@ import Testing
         replica.assume(image, on: 1, replica.configuration)
         world.broker.hosting.fetchers.surroundings.truncate(
             Truncation(
-                replica: replica, divergence: .tiered(end: Offset(rawValue: 100), nil),
+                replica: replica, divergence: .tiered(end: Offset(rawValue: offset), nil),
                 position: try #require(replica.fetchPosition(in: epoch)), done: done))
     }
 
@@ -30,7 +31,7 @@ import Testing
         let done = Lock<[Int32]>([])
         world.disk.refuse(Refusal(of: [.makeDirectory], with: .noSpace))
         for epoch in [5, 6] as [Int32] {
-            try restart(world, in: epoch) { done.withLock { $0.append(epoch) } }
+            try restart(world, at: 100, in: epoch) { done.withLock { $0.append(epoch) } }
             world.broker.tick(.files, now: Instant(nanoseconds: 0), wallTime: world.now)
             #expect(!world.broker.upkeep.withLock { $0.isWanted })
         }
@@ -39,5 +40,25 @@ import Testing
         world.broker.truncateFollowers()
         #expect(done.withLock { $0 } == [6])
         #expect(try world.replica("t").status.endOffset.rawValue == 100)
+    }
+
+    @Test
+    func `RP2: the disk has the lower start and compaction before a truncation moves them back`()
+        throws
+    {
+        let world = try BrokerWorld()
+        try world.create("t")
+        let replica = try world.replica("t")
+        for value in ["a", "b", "c"] { try world.append([value], to: replica) }
+        world.settle()
+        _ = try world.broker.deleteRecords(of: replica, before: nil)
+        replica.state.withLock { $0.cleanedTo = Offset(rawValue: 3) }
+        try #require(
+            world.broker.checkpoint([replica]) && world.broker.storeCleanedOffsets(always: true))
+        try restart(world, at: 1, in: 5) {}
+        world.broker.truncateFollowers()
+        try world.crash(.kill)
+        #expect(try world.replica("t").status.startOffset.rawValue == 1)
+        #expect(try world.replica("t").cleanedTo == nil)
     }
 }

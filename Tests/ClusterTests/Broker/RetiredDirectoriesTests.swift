@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `RP6: records without the id of their topic are used only after a stop in order`(
+    func `RP6: records without the id of their topic are set aside after a crash`(
         isClean: Bool
     ) throws {
         let world = try BrokerWorld()

@@ -57,11 +57,11 @@ import Testing
     ) throws {
         for passing in 0... {
             let (world, values) = try parted(by: cause)
-            guard refuse(world, with: error, passing: passing), world[1].replica.isInterrupted
-            else {
+            guard refuse(world, with: error, passing: passing) else {
                 #expect(passing > 5)
                 return
             }
+            try #require(world[1].replica.isInterrupted, "after \(passing) calls")
             #expect(try world[1].replica.reopen(on: 1, now: CopiedPartition.Copy.now) == nil)
             world[1].fetchers.resume(PartitionKey(world[1].replica))
             world.settle()

@@ -76,6 +76,21 @@ import Testing
         #expect(try test.append(batch: TestBatch(2, producer: 5, sequence: 58)).isDuplicate)
     }
 
+    @Test func `ST15: a log that was opened again cuts nothing under its earlier readers`() throws {
+        let test = try TestLog()
+        for _ in 0..<4 { try test.append(2) }
+        try test.sync()
+        let view = test.log.view()
+        let slice = try #require(
+            try view.read(
+                from: .zero, upTo: view.endOffset, maxBytes: 1 << 20, wholeFirstBatch: true))
+        let range = slice.offset..<slice.offset + slice.count
+        let before = try slice.file.bytes(in: range)
+        let log = try test.log.reopened(RecoveryPlan(), now: test.now)
+        try log.truncate(to: Offset(rawValue: 2), now: test.now)
+        #expect(try slice.file.bytes(in: range) == before)
+    }
+
     @Test func `below the start, all goes, and the log is empty there`() throws {
         let test = try filled()
         try test.log.raiseStart(to: Offset(rawValue: 20))

@@ -151,10 +151,10 @@ extension Wanted {
     private func isConsistent(with partition: PartitionImage) -> Bool {
         let members = inSync.map(\.brokerId)
         let isRecovering = leaderRecoveryState == PartitionImage.isRecovering
-        let resigns = !members.isEmpty && members.allSatisfy(partition.isr.contains)
+        let areInSync = !members.isEmpty && members.allSatisfy(partition.isr.contains)
         return Set(members).count == members.count
             && members.allSatisfy(partition.replicas.contains)
-            && (members.contains(partition.leader) || resigns)
+            && (members.contains(partition.leader) || areInSync)
             && (isRecovering || leaderRecoveryState == 0)
             && !(isRecovering && members.count > 1)
             && !(isRecovering && partition.leaderRecoveryState == 0)

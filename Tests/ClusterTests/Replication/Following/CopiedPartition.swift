@@ -199,11 +199,11 @@ extension CopiedPartition {
                         at: each.divergence, from: each.position, now: Self.now)
                     if let range { lost.append(range) }
                     lowered = nil
+                    each.done()
                 } catch {
                     failures.append(error)
                     if beforeTruncation == nil { Issue.record(error) }
                 }
-                each.done()
             }
         }
     }
