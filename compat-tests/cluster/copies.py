@@ -62,7 +62,7 @@ def mended(_: int) -> None:
                 log.write(b"\xff")
             until(lambda: connection.fetch(name, 1)["ErrorCode"] == 0 and connection.fetch(name, 1)["Records"], "a fetch")
             assert path.read_bytes()[: 2 * length] == sound[: 2 * length]
-        assert "strom_batches_mended_total 1" in metrics(cluster.nodes[0])
+        until(lambda: "strom_batches_mended_total 1" in metrics(cluster.nodes[0]), "the metric")
         print(f"  after {time.monotonic() - begun:.1f} s")
 
 
