@@ -27,6 +27,8 @@ class NotReady(Exception):
 class Broker:
     """One broker process. `settings` are lines of properties given with --override."""
 
+    has_own_session = True
+
     def __init__(self, settings=(), seconds=20, keep=None):
         self.settings, self.seconds = list(settings), seconds
         self.home = keep or tempfile.mkdtemp(prefix="strom-test-")
@@ -49,7 +51,7 @@ class Broker:
         """Starts it and waits for its ready line; the first start takes a free port, later ones the same again."""
         with open(f"{self.home}/log", "ab") as log:
             self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log,
-                                            start_new_session=True)
+                                            start_new_session=self.has_own_session)
         self.pid = self.process.pid
         line = self._first_line()
         ready = READY.match(line)
