@@ -16,8 +16,10 @@ package struct FolderStore: ObjectStore {
     /// Opens the folder, and creates it if it is missing.
     package init(_ folder: String) throws(ObjectStoreError) {
         self.folder = folder
-        try attempt(folder) { () throws(Errno) in
+        do throws(Errno) {
             try FileSystem.makeDurableDirectories(incoming)
+        } catch {
+            throw .refused("\(folder) cannot be used as a folder: \(error)")
         }
     }
 

@@ -303,6 +303,9 @@ extension Broker {
             throw Failure(
                 "another broker of the cluster has the node id \(broker.nodeID)",
                 advice: "Choose another one with --override node.id=ID.")
+        } catch .invalidConfig(let sentence) {
+            try directories.forget()
+            throw Failure(sentence, advice: "Set strom.tier as on the other nodes.")
         } catch {
             throw Failure("the broker cannot join its cluster: \(error.message)")
         }

@@ -4,7 +4,8 @@ import signal
 import time
 
 from confluent_kafka.admin import AdminClient
-from lib.cluster import Cluster, until
+from lib.cluster import Cluster, Node, until
+from lib.strom import NotReady
 from records import SETTINGS, read, status, strom, write
 
 COUNT = 1000
@@ -34,10 +35,18 @@ def fill(cluster):
 
 
 def no_store(server):
-    """A leader that was started without strom.tier says so, and has its followers delete nothing."""
+    """A new broker without strom.tier is refused. A leader without it says so, and has its followers delete nothing."""
     with Cluster.joined(2, [*server.settings(), *SETTINGS]) as cluster:
         create(cluster, [2, 1])
         written, second = fill(cluster), cluster.nodes[1]
+        new = Node(SETTINGS, ["--join", cluster.nodes[0].bootstrap])
+        cluster.nodes.append(new)
+        try:
+            new.start()
+        except NotReady as refusal:
+            assert "records in an object store" in str(refusal) and "Set strom.tier" in str(refusal), refusal
+        else:
+            raise AssertionError("a broker without the store has joined")
         second.settings = SETTINGS
         second.restart()
         assert second.says("set strom.tier")

@@ -24,10 +24,11 @@ final class BrokerTier: Sendable {
     private let work: Tier.Executor
     private let uploads: TierPace
     private let downloads: TierPace
+    private let producers: Lock<ProducerActivity>
 
     /// Work for all partitions; each has a thread, so that it does not wait for uploads.
     enum Job: CaseIterable {
-        case sweep, catalog, compaction
+        case sweep, catalog, compaction, cache
     }
 
     /// Opens the store of `premises`, if they have one.
@@ -54,6 +55,7 @@ final class BrokerTier: Sendable {
         mostReaders = max(memoryBytes / Tier.largestChunk, 1)
         uploads = TierPace(configuration.copyBytesPerSecond, clock: premises.clock)
         downloads = TierPace(configuration.fetchBytesPerSecond, clock: premises.clock)
+        producers = Lock(ProducerActivity(premises.produced))
         let later = premises.storeWork ?? { $0() }
         func pool(_ name: String, _ limit: Int) -> (TierThreads?, Tier.Executor) {
             guard threads else { return (nil, later) }
@@ -84,7 +86,7 @@ final class BrokerTier: Sendable {
                     return
                 }
                 log.error(
-                    "cannot read from the object store", ["object": key, "reason": "\(error)"])
+                    "cannot read from the object store", ["object": key, "reason": error.reason])
             })
     }
 
@@ -119,6 +121,13 @@ final class BrokerTier: Sendable {
             body()
             runningJobs.withLock { _ = $0.remove(job) }
         }
+    }
+
+    /// Has the cache make way for producers.
+    func tidyCache(at now: Instant) {
+        let isBusy = producers.withLock { $0.takeCredit(at: now) != nil }
+        guard tier.hasCachedChunks else { return }
+        run(.cache) { [tier] in tier.tidyCache(besideProducers: isBusy) }
     }
 
     /// Keeps uploads and compaction below `remote.log.manager.copy.max.bytes.per.second`.

@@ -13,12 +13,13 @@ extension LocalBroker {
     /// metadata, and until the controller has registered the broker.
     ///
     /// With `isNew` the broker has never taken part. Then another broker with its id is an error, and not
-    /// an earlier life of this one.
+    /// an earlier life of this one. So is a cluster with tiered records, if this broker has no object store.
     ///
     /// A broker may wait for the wrong cluster: `isElsewhere` is asked now and then
     /// whether the other nodes belong to another one. That ends the wait only if the broker has no metadata yet.
     ///
-    /// - Throws: ``ClusterError/duplicateBroker``, ``ClusterError/inconsistentClusterID``, and errors of the disk.
+    /// - Throws: ``ClusterError/duplicateBroker``, ``ClusterError/inconsistentClusterID``,
+    ///   ``ClusterError/invalidConfig(_:)`` for the missing store, and errors of the disk.
     package func join(
         isNew: Bool, now: Timestamp, isElsewhere: () -> Bool = { false }
     ) throws(ClusterError) {
@@ -28,15 +29,14 @@ extension LocalBroker {
             if isElsewhere(), image.offset < .zero { throw .inconsistentClusterID }
             notices.waits(for: "a majority of the voters of the metadata quorum")
         }
+        // A voter that the settings name may have replaced its disk.
+        let isStranger = isNew && configuration.quorum.voters[nodeID] == nil
         storeClusterNodes()
-        try takeUpLife()
+        try takeUpLife(isStranger: isStranger)
         while configuration.roles.isBroker, !member.wait(for: .active, milliseconds: 10_000) {
             if let failure { throw failure }
             if member.isDuplicate {
-                // A voter that the settings name may have replaced its disk.
-                guard !isNew || configuration.quorum.voters[nodeID] != nil else {
-                    throw .duplicateBroker
-                }
+                guard !isStranger else { throw .duplicateBroker }
                 Thread.sleep(milliseconds: 100)
                 continue
             }
@@ -50,14 +50,20 @@ extension LocalBroker {
     /// Looks for the other voters.
     package func seekQuorum() { quorum.tick(mayWait: true) }
 
-    /// Whether this node has the metadata, so that ``takeUpLife()`` can follow.
+    /// Whether this node has the metadata, so that ``takeUpLife(isStranger:)`` can follow.
     package var hasMetadata: Bool { quorum.isCaughtUp(within: 0) }
 
     /// Opens the replicas of a broker, and asks the controller to register it.
-    package func takeUpLife() throws(ClusterError) {
+    ///
+    /// A stranger needs the cluster's object store: it could never catch up with a tiered partition otherwise.
+    package func takeUpLife(isStranger: Bool = false) throws(ClusterError) {
         try publisher.begin(threads: configuration.logs.recoveryThreads)
         member.note(metadataOffset: image.offset)
         guard configuration.roles.isBroker else { return }
+        if isStranger, hosting.tier == nil, !image.firstTieredPartitions(ofTopics: 1).isEmpty {
+            throw .invalidConfig(
+                "the cluster keeps records in an object store, and this broker has none")
+        }
         member.change { life, now in life.begin(at: now) }
     }
 

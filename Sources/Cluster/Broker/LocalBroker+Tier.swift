@@ -2,6 +2,7 @@ import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import ObjectStorage
 import Syscalls
 import Telemetry
 
@@ -24,6 +25,7 @@ extension LocalBroker {
             tierSweepChore, tierCatalogChore(configuration),
             Chore { broker, round in
                 guard let tier = broker.hosting.tier else { return }
+                tier.tidyCache(at: round.now)
                 for replica in tier.pending.withLock({ Array($0.values) }) {
                     if !replica.awaitsTierPointer {
                         tier.pending.withLock { $0[ObjectIdentifier(replica)] = nil }
@@ -41,14 +43,25 @@ extension LocalBroker {
         case nil: return
         case .ask(let proposal): ask(for: proposal, of: replica, in: tier, now: times.wallTime)
         case .confirm(let log, let pointer):
-            tier.run {
-                replica.confirm(pointer, in: log, at: times.now, restMs: tier.restMs(after:))
+            tier.run { [weak self] in
+                do throws(ObjectStoreError) {
+                    try replica.confirm(
+                        pointer, in: log, at: times.now, restMs: tier.restMs(after:))
+                } catch {
+                    guard let self, !isStopping else { return }
+                    notices.log.warning(
+                        "cannot read the manifest of a partition; its segments stay on the disk",
+                        ["partition": "\(replica.partition)", "reason": error.reason])
+                }
             }
         case .round(let round, let epoch):
+            let image = image
             let expirationMs = configuration(in: image).transactions.producerExpirationMs
             tier.run { [weak self] in
                 let result = Result { () throws(TierFailure) in
-                    try round.run(now: times.trustedTime, producerExpirationMs: expirationMs) {
+                    if round.isFirst { try tier.checkIsStore(of: image) }
+                    return try round.run(now: times.trustedTime, producerExpirationMs: expirationMs)
+                    {
                         tier.pace($0)
                     }
                 }
@@ -91,6 +104,29 @@ extension LocalBroker {
             return member.ask(request, of: quorum) { take(try? $0.get()) }
         }
         take(try? controller.alterPartitions(request, now: now).value)
+    }
+}
+
+extension BrokerTier {
+    /// So many topics are looked up.
+    private static let samples = 16
+
+    /// Refuses a store that lacks what the cluster has put there, such as a file system that is not mounted.
+    ///
+    /// A partition with a pointer notices that by its own objects.
+    fileprivate func checkIsStore(of image: MetadataImage) throws(TierFailure) {
+        let known = image.firstTieredPartitions(ofTopics: Self.samples)
+        for (folder, pointer) in known {
+            do throws(ObjectStoreError) {
+                _ = try TierObjects(in: folder, of: tier.store).manifest(pointer)
+                return
+            } catch {
+                guard error.isLoss else { throw .store(error) }
+            }
+        }
+        guard !known.isEmpty else { return }
+        throw .store(
+            .refused("the store lacks the manifests of other partitions; check strom.tier"))
     }
 }
 

@@ -58,10 +58,15 @@ extension LocalBroker {
                     cluster: name, topicID: topic.id,
                     partition: PartitionIndex(rawValue: Int32(index)))
                 guard folders.contains(folder.path(in: cluster)[...]) else { continue }
-                let manifest = try tier.log(of: topic.id, folder.partition, in: name).manifest(
-                    pointer)
-                used.insert(folder.key(ofManifest: pointer.manifest))
-                used.formUnion(manifest.segments.map(folder.key(of:)))
+                let log = tier.log(of: topic.id, folder.partition, in: name)
+                do throws(ObjectStoreError) {
+                    used.formUnion(try log.manifest(pointer).segments.map(folder.key(of:)))
+                    used.insert(folder.key(ofManifest: pointer.manifest))
+                } catch {
+                    guard error.isLoss else { throw error }
+                    // Any of the partition's objects may be needed.
+                    used.formUnion(keys.filter { $0.hasPrefix(folder.path(in: cluster)) })
+                }
             }
         }
         return used

@@ -59,14 +59,18 @@ extension Replica {
     }
 
     /// Does the step ``TierStep/confirm(_:_:)``; the caller may wait for the object store.
-    func confirm(_ pointer: TierPointer, in log: TieredLog, at now: Instant, restMs: (Int) -> Int64)
-    {
-        let isThere = (try? log.manifest(pointer)) != nil
+    func confirm(
+        _ pointer: TierPointer, in log: TieredLog, at now: Instant, restMs: (Int) -> Int64
+    ) throws(ObjectStoreError) {
+        do throws(ObjectStoreError) {
+            _ = try log.manifest(pointer)
+        } catch {
+            state.withLock { $0.tier?.copying.fail(at: now, restMs: restMs) }
+            throw error
+        }
         state.withLock { state in
-            guard let tier = state.tier else { return }
-            guard isThere else { return tier.copying.fail(at: now, restMs: restMs) }
-            tier.confirmedEnd = pointer.endOffset
-            tier.copying.end()
+            state.tier?.confirmedEnd = pointer.endOffset
+            state.tier?.copying.end()
         }
     }
 
@@ -179,11 +183,13 @@ extension Replica.State {
         guard isOnline, let tier, let tiered = tier.log, let log else { return nil }
         if let proposal = tier.copying.takeOverdue(at: now) { return .ask(proposal) }
         let unconfirmed = tier.pointer.flatMap { $0.endOffset > tier.confirmedEnd ? $0 : nil }
-        guard isLeading || unconfirmed != nil, tier.copying.begin(at: now) else { return nil }
         let isOff = !configuration.remoteStorageEnable && configuration.remoteLogDeleteOnDisable
-        if isOff, isLeading, tier.pointer != nil {
-            return .ask(tier.propose(nil, in: leaderEpoch, at: now))
+        // That needs no object store, so it does not wait after a failure there.
+        let givesUp = isOff && isLeading && tier.pointer != nil
+        guard isLeading || unconfirmed != nil, tier.copying.begin(at: now, rests: !givesUp) else {
+            return nil
         }
+        if givesUp { return .ask(tier.propose(nil, in: leaderEpoch, at: now)) }
         if let unconfirmed { return .confirm(tiered, unconfirmed) }
         let round = TierRound(
             tiered, view: log.view(), epochs: log.epochs, pointer: tier.pointer,

@@ -17,7 +17,8 @@ extension Replica {
                 state.log?.agrees(with: pointer) == true
             else { return nil }
             return TierCompaction(
-                log, pointer: pointer, configuration: state.configuration, now: now)
+                log, pointer: pointer, configuration: state.configuration, now: now
+            ) { self.state.withLock { $0.tier?.pointer?.startOffset ?? .zero } }
         }
     }
 

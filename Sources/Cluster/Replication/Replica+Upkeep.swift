@@ -157,7 +157,8 @@ extension Replica {
             var progress = RetentionProgress.done
             do throws(LogError) {
                 progress = try log.applyRetention(
-                    now: now, highWatermark: min(end, state.deletableEnd), expired: expired)
+                    now: now, highWatermark: state.highWatermark,
+                    keepingFrom: min(end, state.deletableEnd), expired: expired)
             } catch {
                 state.note(error)
             }

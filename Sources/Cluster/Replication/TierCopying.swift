@@ -40,9 +40,9 @@ struct TierCopying {
     /// The same for a compaction, which a round follows.
     static let longestCompactionMs = OrphanSweep.grace / 3
 
-    /// Begins a round, unless the last one has not ended or it is too early after a failure.
-    mutating func begin(at now: Instant) -> Bool {
-        guard case .resting = stage, restsUntil ?? now <= now else { return false }
+    /// Begins a round, unless the last one has not ended, or it `rests` after a failure.
+    mutating func begin(at now: Instant, rests: Bool = true) -> Bool {
+        guard case .resting = stage, !rests || restsUntil ?? now <= now else { return false }
         stage = .atWork
         begunAt = now
         return true

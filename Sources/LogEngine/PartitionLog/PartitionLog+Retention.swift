@@ -8,7 +8,7 @@ struct DeletedFile {
     var since: Timestamp
 }
 
-/// What a call of ``PartitionLog/applyRetention(now:highWatermark:expired:)`` has left to do.
+/// What a call of ``PartitionLog/applyRetention(now:highWatermark:keepingFrom:expired:)`` has left to do.
 package enum RetentionProgress: Sendable {
     case done
     /// There is more to remove; the caller lets others have the log first.
@@ -26,13 +26,17 @@ extension PartitionLog {
     /// Only what lies below the high watermark goes. The start of the log moves up at once; the files
     /// keep their bytes until ``takeExpiredFiles(now:)`` gives them out. `expired` is what a view of the
     /// log has found to be too old.
+    ///
+    /// Records from `kept` on stay, because the object store lacks them. An active segment with such records is
+    /// closed when it is due, so that it can be copied.
     package func applyRetention(
-        now: Timestamp, highWatermark: Offset, expired: ExpiredSegments = ExpiredSegments()
+        now: Timestamp, highWatermark: Offset, keepingFrom kept: Offset = Offset(rawValue: .max),
+        expired: ExpiredSegments = ExpiredSegments()
     ) throws(LogError) -> RetentionProgress {
         try checkInService()
         // While segments are being replaced none goes; the next call is soon.
         guard swap.compacted == nil else { return .done }
-        let excess = countExcess(expired, highWatermark: highWatermark)
+        let excess = countExcess(expired, before: min(highWatermark, kept))
         let isWholeLog = excess == closed.count && isActiveExcess(expired, highWatermark)
         guard excess > 0 || isWholeLog else { return .done }
         // Only a segment whose name is on the disk may become the first one: otherwise a crash could
@@ -50,10 +54,10 @@ extension PartitionLog {
     // MARK: What goes
 
     /// How many segments go, from the oldest on.
-    private func countExcess(_ expired: ExpiredSegments, highWatermark: Offset) -> Int {
+    private func countExcess(_ expired: ExpiredSegments, before end: Offset) -> Int {
         let below = closed.prefix { $0.endOffset <= startOffset }.count
         guard configuration.cleanupPolicy.contains(.delete) else { return below }
-        let removable = closed.prefix { $0.endOffset <= highWatermark }.count
+        let removable = closed.prefix { $0.endOffset <= end }.count
         let tooOld = expired.last.flatMap { last in closed.firstIndex { $0 === last } }
         return max(min(removable, tooOld.map { $0 + 1 } ?? 0), countTooMany(in: removable), below)
     }

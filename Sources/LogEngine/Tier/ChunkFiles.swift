@@ -9,6 +9,8 @@ import Syscalls
 struct ChunkFiles: Sendable {
     private let directory: String
     private let files: OpenFiles
+    /// No name is used twice: a reader may still have a slice of an earlier file of the chunk.
+    private let fileCount = Lock(0)
 
     init(in directory: String, _ files: OpenFiles) throws(Errno) {
         self.directory = directory
@@ -21,9 +23,9 @@ struct ChunkFiles: Sendable {
     ///
     /// - Returns: nil if they are damaged, or do not lie in these offsets.
     func store(
-        _ bytes: [UInt8], as name: String, from baseOffset: Offset, to endOffset: Offset
+        _ bytes: [UInt8], from baseOffset: Offset, to endOffset: Offset
     ) throws(Errno) -> ClosedSegment? {
-        let file = SegmentFile("\(directory)/\(name)", in: files)
+        let file = SegmentFile(try newPath(), in: files)
         do throws(Errno) {
             let opened = try file.opened(.truncate)
             try opened.write(bytes, at: 0)
@@ -48,12 +50,25 @@ struct ChunkFiles: Sendable {
     private static let indexInterval = 16 << 10
 
     /// An empty file without a name: its room is free again when nobody holds it.
-    func scratchFile(_ id: Uuid) throws(Errno) -> any DiskFile {
-        let path = "\(directory)/\(id)"
+    func scratchFile() throws(Errno) -> any DiskFile {
+        let path = try newPath()
         let file = try files.open(path, .truncate)
         try files.disk.remove(path)
         return file
     }
+
+    private func newPath() throws(Errno) -> String {
+        // An operator who needs room may have deleted the directory.
+        try files.disk.makeDirectory(directory)
+        let number = fileCount.withLock { count in
+            count += 1
+            return count
+        }
+        return "\(directory)/\(number)"
+    }
+
+    /// How many more bytes the disk has room for; nil if it does not say.
+    var room: Int? { (try? files.disk.space()).map { Int($0.available) } }
 
     /// The size that a file can have.
     var largestFile: Int { files.largestFile }

@@ -9,10 +9,13 @@ struct LoadTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         case failed(ObjectStoreError, until: Instant)
     }
 
-    var entries: [Key: Entry] = [:]
-    /// The size of all values.
+    private(set) var entries: [Key: Entry] = [:]
+    /// The size of all values, and their number.
     private(set) var byteCount = 0
+    private var valueCount = 0
     private var uses = 0
+    /// The values as they stood at some time, the oldest last; those that were not used since go next.
+    private var oldest: [(key: Key, lastUse: Int)] = []
     /// How often a reader found a value, and how often it did not.
     private(set) var hits = 0
     private(set) var misses = 0
@@ -51,34 +54,52 @@ struct LoadTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         return Array(readers.values)
     }
 
+    /// Ends a load with an error, unless somebody else has brought the value meanwhile.
+    mutating func fail(_ key: Key, with error: ObjectStoreError, until: Instant) {
+        if case .loading = entries[key] { entries[key] = .failed(error, until: until) }
+    }
+
     /// - Returns: the values that had to go.
     mutating func keep(
         _ value: Value, _ size: Int, as key: Key, within limit: Int
     ) -> [Value] {
-        var discarded = [remove(key)].compactMap(\.self)
+        let replaced = remove(key)
         uses += 1
         entries[key] = .loaded(value, byteCount: size, lastUse: uses)
         byteCount += size
-        while byteCount > limit, let oldest = leastRecentlyUsed(but: key) {
-            discarded += [remove(oldest)].compactMap(\.self)
+        valueCount += 1
+        return [replaced].compactMap(\.self) + shrink(to: limit)
+    }
+
+    /// Takes out the values that were used longest ago.
+    ///
+    /// Two always stay: a read that finds nothing at the end of one chunk needs the next one too.
+    mutating func shrink(to limit: Int) -> [Value] {
+        var discarded: [Value] = []
+        while byteCount > limit, valueCount > 2 {
+            if oldest.isEmpty { sortByUse() }
+            let (key, lastUse) = oldest.removeLast()
+            guard case .loaded(_, _, lastUse) = entries[key], let value = remove(key) else {
+                continue
+            }
+            discarded.append(value)
         }
         return discarded
     }
 
-    private func leastRecentlyUsed(but key: Key) -> Key? {
-        var oldest: (key: Key, use: Int)?
-        for case (let other, .loaded(_, _, let use)) in entries
-        where other != key && use < oldest?.use ?? .max {
-            oldest = (other, use)
-        }
-        return oldest?.key
+    /// Also drops the failures, which nobody may ask for again.
+    private mutating func sortByUse() {
+        entries = entries.filter { if case .failed = $1 { false } else { true } }
+        for case (let key, .loaded(_, _, let lastUse)) in entries { oldest.append((key, lastUse)) }
+        oldest.sort { $0.lastUse > $1.lastUse }
     }
 
+    /// Takes out a value; a load that is under way goes on.
     mutating func remove(_ key: Key) -> Value? {
-        guard case .loaded(let value, let size, _) = entries.removeValue(forKey: key) else {
-            return nil
-        }
+        guard case .loaded(let value, let size, _) = entries[key] else { return nil }
+        entries[key] = nil
         byteCount -= size
+        valueCount -= 1
         return value
     }
 }

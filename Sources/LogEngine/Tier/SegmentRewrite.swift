@@ -14,13 +14,12 @@ struct SegmentRewrite: ~Copyable {
     private static var mostPending: Int { 256 << 10 }
 
     init(in log: TieredLog, from start: Offset, now: Timestamp) throws(TierFailure) {
-        let id = log.tier.newID()
         let file: any DiskFile
-        do throws(Errno) { file = try log.tier.cache.scratchFile(id) } catch {
+        do throws(Errno) { file = try log.tier.cache.scratchFile() } catch {
             throw .log(LogError(writing: error))
         }
         self.log = log
-        self.id = id
+        id = log.tier.newID()
         self.file = file
         survey = CopySurvey(from: start, now: now)
     }

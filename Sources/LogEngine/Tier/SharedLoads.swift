@@ -35,7 +35,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     /// Who asks during that time after a failure gets the same error.
     private static var restMs: Int64 { 1000 }
 
-    /// Keeps at most `limit` bytes, and the value that was used last.
+    /// Keeps at most `limit` bytes, and the two values that were used last.
     init(
         limit: Int, clock: @escaping @Sendable () -> Instant, run: @escaping Tier.Executor,
         discard: @escaping @Sendable (Value) -> Void = { _ in }
@@ -46,8 +46,19 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         self.discard = discard
     }
 
-    /// Changes how many bytes are kept, from the next value on.
-    func resize(to limit: Int) { self.limit.withLock { $0 = limit } }
+    /// Changes how many bytes are kept.
+    func resize(to limit: Int) {
+        self.limit.withLock { $0 = limit }
+        shrink(to: limit)
+    }
+
+    /// The size of all values.
+    var byteCount: Int { state.withLock { $0.byteCount } }
+
+    /// Discards values until so many bytes are left.
+    func shrink(to byteCount: Int) {
+        for value in state.withLock({ $0.shrink(to: byteCount) }) { discard(value) }
+    }
 
     /// Returns a value that is there, or has it loaded.
     ///
@@ -87,7 +98,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         } catch {
             let until = clock().advanced(byMilliseconds: Self.restMs)
             let readers = state.withLock { state in
-                defer { state.entries[key] = .failed(error, until: until) }
+                defer { state.fail(key, with: error, until: until) }
                 return state.readers(of: key)
             }
             for reader in readers { reader.tell() }
@@ -97,12 +108,12 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     /// How often a reader found a value, and how often it did not.
     var use: (hits: Int, misses: Int) { state.withLock { ($0.hits, $0.misses) } }
 
-    /// Whether so many bytes may be kept.
-    func hasRoom(for byteCount: Int) -> Bool { limit.withLock { $0 >= byteCount } }
+    /// How many bytes may be kept.
+    var capacity: Int { limit.withLock { $0 } }
 
     /// Keeps a value, and tells those who wait for it.
     func keep(_ value: Value, _ byteCount: Int, as key: Key) {
-        let limit = limit.withLock { $0 }
+        let limit = capacity
         let (readers, discarded) = state.withLock { state in
             let readers = state.readers(of: key)
             let discarded = state.keep(value, byteCount, as: key, within: limit)
@@ -112,9 +123,13 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         for reader in readers { reader.tell() }
     }
 
-    /// Forgets a value that turned out to be of no use.
-    func forget(_ key: Key) {
+    /// Forgets a value that is of no more use.
+    ///
+    /// - Returns: whether it was there.
+    @discardableResult
+    func forget(_ key: Key) -> Bool {
         let value = state.withLock { $0.remove(key) }
         if let value { discard(value) }
+        return value != nil
     }
 }

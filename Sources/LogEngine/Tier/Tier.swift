@@ -18,7 +18,7 @@ package final class Tier: Sendable {
         package var clock: @Sendable () -> Instant
         /// How many bytes of batches may lie on the disk.
         package var cacheBytes: Int
-        /// How many bytes of manifests and details may lie in memory.
+        /// How many bytes of manifests, details and producers may lie in memory.
         package var memoryBytes: Int
         package var run: Executor
         /// Is called before batches are loaded for readers; it may wait, and returns false to give up.
@@ -63,6 +63,8 @@ package final class Tier: Sendable {
     let details: SharedLoads<Uuid, SegmentDetails>
     let producers: SharedLoads<Uuid, ProducerStates>
     let chunks: SharedLoads<ChunkKey, ClosedSegment>
+    let freshChunks = Lock(FreshChunks<ChunkKey>())
+    let clock: @Sendable () -> Instant
     private let random: Lock<any RandomNumberGenerator & Sendable>
     let pace: @Sendable (Int) -> Bool
     let report: TierObjects.Report
@@ -70,6 +72,7 @@ package final class Tier: Sendable {
     /// Begins with an empty cache.
     package init(_ surroundings: Surroundings) throws(Errno) {
         let (clock, run) = (surroundings.clock, surroundings.run)
+        self.clock = clock
         store = surroundings.store
         random = Lock(surroundings.random)
         pace = surroundings.pace
@@ -77,16 +80,12 @@ package final class Tier: Sendable {
         let cache = try ChunkFiles(in: Self.directory, surroundings.files)
         self.cache = cache
         manifests = SharedLoads(limit: surroundings.memoryBytes / 2, clock: clock, run: run)
-        // Who needs them needs them once.
-        producers = SharedLoads(limit: 0, clock: clock, run: run)
-        details = SharedLoads(limit: surroundings.memoryBytes / 2, clock: clock, run: run)
+        producers = SharedLoads(limit: surroundings.memoryBytes / 4, clock: clock, run: run)
+        details = SharedLoads(limit: surroundings.memoryBytes / 4, clock: clock, run: run)
         chunks = SharedLoads(limit: surroundings.cacheBytes, clock: clock, run: run) {
             cache.remove($0)
         }
     }
-
-    /// Changes how many bytes of batches may lie on the disk.
-    package func resizeCache(to byteCount: Int) { chunks.resize(to: byteCount) }
 
     /// The part of a partition's log that the object store holds.
     package func log(of topicID: Uuid, _ partition: PartitionIndex, in cluster: String) -> TieredLog
@@ -94,9 +93,6 @@ package final class Tier: Sendable {
         TieredLog(
             self, TierFolder(cluster: cluster, topicID: topicID, partition: partition))
     }
-
-    /// How often a reader found its chunk in the cache, and how often it had to wait for it.
-    package var cacheUse: (hits: Int, misses: Int) { chunks.use }
 
     /// A name that no other object has.
     package func newID() -> Uuid { random.withLock { Uuid.random(using: &$0) } }

@@ -1,6 +1,6 @@
 import Bytes
 package import Configuration
-import KafkaProtocol
+package import KafkaProtocol
 import ObjectStorage
 package import Syscalls
 
@@ -22,14 +22,18 @@ package struct TierCompaction: Sendable {
     private let pointer: TierPointer
     private let configuration: TopicConfiguration
     private let now: Timestamp
+    private let startOffset: @Sendable () -> Offset
 
+    /// `startOffset` tells where the object store's part begins by now: objects before it may be gone.
     package init(
-        _ log: TieredLog, pointer: TierPointer, configuration: TopicConfiguration, now: Timestamp
+        _ log: TieredLog, pointer: TierPointer, configuration: TopicConfiguration, now: Timestamp,
+        startOffset: @escaping @Sendable () -> Offset
     ) {
         self.log = log
         self.pointer = pointer
         self.configuration = configuration
         self.now = now
+        self.startOffset = startOffset
     }
 
     /// Does the work; it needs room for one segment on the disk, and waits for the object store.
@@ -51,9 +55,13 @@ package struct TierCompaction: Sendable {
         let groups = SegmentGroups.groups(
             of: sources, bytes: min(configuration.segmentBytes, log.tier.cache.largestFile)
         ) { ($0.baseOffset..<$0.endOffset, $0.byteCount) }
-        var fate = BatchFate(configuration, now: now, mappedEnd: sieve.end)
-        let segments = try groups.map { group throws(TierFailure) in
-            try rewrite(group, through: sieve, &fate, pace)
+        // Older values can be read until the result is valid, hours from now. So the time of a tombstone begins with
+        // the compaction after the one that removes them.
+        var fate = BatchFate(configuration, now: now, mappedEnd: pointer.cleanedTo)
+        var segments: [TieredSegment] = []
+        for group in groups {
+            let left = Array(group.drop(while: hasExpired))
+            if !left.isEmpty { segments.append(try rewrite(left, through: sieve, &fate, pace)) }
         }
         return CompactedPart(sources: sources, segments: segments, cleanedTo: sieve.end)
     }
@@ -61,6 +69,8 @@ package struct TierCompaction: Sendable {
     // MARK: What is due
 
     private func isDirty(_ segment: TieredSegment) -> Bool { segment.endOffset > pointer.cleanedTo }
+
+    private func hasExpired(_ segment: TieredSegment) -> Bool { segment.endOffset <= startOffset() }
 
     private func isOldEnough(_ segment: TieredSegment) -> Bool {
         let lag = configuration.minCompactionLagMs
@@ -86,7 +96,7 @@ package struct TierCompaction: Sendable {
         var sieve = BatchSieve(
             from: max(pointer.cleanedTo, dirty[0].baseOffset), to: dirty[dirty.count - 1].endOffset,
             within: limits, random: &random)
-        for segment in dirty where !sieve.isFull {
+        for segment in dirty where !sieve.isFull && !hasExpired(segment) {
             try read(segment, pace) { batch, isAborted, _ throws(LogError) in
                 if !isAborted { try sieve.note(batch) }
                 return !sieve.isFull

@@ -41,6 +41,9 @@ package struct TierRound: Sendable {
         self.compacted = compacted
     }
 
+    /// Whether the object store has nothing of the partition yet.
+    package var isFirst: Bool { pointer == nil }
+
     /// Whether ``run(now:producerExpirationMs:pace:)`` may have something to do.
     ///
     /// Nobody is asked for it.
@@ -84,8 +87,11 @@ package struct TierRound: Sendable {
             milliseconds: configuration.retention.milliseconds,
             localByteCount: localByteCount(manifest.endOffset ?? .zero), now: now)
         manifest.removeFirst(count)
-        if configuration.copiesToTier {
+        do throws(TierFailure) {
             try upload(to: &manifest, now: now, producerExpirationMs, pace)
+        } catch {
+            // What was done before counts; the next round meets the failure again.
+            guard manifest != before ?? TierManifest() else { throw error }
         }
         guard manifest != before else {
             return pointer.flatMap { pointer in
@@ -130,37 +136,28 @@ package struct TierRound: Sendable {
         view.segments(after: end).reduce(0) { $0 + Int64($1.size) }
     }
 
-    /// Uploads segments.
-    ///
-    /// What was uploaded before a failure counts.
     private func upload(
         to manifest: inout TierManifest, now: Timestamp, _ producerExpirationMs: Int64,
         _ pace: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) {
-        guard view.hasCopy(after: continued(manifest.endOffset), before: stableOffset) else {
-            return
+        guard configuration.copiesToTier,
+            view.hasCopy(after: continued(manifest.endOffset), before: stableOffset)
+        else { return }
+        var producers: ProducerStates?
+        if let last = manifest.segments.last {
+            producers = try TierFailure.ofStore { () throws(ObjectStoreError) in
+                try log.producers(atEndOf: last)
+            }
         }
+        producers?.expire(after: producerExpirationMs, now: now)
         var byteCount = 0
-        do throws(TierFailure) {
-            var producers: ProducerStates?
-            if let last = manifest.segments.last {
-                producers = try TierFailure.ofStore { () throws(ObjectStoreError) in
-                    try log.producers(atEndOf: last)
-                }
-            }
-            producers?.expire(after: producerExpirationMs, now: now)
-            while byteCount < Self.mostBytes,
-                let copy = try nextCopy(after: continued(manifest.endOffset), producers, now: now)
-            {
-                try TierFailure.ofStore { () throws(ObjectStoreError) in
-                    try log.store(copy, pace)
-                }
-                manifest.append(copy)
-                producers = copy.producers
-                byteCount += copy.count
-            }
-        } catch {
-            guard byteCount > 0 else { throw error }
+        while byteCount < Self.mostBytes,
+            let copy = try nextCopy(after: continued(manifest.endOffset), producers, now: now)
+        {
+            try TierFailure.ofStore { () throws(ObjectStoreError) in try log.store(copy, pace) }
+            manifest.append(copy)
+            producers = copy.producers
+            byteCount += copy.count
         }
     }
 

@@ -60,6 +60,10 @@ package struct TieredLog: Sendable {
                     wholeFirstBatch: wholeFirstBatch)
             }
             if let (batches, behind) = found {
+                if batches.offset + batches.count == chunk.size {
+                    let now = tier.clock()
+                    tier.freshChunks.withLock { $0.notePassed(key(of: place), at: now) }
+                }
                 let aborted = place.details.aborted.filter {
                     $0.lastOffset >= offset && $0.firstOffset < behind
                 }
@@ -143,12 +147,16 @@ package struct TieredLog: Sendable {
         atEndOf pointer: TierPointer, for reader: TierReader
     ) throws(TierPause) -> ProducerStates? {
         guard let last = try manifest(pointer, for: reader).segments.last else { return nil }
-        return try tier.producers.value(of: last.id, for: reader) { () throws(ObjectStoreError) in
+        let states = try tier.producers.value(of: last.id, for: reader) {
+            () throws(ObjectStoreError) in
             guard let states = try producers(atEndOf: last) else {
                 throw objects.damaged(folder.key(of: last))
             }
-            return (states, 1)
+            return (states, last.detailsByteCount)
         }
+        // Who needs them needs them once.
+        tier.producers.forget(last.id)
+        return states
     }
 
     // MARK: What is loaded
@@ -211,29 +219,34 @@ package struct TieredLog: Sendable {
         _ place: Place, for reader: TierReader?
     ) throws(TierPause) -> ClosedSegment {
         try tier.chunks.value(of: key(of: place), for: reader) { () throws(ObjectStoreError) in
-            let segment = place.segment
-            let key = folder.key(of: segment)
-            let range = place.details.range(of: place.chunk, in: segment)
-            guard tier.pace(range.count) else { throw .unavailable("the broker stops") }
-            let bytes = try objects.read(key, in: range)
-            let stored: ClosedSegment?
-            do throws(Errno) {
-                stored = try tier.cache.store(
-                    bytes, as: "\(segment.id)-\(place.chunk)",
-                    from: place.details.chunks[place.chunk].baseOffset,
-                    to: place.details.end(of: place.chunk, in: segment))
-            } catch {
-                throw .unavailable("the disk has no room for \(key): \(error)")
-            }
-            guard let stored else { throw objects.damaged(key) }
-            return (stored, range.count)
+            let (chunk, now) = (try download(place), tier.clock())
+            tier.freshChunks.withLock { $0.noteStored(key(of: place), at: now) }
+            return (chunk, chunk.size)
         }
+    }
+
+    private func download(_ place: Place) throws(ObjectStoreError) -> ClosedSegment {
+        let key = folder.key(of: place.segment)
+        let range = place.details.range(of: place.chunk, in: place.segment)
+        guard tier.pace(range.count) else { throw .unavailable("the broker stops") }
+        let bytes = try objects.read(key, in: range)
+        tier.makeRoom()
+        let stored: ClosedSegment?
+        do throws(Errno) {
+            stored = try tier.cache.store(
+                bytes, from: place.details.chunks[place.chunk].baseOffset,
+                to: place.details.end(of: place.chunk, in: place.segment))
+        } catch {
+            throw .unavailable("\(key) cannot be cached on the disk: \(error)")
+        }
+        guard let stored else { throw objects.damaged(key) }
+        return stored
     }
 
     /// Has the next chunks loaded, also those of the next segment.
     private func readAhead(of place: Place, in manifest: TierManifest) {
         // In a small cache the next chunks would take the place of the one that is read.
-        guard tier.chunks.hasRoom(for: 4 * Self.readAhead * SegmentDetails.largestChunk) else {
+        guard tier.chunks.capacity >= 4 * Self.readAhead * SegmentDetails.largestChunk else {
             return
         }
         var place = place

@@ -32,6 +32,22 @@ import Testing
             ])
     }
 
+    @Test func `a partition whose manifest is lost keeps its objects, and others are swept`() throws
+    {
+        let tiered = try TieredBroker()
+        let (world, store) = (tiered.world, tiered.store)
+        try tiered.append(8)
+        tiered.tick(6)
+        store.objects = store.objects.filter { !$0.key.contains("manifest") }
+        let segments = store.objects.keys.filter { $0.hasSuffix(".segment") }
+        let orphan = "\(try #require(world.broker.image.tierName))/topic/0/orphan"
+        store.objects[orphan] = [1]
+        try world.restart()
+        tiered.tick(4, everyMs: OrphanSweep.intervalMs)
+        #expect(store.objects[orphan] == nil)
+        #expect(!segments.isEmpty && segments.allSatisfy { store.objects[$0] != nil })
+    }
+
     @Test func `a new cluster with the same id deletes nothing of the old one`() throws {
         let old = try TieredBroker()
         try old.append(20)

@@ -109,6 +109,57 @@ import Testing
         #expect(throws: ReplicaError.self) { try world.world.values(in: world.replica) }
     }
 
+    @Test func `the last segment of an idle topic is copied, and expires`() throws {
+        let world = try TieredBroker()
+        try world.alter("local.retention.bytes", "-2")
+        try world.alter("local.retention.ms", "10000")
+        try world.alter("retention.ms", "100000")
+        try world.append(1)
+        world.tick(4)
+        #expect(try world.replica.offset(for: .latestTiered) == nil)
+        world.tick(12)
+        #expect(try world.localStart == 1)
+        #expect(try world.world.values(in: world.replica) == world.values)
+        world.tick(4, everyMs: 40_000)
+        #expect(try world.replica.status.startOffset.rawValue == 1)
+    }
+
+    @Test func `a new topic is not copied to a store that lacks the objects of the others`() throws
+    {
+        let world = try TieredBroker()
+        try world.append(4)
+        world.tick(6)
+        let objects = world.store.objects
+        world.store.objects = [:]
+        try world.world.create(
+            "u", configs: [("remote.storage.enable", "true"), ("local.retention.bytes", "0")])
+        let new = try world.world.replica("u")
+        try world.world.append(["a"], to: new)
+        world.tick(6)
+        #expect(try new.offset(for: .latestTiered) == nil)
+        world.store.objects = objects
+        world.tick(4, everyMs: 40_000)
+        #expect(try new.offset(for: .latestTiered)?.offset == .zero)
+    }
+
+    @Test func `a lost manifest can be given up at once, and copying begins anew`() throws {
+        let world = try TieredBroker()
+        try world.alter("local.retention.bytes", "0")
+        try world.append(4)
+        world.tick(6)
+        world.store.objects = [:]
+        try world.world.restart()
+        try world.append(4)
+        world.tick(40)
+        try world.alter("remote.log.delete.on.disable", "true")
+        try world.alter("remote.storage.enable", "false")
+        world.tick()
+        try world.alter("remote.storage.enable", "true")
+        world.tick(6)
+        #expect(try world.localStart == 8)
+        #expect(try world.world.values(in: world.replica, from: 4) == Array(world.values[4...]))
+    }
+
     @Test func `a topic that is not tiered any more keeps what is on the disk`() throws {
         let world = try TieredBroker()
         try world.append(20)

@@ -30,7 +30,7 @@ final class TieredBroker {
             "t",
             configs: [
                 ("remote.storage.enable", "true"), ("segment.bytes", "1048576"),
-                ("local.retention.bytes", "0"), ("max.message.bytes", "1000000"),
+                ("local.retention.bytes", "1"), ("max.message.bytes", "1000000"),
             ])
     }
 

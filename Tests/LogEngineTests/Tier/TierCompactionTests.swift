@@ -34,12 +34,13 @@ struct TierCompactionTests {
         world.test.now = Timestamp(rawValue: world.test.now.rawValue + milliseconds)
     }
 
-    private func part(within limits: CompactionLimits = CompactionLimits()) throws -> CompactedPart?
-    {
+    private func part(
+        within limits: CompactionLimits = CompactionLimits(), from start: Int64 = 0
+    ) throws -> CompactedPart? {
         try TierCompaction(
             world.log, pointer: #require(world.pointer),
             configuration: world.test.log.configuration, now: world.test.now
-        ).run(within: limits)
+        ) { Offset(rawValue: start) }.run(within: limits)
     }
 
     private func take(_ part: CompactedPart?) throws {
@@ -72,14 +73,18 @@ struct TierCompactionTests {
         try take(part())
         #expect(try records() == ["c@2", "a@3", "-b@4"])
         #expect(try part() == nil)
+        // Until now a reader could get the value of b, however long the compaction took.
+        pass(5000)
+        try write(["c"])
+        try take(part())
         pass(999)
         try write(["c"])
         try take(part())
-        #expect(try records() == ["a@3", "-b@4", "c@5"])
+        #expect(try records() == ["a@3", "-b@4", "c@6"])
         pass(1)
         try write(["d"])
         try take(part())
-        #expect(try records() == ["a@3", "c@5", "d@6"])
+        #expect(try records() == ["a@3", "c@6", "d@7"])
     }
 
     @Test func `an aborted record replaces nothing, also if its marker is not uploaded yet`() throws
@@ -96,12 +101,12 @@ struct TierCompactionTests {
         #expect(try records() == ["a@0", "b@3"])
         #expect(
             try world.log.producers(atEndOf: #require(world.pointer), for: world.reader) == before)
-        for _ in 0..<3 {
+        for _ in 0..<4 {
             pass(1000)
             try write(["z"])
             try take(part())
         }
-        #expect(try records() == ["a@0", "b@3", "marker@5", "z@8"])
+        #expect(try records() == ["a@0", "b@3", "marker@5", "z@9"])
     }
 
     @Test func `keys that do not fit into the table wait for the next compaction`() throws {
@@ -147,6 +152,17 @@ struct TierCompactionTests {
         try take(compacted)
         #expect(try records() == ["c@3", "c@4"])
         #expect(world.pointer?.cleanedTo.rawValue == 4)
+    }
+
+    @Test func `a segment that expires meanwhile is not read`() throws {
+        try write(["a", "b"])
+        let first = try #require(world.store.objects.keys.first { $0.hasSuffix(".segment") })
+        try write(["c", "c"])
+        world.store.objects[first] = nil
+        let compacted = try part(from: 2)
+        world.pointer = try world.round(startOffset: Offset(rawValue: 2)).run(now: world.test.now)
+        try take(compacted)
+        #expect(try records() == ["c@3"])
     }
 
     @Test func `nothing expires by its age unless the policy has delete`() throws {

@@ -219,4 +219,15 @@ struct TierRoundTests {
         #expect(throws: TierFailure.self) { try world.round().run(now: world.test.now) }
         #expect(world.store.objects.isEmpty)
     }
+
+    @Test func `segments expire although the next upload fails`() throws {
+        let world = try TierTest()
+        for _ in 0..<40 { try world.test.append(2) }
+        try world.upload()
+        let before = try #require(world.pointer)
+        for _ in 0..<20 { try world.test.append(2) }
+        let round = world.round(startOffset: before.endOffset)
+        let after = try #require(try round.run(now: world.test.now) { _ in false })
+        #expect(after.byteCount == 0 && after.endOffset == before.endOffset)
+    }
 }

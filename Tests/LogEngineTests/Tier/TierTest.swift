@@ -27,10 +27,18 @@ final class TierTest {
         tier = try Tier(
             Tier.Surroundings(
                 store: store, files: OpenFiles(on: test.disk),
-                clock: { [clock] in clock.withLock { $0 } }, cacheBytes: 1 << 20,
+                clock: { [clock] in clock.withLock { $0 } }, cacheBytes: 20 << 20,
                 memoryBytes: 1 << 20, run: { $0() }, random: SeededGenerator(seed: 1)
             ) { _, _ in })
         log = tier.log(of: Uuid(high: 1, low: 2), PartitionIndex(rawValue: 0), in: "cluster")
+    }
+
+    /// One whose closed segments are uploaded.
+    static func filled() throws -> TierTest {
+        let world = try TierTest()
+        for index in 0..<40 { try world.test.append(2, at: 1_000 + Int64(index) * 10) }
+        try world.upload()
+        return world
     }
 
     func pass(milliseconds: Int64) {

@@ -6,16 +6,9 @@ import Syscalls
 import Testing
 
 struct TieredLogTests {
-    private func filled() throws -> TierTest {
-        let world = try TierTest()
-        for index in 0..<40 { try world.test.append(2, at: 1_000 + Int64(index) * 10) }
-        try world.upload()
-        return world
-    }
-
     @Test func `damaged and missing objects are reported, and never read (TI7)`() throws {
         for change in 0..<3 {
-            let world = try filled()
+            let world = try TierTest.filled()
             let pointer = try #require(world.pointer)
             let key = try #require(
                 world.store.objects.keys.filter { $0.hasSuffix(".segment") }.min())
@@ -33,7 +26,7 @@ struct TieredLogTests {
     }
 
     @Test func `after a failure it is tried again a second later`() throws {
-        let world = try filled()
+        let world = try TierTest.filled()
         let pointer = try #require(world.pointer)
         func read() throws(TierPause) {
             _ = try world.log.read(
@@ -51,7 +44,7 @@ struct TieredLogTests {
     }
 
     @Test func `many readers load a chunk once`() throws {
-        let world = try filled()
+        let world = try TierTest.filled()
         let end = try #require(world.pointer?.endOffset)
         _ = try world.bytes(upTo: end)
         let calls = world.store.calls
@@ -60,7 +53,7 @@ struct TieredLogTests {
     }
 
     @Test func `records are found by their time`() throws {
-        let world = try filled()
+        let world = try TierTest.filled()
         let pointer = try #require(world.pointer)
         let view = world.test.log.view()
         for time in stride(from: Int64(990), to: 1_300, by: 7) {
@@ -74,7 +67,7 @@ struct TieredLogTests {
     }
 
     @Test func `a chunk whose file is gone is loaded again`() throws {
-        let world = try filled()
+        let world = try TierTest.filled()
         let end = try #require(world.pointer?.endOffset)
         let bytes = try world.bytes(upTo: end)
         for entry in try world.test.disk.list(Tier.directory) {

@@ -19,6 +19,7 @@ struct ClusterRestore: ParsableCommand {
             command lists their offsets. Users and tokens are not restored.
 
             It changes no object of the old cluster, so you can try it while that one runs.
+            It reads no segment; `strom tier verify` checks them.
 
             EXAMPLES
               strom cluster restore --from s3://my-bucket/strom --dry-run

@@ -32,7 +32,7 @@ struct TierTest: ParsableCommand {
     }
 
     func run() throws {
-        let store = try options.open(url, named: "strom tier test", mayCreate: true)
+        let store = try options.open(url, named: "<url>", mayCreate: true)
         let folder = "strom-test/\(RandomBytes.integer())"
         let keys = ["\(folder)/large", "\(folder)/small"]
         let body = Pattern(count: size << 20)

@@ -53,7 +53,7 @@ struct TierVerify: ParsableCommand {
     }
 
     func run() throws {
-        let cluster = try options.cluster(in: options.store.open(url, named: "strom tier verify"))
+        let cluster = try options.cluster(in: options.store.open(url, named: "<url>"))
         let findings = try chosen(of: cluster.partitions).compactMap(check)
         if options.json {
             try Output.print(json(findings, cluster))
@@ -61,7 +61,13 @@ struct TierVerify: ParsableCommand {
             try Output.print(lines(findings) + cluster.damagedPages.map { "\($0) is damaged" })
         }
         let count = findings.reduce(cluster.damagedPages.count) { $0 + $1.losses.count }
-        guard count == 0 else { throw Failure("\(Count.of(count, "object")) cannot be read") }
+        guard count > 0 else { return }
+        throw Failure(
+            "\(Count.of(count, "object")) cannot be read",
+            advice:
+                "Put them back from a backup or an older version. Otherwise give up their records: "
+                + "`strom topic delete-records` for a segment; for a manifest, set "
+                + "remote.storage.enable=false and remote.log.delete.on.disable=true.")
     }
 
     private func chosen(of all: [StoredCluster.Partition]) throws -> [StoredCluster.Partition] {

@@ -278,7 +278,7 @@ extension ApiWorld {
             "t",
             configs: [
                 "remote.storage.enable": "true", "segment.bytes": "1048576",
-                "local.retention.bytes": "0",
+                "local.retention.bytes": "1",
             ])
         for _ in 0..<16 {
             _ = try world.produce(

@@ -1,0 +1,34 @@
+import Syscalls
+
+/// The batches that lie on this broker's disk for readers.
+extension Tier {
+    /// The cache leaves so much of the disk free.
+    private static let spareBytes = 64 << 20
+
+    /// Changes how many bytes of batches may lie on the disk.
+    package func resizeCache(to byteCount: Int) { chunks.resize(to: byteCount) }
+
+    /// How often a reader found its chunk in the cache, and how often it had to wait for it.
+    package var cacheUse: (hits: Int, misses: Int) { chunks.use }
+
+    /// Whether ``tidyCache(besideProducers:)`` may have something to do.
+    package var hasCachedChunks: Bool { chunks.byteCount > 0 }
+
+    /// Takes out of the cache what would harm producers; to be called a few times a second.
+    package func tidyCache(besideProducers: Bool) {
+        makeRoom()
+        let now = clock()
+        let due = freshChunks.withLock { $0.takeDue(at: now) }
+        guard besideProducers else { return }
+        let count = chunks.capacity / Self.largestChunk
+        for key in due where chunks.forget(key) {
+            freshChunks.withLock { $0.noteDropped(key, remembering: count) }
+        }
+    }
+
+    /// Gives room back while the disk is nearly full: the logs need it more (ST4).
+    func makeRoom() {
+        guard let room = cache.room, room < Self.spareBytes else { return }
+        chunks.shrink(to: chunks.byteCount - (Self.spareBytes - room))
+    }
+}

@@ -1,0 +1,69 @@
+import KafkaProtocol
+import LogEngine
+import Simulation
+import Syscalls
+import Testing
+
+struct Tier_CacheTests {
+    /// How many chunks are cached after some time.
+    private func count(_ world: TierTest, afterMs time: Int64, isBusy: Bool = true) throws -> Int {
+        world.pass(milliseconds: time)
+        world.tier.tidyCache(besideProducers: isBusy)
+        return try world.test.disk.list(Tier.directory).count
+    }
+
+    @Test
+    func `beside producers a chunk goes soon after its first reader, and not its second (TI10)`()
+        throws
+    {
+        let world = try TierTest.filled()
+        let end = try #require(world.pointer?.endOffset)
+        _ = try world.bytes(upTo: end)
+        let all = try count(world, afterMs: 1999)
+        #expect(all > 4)
+        #expect(try count(world, afterMs: 1) == 0)
+        _ = try world.bytes(upTo: end)
+        #expect(try count(world, afterMs: 60_000) == all)
+    }
+
+    @Test func `a chunk that nobody has read to its end stays`() throws {
+        let world = try TierTest.filled()
+        _ = try world.bytes(upTo: Offset(rawValue: 2))
+        #expect(try count(world, afterMs: 60_000) == 1)
+    }
+
+    @Test func `chunks that were read without producers stay`() throws {
+        let world = try TierTest.filled()
+        let end = try #require(world.pointer?.endOffset)
+        _ = try world.bytes(upTo: end)
+        let all = try count(world, afterMs: 2000, isBusy: false)
+        _ = try world.bytes(upTo: end)
+        #expect(try all > 4 && count(world, afterMs: 2000) == all)
+    }
+
+    @Test func `the cache works again after its directory was deleted`() throws {
+        let world = try TierTest.filled()
+        let end = try #require(world.pointer?.endOffset)
+        try world.test.disk.removeTree(Tier.directory)
+        #expect(try world.bytes(upTo: end) == world.localBytes(upTo: end))
+    }
+
+    @Test func `the cache makes room on a full disk, and when its limit sinks (ST4)`() throws {
+        for isFull in [false, true] {
+            let world = try TierTest.filled()
+            let (disk, end) = (world.test.disk, try #require(world.pointer?.endOffset))
+            _ = try world.bytes(upTo: end)
+            world.tier.tidyCache(besideProducers: false)
+            #expect(try disk.list(Tier.directory).count > 4)
+            if isFull {
+                let space = try disk.space()
+                disk.limit(to: Int(space.total - space.available))
+                world.tier.tidyCache(besideProducers: false)
+            } else {
+                world.tier.resizeCache(to: 1)
+            }
+            #expect(try disk.list(Tier.directory).count == 2)
+            #expect(try world.bytes(upTo: end) == world.localBytes(upTo: end))
+        }
+    }
+}
