@@ -303,7 +303,7 @@ extension Broker {
             throw Failure(
                 "another broker of the cluster has the node id \(broker.nodeID)",
                 advice: "Choose another one with --override node.id=ID.")
-        } catch .invalidConfig(let sentence) {
+        } catch .invalidConfig(let sentence) where isNew {
             try directories.forget()
             throw Failure(sentence, advice: "Set strom.tier as on the other nodes.")
         } catch {

@@ -60,7 +60,7 @@ extension LocalBroker {
         try publisher.begin(threads: configuration.logs.recoveryThreads)
         member.note(metadataOffset: image.offset)
         guard configuration.roles.isBroker else { return }
-        if isStranger, hosting.tier == nil, !image.firstTieredPartitions(ofTopics: 1).isEmpty {
+        if isStranger, hosting.tier == nil, !image.someTieredPartitions(atMost: 1).isEmpty {
             throw .invalidConfig(
                 "the cluster keeps records in an object store, and this broker has none")
         }

@@ -108,14 +108,14 @@ extension LocalBroker {
 }
 
 extension BrokerTier {
-    /// So many topics are looked up.
+    /// So many manifests are looked up.
     private static let samples = 16
 
     /// Refuses a store that lacks what the cluster has put there, such as a file system that is not mounted.
     ///
     /// A partition with a pointer notices that by its own objects.
     fileprivate func checkIsStore(of image: MetadataImage) throws(TierFailure) {
-        let known = image.firstTieredPartitions(ofTopics: Self.samples)
+        let known = image.someTieredPartitions(atMost: Self.samples)
         for (folder, pointer) in known {
             do throws(ObjectStoreError) {
                 _ = try TierObjects(in: folder, of: tier.store).manifest(pointer)

@@ -28,7 +28,12 @@ extension Tier {
 
     /// Gives room back while the disk is nearly full: the logs need it more (ST4).
     func makeRoom() {
-        guard let room = cache.room, room < Self.spareBytes else { return }
-        chunks.shrink(to: chunks.byteCount - (Self.spareBytes - room))
+        guard let room = cache.room else { return }
+        let share = chunks.byteCount + min(room, .max / 2) - Self.spareBytes
+        diskShare.withLock { $0 = share }
+        chunks.shrink(to: share)
     }
+
+    /// How many bytes the cache may have, by its limit and by the room that was on the disk lately.
+    var cacheCapacity: Int { min(chunks.capacity, diskShare.withLock { $0 }) }
 }

@@ -64,6 +64,7 @@ package final class Tier: Sendable {
     let producers: SharedLoads<Uuid, ProducerStates>
     let chunks: SharedLoads<ChunkKey, ClosedSegment>
     let freshChunks = Lock(FreshChunks<ChunkKey>())
+    let diskShare = Lock(Int.max)
     let clock: @Sendable () -> Instant
     private let random: Lock<any RandomNumberGenerator & Sendable>
     let pace: @Sendable (Int) -> Bool

@@ -48,10 +48,7 @@ package struct TierRound: Sendable {
     ///
     /// Nobody is asked for it.
     package func isDue(now: Timestamp) -> Bool {
-        let end = continued(pointer?.endOffset)
-        if configuration.copiesToTier, view.hasCopy(after: end, before: stableOffset) {
-            return true
-        }
+        if hasUpload(after: pointer?.endOffset) { return true }
         guard let pointer else { return false }
         let age = now.rawValue &- pointer.oldestTime.rawValue
         let (milliseconds, bytes) = configuration.retention
@@ -87,6 +84,9 @@ package struct TierRound: Sendable {
             milliseconds: configuration.retention.milliseconds,
             localByteCount: localByteCount(manifest.endOffset ?? .zero), now: now)
         manifest.removeFirst(count)
+        if let pointer, manifest != before || hasUpload(after: manifest.endOffset) {
+            try checkStore(has: pointer, orElse: before?.segments.last)
+        }
         do throws(TierFailure) {
             try upload(to: &manifest, now: now, producerExpirationMs, pace)
         } catch {
@@ -101,6 +101,22 @@ package struct TierRound: Sendable {
         }
         return try TierFailure.ofStore { () throws(ObjectStoreError) in
             try log.store(manifest, from: startOffset)
+        }
+    }
+
+    /// Throws if the store lacks the partition's objects, as a file system that is not mounted does.
+    ///
+    /// The manifest in memory does not show that, and a new one there would be gone when the right store returns.
+    private func checkStore(has pointer: TierPointer, orElse segment: TieredSegment?)
+        throws(TierFailure)
+    {
+        try TierFailure.ofStore { () throws(ObjectStoreError) in
+            do throws(ObjectStoreError) {
+                _ = try log.objects.manifest(pointer)
+            } catch {
+                guard error.isLoss, let segment else { throw error }
+                _ = try log.objects.details(of: segment)
+            }
         }
     }
 
@@ -136,13 +152,15 @@ package struct TierRound: Sendable {
         view.segments(after: end).reduce(0) { $0 + Int64($1.size) }
     }
 
+    private func hasUpload(after end: Offset?) -> Bool {
+        configuration.copiesToTier && view.hasCopy(after: continued(end), before: stableOffset)
+    }
+
     private func upload(
         to manifest: inout TierManifest, now: Timestamp, _ producerExpirationMs: Int64,
         _ pace: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) {
-        guard configuration.copiesToTier,
-            view.hasCopy(after: continued(manifest.endOffset), before: stableOffset)
-        else { return }
+        guard hasUpload(after: manifest.endOffset) else { return }
         var producers: ProducerStates?
         if let last = manifest.segments.last {
             producers = try TierFailure.ofStore { () throws(ObjectStoreError) in

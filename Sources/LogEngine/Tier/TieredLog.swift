@@ -246,7 +246,7 @@ package struct TieredLog: Sendable {
     /// Has the next chunks loaded, also those of the next segment.
     private func readAhead(of place: Place, in manifest: TierManifest) {
         // In a small cache the next chunks would take the place of the one that is read.
-        guard tier.chunks.capacity >= 4 * Self.readAhead * SegmentDetails.largestChunk else {
+        guard tier.cacheCapacity >= 4 * Self.readAhead * SegmentDetails.largestChunk else {
             return
         }
         var place = place

@@ -142,6 +142,22 @@ import Testing
         #expect(try new.offset(for: .latestTiered)?.offset == .zero)
     }
 
+    @Test func `one lost manifest keeps no other partition from being copied`() throws {
+        let tiered = try TieredBroker()
+        let world = tiered.world
+        try world.create(
+            "u", partitions: 3,
+            configs: [("remote.storage.enable", "true"), ("local.retention.bytes", "0")])
+        for index in 0..<3 as Range<Int32> {
+            try world.append(["a"], to: world.replica("u", index))
+            tiered.tick(6)
+            #expect(try world.replica("u", index).offset(for: .latestTiered)?.offset == .zero)
+            if index == 1 {
+                tiered.store.objects = tiered.store.objects.filter { !$0.key.contains("/0/") }
+            }
+        }
+    }
+
     @Test func `a lost manifest can be given up at once, and copying begins anew`() throws {
         let world = try TieredBroker()
         try world.alter("local.retention.bytes", "0")

@@ -66,4 +66,15 @@ struct Tier_CacheTests {
             #expect(try world.bytes(upTo: end) == world.localBytes(upTo: end))
         }
     }
+
+    @Test func `on a nearly full disk no chunk is read ahead only to be dropped`() throws {
+        let world = try TierTest.filled()
+        let (disk, end) = (world.test.disk, try #require(world.pointer?.endOffset))
+        world.tier.resizeCache(to: 1 << 30)
+        disk.limit(to: 1 << 20)
+        let (segments, before) = (world.store.objects.count - 1, world.store.calls)
+        _ = try world.bytes(upTo: end)
+        // Its details and its chunk.
+        #expect(world.store.calls - before <= 2 * segments)
+    }
 }

@@ -230,4 +230,28 @@ struct TierRoundTests {
         let after = try #require(try round.run(now: world.test.now) { _ in false })
         #expect(after.byteCount == 0 && after.endOffset == before.endOffset)
     }
+
+    @Test(arguments: [false, true])
+    func `nothing is written to a store that lacks the partition`(hasExpired: Bool) throws {
+        let world = try TierTest.filled()
+        let end = try #require(world.pointer?.endOffset)
+        if hasExpired {
+            world.pointer = try world.round(startOffset: end).run(now: world.test.now)
+            for _ in 0..<20 { try world.test.append(2) }
+        }
+        world.store.objects = [:]
+        #expect(throws: TierFailure.store(.notFound)) {
+            try world.round(startOffset: end).run(now: world.test.now)
+        }
+        #expect(world.store.objects.isEmpty)
+    }
+
+    @Test func `the manifest in memory replaces a lost one`() throws {
+        let world = try TierTest.filled()
+        world.store.objects = world.store.objects.filter { $0.key.hasSuffix(".segment") }
+        for _ in 0..<20 { try world.test.append(2) }
+        try world.upload()
+        let objects = TierObjects(in: world.log.folder, of: world.store)
+        #expect(try objects.manifest(#require(world.pointer)).segments.first?.baseOffset == .zero)
+    }
 }

@@ -15,17 +15,18 @@ extension MetadataImage {
     /// objects of the lost one for its own orphans.
     package var tierName: String? { overrides(of: .cluster)[Self.tierNameKey] }
 
-    /// One partition that the object store has, of each of at most so many topics.
-    func firstTieredPartitions(ofTopics count: Int) -> [(TierFolder, TierPointer)] {
+    /// At most so many of the partitions that the object store has, and four of a topic.
+    func someTieredPartitions(atMost count: Int) -> [(TierFolder, TierPointer)] {
         guard let name = tierName else { return [] }
         var found: [(TierFolder, TierPointer)] = []
         for topic in topics.all where found.count < count {
-            guard let index = topic.partitions.firstIndex(where: { $0.tier != nil }),
-                let pointer = topic.partitions[index].tier
-            else { continue }
-            let partition = PartitionIndex(rawValue: Int32(index))
-            found.append(
-                (TierFolder(cluster: name, topicID: topic.id, partition: partition), pointer))
+            let limit = min(found.count + 4, count)
+            for (number, partition) in topic.partitions.enumerated() where found.count < limit {
+                guard let pointer = partition.tier else { continue }
+                let index = PartitionIndex(rawValue: Int32(number))
+                found.append(
+                    (TierFolder(cluster: name, topicID: topic.id, partition: index), pointer))
+            }
         }
         return found
     }
