@@ -9,7 +9,7 @@ struct ColdReadPace: Sendable {
     private var freeAt = Instant(nanoseconds: 0)
 
     /// The rate for each processor, unless a setting says another one.
-    static let bytesPerProcessor: Int64 = 20_000_000
+    static let bytesPerProcessor: Int64 = 10_000_000
 
     init(beside producers: ProducerActivity) { self.producers = producers }
 

@@ -44,7 +44,7 @@ extension BrokerSettings {
         Setting(
             "strom.tier.busy.fetch.bytes.per.second", .long, "0", in: .atLeast(0),
             update: .clusterWide,
-            "Rate at which the broker reads from the object store while producers write to it, on top of twice their rate. 0 is 20 MB/s for each processor. With more, old records are read sooner, and producers wait longer."
+            "Rate at which the broker reads from the object store while producers write to it, on top of twice their rate. 0 is 10 MB/s for each processor. With more, old records are read sooner, and producers wait longer."
         ),
         Setting(
             "strom.tier.catalog.interval.ms", .long, "60000", in: .atLeast(100),
