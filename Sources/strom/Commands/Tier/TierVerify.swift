@@ -67,7 +67,8 @@ struct TierVerify: ParsableCommand {
             advice:
                 "Put them back from a backup or an older version. Otherwise give up their records: "
                 + "`strom topic delete-records` for a segment; for a manifest, set "
-                + "remote.storage.enable=false and remote.log.delete.on.disable=true.")
+                + "remote.storage.enable=false and remote.log.delete.on.disable=true, "
+                + "which gives up the tiered records of the whole topic.")
     }
 
     private func chosen(of all: [StoredCluster.Partition]) throws -> [StoredCluster.Partition] {
