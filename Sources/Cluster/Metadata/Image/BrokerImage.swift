@@ -79,6 +79,9 @@ package struct SupportedFeature: Sendable, Hashable {
     /// to an older version.
     package static let tierVersion = "strom.tier.version"
 
+    /// At level 1 nodes use records and requests of Strom's own, which keep records safe from an operator's mistakes.
+    package static let clusterVersion = "strom.cluster.version"
+
     /// What this build can do, as ApiVersions tells it.
     package static let ofThisBuild = [
         SupportedFeature(name: metadataVersion, versions: 7...29),
@@ -86,6 +89,7 @@ package struct SupportedFeature: Sendable, Hashable {
         SupportedFeature(name: transactionVersion, versions: 0...2),
         SupportedFeature(name: eligibleLeaders, versions: 0...1),
         SupportedFeature(name: tierVersion, versions: 0...1),
+        SupportedFeature(name: clusterVersion, versions: 0...1),
     ]
 
     /// What Apache Kafka finalizes and Strom does not have; a takeover takes them back.
@@ -100,6 +104,7 @@ package struct SupportedFeature: Sendable, Hashable {
     /// `metadata.version` 29 is Kafka 4.2's.
     package static let finalizedAtBirth: [(name: String, level: Int16)] = [
         (metadataVersion, 29), (groupVersion, 1), (transactionVersion, 2), (eligibleLeaders, 1),
+        (clusterVersion, 1),
     ]
 }
 

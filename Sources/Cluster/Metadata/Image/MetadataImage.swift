@@ -50,6 +50,9 @@ package struct MetadataImage: Sendable {
         brokers.values.filter { !$0.isFenced }.sorted { $0.id < $1.id }
     }
 
+    /// The finalized level of ``SupportedFeature/clusterVersion``.
+    package var clusterVersion: Int16 { features[SupportedFeature.clusterVersion, default: 0] }
+
     /// What is set for a resource.
     package func overrides(of resource: ConfigResource) -> [String: String] {
         configs[resource] ?? [:]
