@@ -32,18 +32,28 @@ package struct AdminPages: Sendable {
         case "/healthz":
             return gateway.report() == nil
                 ? HttpAnswer(503, "an event loop does not respond") : HttpAnswer(200, "ok")
-        case "/readyz":
-            if let failure = broker.failure { return HttpAnswer(503, failure.message) }
-            guard broker.isServing else {
-                return HttpAnswer(503, "the broker is joining or leaving its cluster")
-            }
-            return !broker.configuration.roles.isBroker
-                || broker.image.brokers[broker.nodeID]?.isFenced == false
-                ? HttpAnswer(200, "ok")
-                : HttpAnswer(
-                    503, "the controller has fenced the broker: clients are not sent to it")
-        default: return HttpAnswer(404, "not found; try /metrics, /healthz or /readyz")
+        case "/readyz": return Self.probe(failingFor: whyNotReady)
+        case "/insyncz": return Self.probe(failingFor: whyNotReady ?? whyNotInSync)
+        default: return HttpAnswer(404, "not found; try /metrics, /healthz, /readyz or /insyncz")
         }
+    }
+
+    private static func probe(failingFor reason: String?) -> HttpAnswer {
+        reason.map { HttpAnswer(503, $0) } ?? HttpAnswer(200, "ok")
+    }
+
+    private var whyNotReady: String? {
+        if let failure = broker.failure { return failure.message }
+        guard broker.isServing else { return "the broker is joining or leaving its cluster" }
+        return !broker.configuration.roles.isBroker
+            || broker.image.brokers[broker.nodeID]?.isFenced == false
+            ? nil : "the controller has fenced the broker: clients are not sent to it"
+    }
+
+    /// Names no topic, since probes need no login.
+    private var whyNotInSync: String? {
+        let count = broker.replicasOutOfSync
+        return count == 0 ? nil : "replicas that are not in sync: \(count)"
     }
 
     private func metrics(_ now: Timestamp) -> HttpAnswer {

@@ -9,7 +9,7 @@ package struct AdminServer: Sendable {
     private let servers: [HttpServer]
 
     /// The pages that need no login: probes of containers and load balancers have none.
-    private static let openPaths = ["/healthz", "/readyz"]
+    private static let openPaths = ["/healthz", "/readyz", "/insyncz"]
 
     /// Begins to answer on a bound listener; `accepts` judges the `Authorization` header, which may be empty.
     package init(

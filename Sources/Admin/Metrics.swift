@@ -206,6 +206,7 @@ package enum Metrics {
         | `/metrics` | the metrics below, in the text format of Prometheus |
         | `/healthz` | 200 while the event loops respond, else 503: restart the broker |
         | `/readyz` | 200 while clients can use the broker, else 503 with the reason |
+        | `/insyncz` | 200 while the broker is ready and all its replicas are in sync, else 503: wait for it before the next broker restarts |
 
         The listener needs the library libmicrohttpd (Debian: `libmicrohttpd12`). `HTTPS://` encrypts it, and
         `strom.admin.users` requires a [login](security.md#metrics) for the metrics.

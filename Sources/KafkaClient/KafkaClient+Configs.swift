@@ -13,7 +13,7 @@ package enum ConfigResource: Equatable, Sendable {
     /// A subscription to clients' metrics (KIP-714).
     case clientMetrics(String)
 
-    fileprivate var type: Int8 {
+    var type: Int8 {
         switch self {
         case .topic: 2
         case .broker, .allBrokers: 4

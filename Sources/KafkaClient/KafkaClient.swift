@@ -6,7 +6,7 @@ import Syscalls
 ///
 /// It works with Strom and with Apache Kafka, and belongs to one thread.
 package final class KafkaClient {
-    private let bootstrap: [BootstrapAddress]
+    let bootstrap: [BootstrapAddress]
     let identity: ClientIdentity
     let security: ClientSecurity
     /// How long an operation is repeated while it fails in a way that can pass.

@@ -16,9 +16,11 @@ extension ApiTable {
         case peers
     }
 
-    /// What ApiVersions tells an audience.
-    func announced(to audience: Audience) -> [ApiVersionsResponse.ApiKeys] {
-        rows.filter { $0.isAnnounced(to: audience) }.map { row in
+    /// What ApiVersions tells a connection; only Strom's nodes and commands hear of Strom's own APIs.
+    func announced(to connection: ConnectionInfo) -> [ApiVersionsResponse.ApiKeys] {
+        let (audience, isStrom) = (connection.audience, connection.isFromStrom)
+        return rows.filter { $0.isAnnounced(to: audience) && (isStrom || !$0.key.isOwn) }.map {
+            row in
             var entry = ApiVersionsResponse.ApiKeys()
             entry.apiKey = row.key.rawValue
             entry.minVersion = row.announced.lowerBound
@@ -41,8 +43,12 @@ extension ApiTable.Row {
 
 extension ConnectionInfo {
     /// Who is at the other end, as far as ApiVersions must know.
-    var audience: ApiTable.Audience {
+    fileprivate var audience: ApiTable.Audience {
         if isForControllers { return .controllers }
         return clientSoftwareName == Peers.softwareName ? .peers : .clients
+    }
+
+    fileprivate var isFromStrom: Bool {
+        clientSoftwareName == Peers.softwareName || clientSoftwareName == "strom"
     }
 }

@@ -95,6 +95,7 @@ extension ApiTable {
         Row(AddRaftVoter.self, needs: [.alter(.cluster)]),
         Row(RemoveRaftVoter.self, needs: [.alter(.cluster)]),
         Row(UpdateRaftVoter.self, needs: [.clusterAction]),
+        Row(DescribeNode.self, needs: [.describe(.cluster)]),
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.
@@ -103,7 +104,7 @@ extension ApiTable {
         .beginQuorumEpoch, .endQuorumEpoch, .envelope,
         .describeQuorum, .addRaftVoter, .removeRaftVoter, .updateRaftVoter, .brokerRegistration,
         .brokerHeartbeat, .controllerRegistration, .allocateProducerIds, .describeCluster,
-        .alterPartition, .assignReplicasToDirs,
+        .alterPartition, .assignReplicasToDirs, .describeNode,
     ]
 
     /// docs/PROTOCOL.md: the rows as a page.
@@ -118,7 +119,8 @@ extension ApiTable {
 
         Produce is advertised from version 0, because librdkafka before 2.11.1 would otherwise send
         its data uncompressed. The broker accepts it from version 3.
-        Only brokers and controllers are told of APIs with "–". If the broker has an authorizer, a
+        Only brokers and controllers are told of APIs with "–". Keys from 10000 on are Strom's own, and
+        only its nodes and commands are told of them. If the broker has an authorizer, a
         request needs the [rights](security.md) in the last column, or those of them that apply to it.
 
         | Key | API | Accepted | Advertised | Rights |

@@ -9,9 +9,9 @@ package import Security
 package struct ApiTable: Sendable {
     /// In order of their keys.
     package let rows: [Row]
-    /// By key.
+    /// By the index of the key.
     private let byKey: [Row?]
-    /// What each API requires, by key.
+    /// What each API requires, by the index of its key.
     private let rights: [[Right]]
 
     /// A table of the rows, which stand in order of their keys.
@@ -19,7 +19,7 @@ package struct ApiTable: Sendable {
         self.rows = rows
         var byKey: [Row?] = []
         for row in rows {
-            let index = Int(row.key.rawValue)
+            let index = row.key.index
             precondition(byKey.count <= index, "the rows stand in order of their keys")
             byKey.append(contentsOf: repeatElement(nil, count: index - byKey.count))
             byKey.append(row)
@@ -30,12 +30,12 @@ package struct ApiTable: Sendable {
 
     /// The row of an API, or nil where it is not answered.
     package func row(_ key: ApiKey) -> Row? {
-        let index = Int(key.rawValue)
+        let index = key.index
         return byKey.indices.contains(index) ? byKey[index] : nil
     }
 
     /// What an API requires of its clients, where there is an authorizer.
-    func rights(of key: ApiKey) -> [Right] { rights[Int(key.rawValue)] }
+    func rights(of key: ApiKey) -> [Right] { rights[key.index] }
 
     /// One API: its facts, and its way from bytes to an outcome.
     package struct Row: Sendable {
@@ -143,7 +143,7 @@ extension ApiTable {
     private func refusal(in context: RequestContext) -> Reply {
         var response = ApiVersionsResponse()
         response.errorCode = ErrorCode.unsupportedVersion.rawValue
-        response.apiKeys = announced(to: context.connection.audience)
+        response.apiKeys = announced(to: context.connection)
         return context.replyHeader.reply(response, version: 0)
     }
 

@@ -1,6 +1,6 @@
 /// What a request asks for: the first number of its header.
 ///
-/// Any number can stand in a header; the ones that Kafka 4.2 knows have a name.
+/// Any number can stand in a header; the ones that Kafka 4.2 knows have a name, and so do Strom's own.
 @usableFromInline package struct ApiKey: RawRepresentable, Hashable, Comparable, Sendable {
     /// The number on the wire.
     @usableFromInline package let rawValue: Int16
@@ -18,7 +18,8 @@
 extension ApiKey: CustomStringConvertible {
     /// The name that Kafka's documentation uses, such as `Produce`; nil for a number without one.
     package var name: String? {
-        Self.names.indices.contains(Int(rawValue)) ? Self.names[Int(rawValue)] : nil
+        Self.names.indices.contains(Int(rawValue))
+            ? Self.names[Int(rawValue)] : Self.ownNames.first { $0.key == self }?.name
     }
 
     /// The name, or the number where there is no name.
@@ -26,10 +27,32 @@ extension ApiKey: CustomStringConvertible {
         name ?? "\(rawValue)"
     }
 
-    /// Every key that has a name, in order.
-    package static var all: [ApiKey] {
-        names.indices.map { ApiKey(rawValue: Int16($0)) }
+    /// Whether Strom has the API and Kafka does not.
+    package var isOwn: Bool { rawValue >= Self.firstOwn }
+
+    /// A small number for tables by key, in the order of the keys; -1 for a key that no API can have.
+    @inlinable package var index: Int {
+        let number = Int(rawValue)
+        if 0 <= number, number < Self.kafkaIndexes { return number }
+        let own = number - Int(Self.firstOwn)
+        return 0 <= own && own < Self.indexCount - Self.kafkaIndexes ? Self.kafkaIndexes + own : -1
     }
+
+    /// The key with this ``index``.
+    package init(index: Int) {
+        let own = index - Self.kafkaIndexes
+        rawValue = own < 0 ? Int16(index) : Self.firstOwn + Int16(own)
+    }
+
+    /// The size of a table by ``index``.
+    @inlinable package static var indexCount: Int { 170 }
+    @inlinable static var kafkaIndexes: Int { 100 }
+    @inlinable static var firstOwn: Int16 { 10_000 }
+
+    /// The names of Strom's own APIs.
+    private static let ownNames: [(key: ApiKey, name: String)] = [
+        (.describeNode, "DescribeNode")
+    ]
 
     /// The names, by number.
     private static let names = [
@@ -223,4 +246,6 @@ extension ApiKey {
     package static let describeShareGroupOffsets = ApiKey(rawValue: 90)
     package static let alterShareGroupOffsets = ApiKey(rawValue: 91)
     package static let deleteShareGroupOffsets = ApiKey(rawValue: 92)
+
+    package static let describeNode = ApiKey(rawValue: 10_060)
 }

@@ -119,8 +119,10 @@ import Testing
     @Test func `a broker is ready while clients can use it`() throws {
         let world = try World()
         #expect(world.ask("/readyz") == (200, "ok\n"))
+        #expect(world.ask("/insyncz") == (200, "ok\n"))
         world.broker.leave()
         #expect(world.ask("/readyz").status == 503)
+        #expect(world.ask("/insyncz").status == 503)
         #expect(world.ask("/healthz").status == 200)
     }
 

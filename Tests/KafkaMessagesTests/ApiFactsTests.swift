@@ -3,7 +3,9 @@ import Testing
 
 @Suite struct ApiFactsTests {
     @Test func `each key of Kafka 4,2 is there, in order`() {
-        #expect(ApiFacts.all.map(\.key) == Array(0...3) + Array(8...92))
+        let keys = ApiFacts.all.map(\.key)
+        #expect(keys.filter { $0 < 10_000 } == Array(0...3) + Array(8...92))
+        #expect(keys == keys.sorted())
         for api in ApiFacts.all {
             #expect(ApiFacts.of(key: api.key)?.name == api.name)
         }

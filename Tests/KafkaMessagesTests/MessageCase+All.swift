@@ -183,6 +183,8 @@ extension MessageCase {
         MessageCase(AlterShareGroupOffsetsResponse.self, "091_AlterShareGroupOffsets.txt", "response"),
         MessageCase(DeleteShareGroupOffsetsRequest.self, "092_DeleteShareGroupOffsets.txt", "request"),
         MessageCase(DeleteShareGroupOffsetsResponse.self, "092_DeleteShareGroupOffsets.txt", "response"),
+        MessageCase(DescribeNodeRequest.self, "10060_DescribeNode.txt", "request"),
+        MessageCase(DescribeNodeResponse.self, "10060_DescribeNode.txt", "response"),
         MessageCase(DefaultPrincipalData.self, "misc_data.txt", "DefaultPrincipalData"),
         MessageCase(QuorumStateData.self, "misc_data.txt", "QuorumStateData"),
         MessageCase(ConsumerProtocolSubscription.self, "records_consumer_protocol.txt", "ConsumerProtocolSubscription"),

@@ -10,6 +10,18 @@ import Testing
         }
     }
 
+    @Test func `the keys of all APIs have indexes of their own, and other numbers have none`()
+        throws
+    {
+        for (number, _) in try Schema.apis() {
+            let key = ApiKey(rawValue: Int16(number))
+            #expect((0..<ApiKey.indexCount).contains(key.index) && ApiKey(index: key.index) == key)
+        }
+        for number in [.min, -1, 128, 9_999, 11_000, .max] as [Int16] {
+            #expect(ApiKey(rawValue: number).index == -1)
+        }
+    }
+
     @Test func `a constant bears the name of its number`() {
         #expect(ApiKey.produce.name == "Produce")
         #expect(ApiKey.describeTopicPartitions.name == "DescribeTopicPartitions")

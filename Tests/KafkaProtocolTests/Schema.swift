@@ -14,8 +14,9 @@ enum Schema {
     static func apis() throws -> [(number: Int, name: String)] {
         try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted().compactMap {
             file in
-            guard let number = Int(file.prefix(3)), file.hasSuffix(".txt") else { return nil }
-            return (number, String(file.dropFirst(4).dropLast(4)))
+            let digits = file.prefix { $0.isNumber }
+            guard let number = Int(digits), file.hasSuffix(".txt") else { return nil }
+            return (number, String(file.dropFirst(digits.count + 1).dropLast(4)))
         }
     }
 

@@ -55,7 +55,8 @@ def grown(_: int) -> None:
         (command,) = suggestion["commands"]
         strom(first, *command.split()[1:], "--wait")
         until(lambda: copied(first, old, {1, 2, 3}), "three replicas")
-        assert strom(first, "cluster", "status")["suggestions"] == []
+        (suggestion,) = strom(first, "cluster", "status")["suggestions"]
+        assert suggestion["commands"][0].startswith("strom config set --broker all min.insync.replicas=2"), suggestion
         new = next(NAMES)
         strom(first, "topic", "create", new, "--partitions", "6")
         assert copied(first, new, {1, 2, 3})

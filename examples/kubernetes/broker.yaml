@@ -63,7 +63,7 @@ spec:
             timeoutSeconds: 10
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: admin}
+            httpGet: {path: /insyncz, port: admin}
             periodSeconds: 5
           resources:
             requests: {cpu: 250m, memory: 1Gi}

@@ -117,8 +117,9 @@ spec:
             httpGet: {path: /healthz, port: admin}
             timeoutSeconds: 10
             failureThreshold: 6
+          # A rolling update stops the next broker only when this one has caught up.
           readinessProbe:
-            httpGet: {path: /readyz, port: admin}
+            httpGet: {path: /insyncz, port: admin}
             periodSeconds: 5
           resources:
             requests: {cpu: 500m, memory: 2Gi}

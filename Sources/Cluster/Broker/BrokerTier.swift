@@ -15,6 +15,7 @@ final class BrokerTier: Sendable {
     let sweeps = Lock<[String: OrphanSweep]>([:])
     /// The version of each page that this node has written to the catalog.
     let catalogVersions = Lock<[String: [Int64]]>([:])
+    let lostObjects: LostObjects
     private let runningJobs = Lock<Set<Job>>([])
     private let readers: TierThreads?
     private let copiers: TierThreads?
@@ -28,7 +29,7 @@ final class BrokerTier: Sendable {
 
     /// Work for all partitions; each has a thread, so that it does not wait for uploads.
     enum Job: CaseIterable {
-        case sweep, catalog, compaction, cache
+        case sweep, catalog, compaction, cache, lostObjects
     }
 
     /// Opens the store of `premises`, if they have one.
@@ -37,18 +38,18 @@ final class BrokerTier: Sendable {
     static func open(
         _ premises: Premises, _ configuration: BrokerConfiguration, files: OpenFiles,
         memory: MemoryLedger, random: any RandomNumberGenerator & Sendable, threads: Bool,
-        log: Log
+        notices: Notices
     ) throws(Errno) -> BrokerTier? {
         guard let store = premises.store else { return nil }
         return try BrokerTier(
             store, premises, TieringConfiguration(configuration.layers), files: files,
-            memoryBytes: memory.ceiling / 16, random: random, threads: threads, log: log)
+            memoryBytes: memory.ceiling / 16, random: random, threads: threads, notices: notices)
     }
 
     private init(
         _ store: any ObjectStore, _ premises: Premises, _ configuration: TieringConfiguration,
         files: OpenFiles, memoryBytes: Int, random: any RandomNumberGenerator & Sendable,
-        threads: Bool, log: Log
+        threads: Bool, notices: Notices
     ) throws(Errno) {
         settings = Lock(configuration)
         // Each thread has a chunk in memory.
@@ -76,16 +77,19 @@ final class BrokerTier: Sendable {
             return (!threads || downloads.rest(delayMs)) && downloads.take(count)
         }
         let warnings = Lock<Set<String>>([])
+        let lostObjects = LostObjects(reportingTo: notices.alerts)
+        self.lostObjects = lostObjects
         tier = try Tier(
             Tier.Surroundings(
                 store: store, files: files, clock: premises.clock,
                 cacheBytes: configuration.cacheBytes, memoryBytes: memoryBytes, run: read,
                 pace: pace, random: random
-            ) { key, error in
+            ) { [clock = premises.clock] key, error in
+                if error.isLoss { lostObjects.suspect(key, at: clock()) }
                 guard warnings.withLock({ $0.count < 100 && $0.insert(key).inserted }) else {
                     return
                 }
-                log.error(
+                notices.log.error(
                     "cannot read from the object store", ["object": key, "reason": error.reason])
             })
     }
@@ -128,6 +132,14 @@ final class BrokerTier: Sendable {
         let isBusy = producers.withLock { $0.takeCredit(at: now) != nil }
         guard tier.hasCachedChunks else { return }
         run(.cache) { [tier] in tier.tidyCache(besideProducers: isBusy) }
+    }
+
+    /// Looks again at objects that could not be read.
+    func reviewLostObjects(against image: MetadataImage, at now: Instant) {
+        guard lostObjects.isReviewDue(at: now) else { return }
+        run(.lostObjects) { [lostObjects, store = tier.store] in
+            lostObjects.review(in: store, against: image, at: now)
+        }
     }
 
     /// Keeps uploads and compaction below `remote.log.manager.copy.max.bytes.per.second`.

@@ -41,6 +41,19 @@ extension LocalBroker {
         return lags.reduce(into: [:]) { $0[$1.follower, default: 0] += $1.records }
     }
 
+    /// How many replicas of this broker are not in their in-sync sets.
+    ///
+    /// A replica that a move adds does not count: nothing depends on it yet.
+    package var replicasOutOfSync: Int {
+        image.topics.all.reduce(0) { count, topic in
+            count
+                + topic.partitions.count {
+                    $0.replicas.contains(nodeID) && !$0.isr.contains(nodeID)
+                        && !$0.adding.contains(nodeID)
+                }
+        }
+    }
+
     /// The partitions that need an operator's attention, as the metadata has them.
     package var partitionHealth: PartitionHealth {
         let image = image

@@ -205,7 +205,7 @@ extension LocalBroker {
                 syncs: SyncQueue(disk: premises.disk),
                 tier: BrokerTier.open(
                     premises, configuration, files: directories[0].files, memory: memory,
-                    random: random, threads: threads, log: premises.log),
+                    random: random, threads: threads, notices: notices),
                 given: configuration, memory: memory,
                 fetchers: ReplicaFetchers(
                     configuration, network: premises.network, clock: premises.clock,

@@ -26,6 +26,7 @@ extension LocalBroker {
             Chore { broker, round in
                 guard let tier = broker.hosting.tier else { return }
                 tier.tidyCache(at: round.now)
+                tier.reviewLostObjects(against: broker.image, at: round.now)
                 for replica in tier.pending.withLock({ Array($0.values) }) {
                     if !replica.awaitsTierPointer {
                         tier.pending.withLock { $0[ObjectIdentifier(replica)] = nil }

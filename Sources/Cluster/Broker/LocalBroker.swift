@@ -111,6 +111,9 @@ package final class LocalBroker: Sendable {
     /// Whether clients can use the broker: it takes part in the cluster.
     package var isServing: Bool { serving.withLock { $0 } && !pulse.isWithdrawn }
 
+    /// The problems that an operator should know of.
+    package var alerts: NodeAlerts { notices.alerts }
+
     /// The image in force; a loop reads the one that it was mailed.
     package var image: MetadataImage { publisher.image }
 

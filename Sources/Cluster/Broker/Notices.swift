@@ -6,6 +6,7 @@ import Telemetry
 /// What the broker's log tells the operator about topics and partitions.
 struct Notices: Sendable {
     let log: Log
+    let alerts = NodeAlerts()
     private let reported = Lock(ReportedTrouble())
     /// Why changed settings could not be used, as it was reported last.
     private let reportedSettings = Lock("")

@@ -54,6 +54,7 @@ extension ControllerRegistration: ClusterApi {}
 extension DescribeAcls: ClusterApi {}
 extension DescribeClientQuotas: ClusterApi {}
 extension DescribeLogDirs: ClusterApi {}
+extension DescribeNode: ClusterApi {}
 extension DescribeQuorum: ClusterApi {}
 extension DescribeUserScramCredentials: ClusterApi {}
 extension ElectLeaders: ClusterApi {}
@@ -80,6 +81,7 @@ extension ControllerRegistrationResponse: CodedResponse {}
 extension DescribeAclsResponse: CodedResponse {}
 extension DescribeClientQuotasResponse: CodedResponse {}
 extension DescribeLogDirsResponse: CodedResponse {}
+extension DescribeNodeResponse: CodedResponse {}
 extension DescribeQuorumResponse: CodedResponse {}
 extension DescribeUserScramCredentialsResponse: CodedResponse {}
 extension ElectLeadersResponse: CodedResponse {}

@@ -37,23 +37,20 @@ package struct ApiFigures: Sendable {
 /// letter. Where nobody ever will, nothing is counted and no clock is read.
 struct LoopMeter {
     let isOn: Bool
-    /// By the API's key.
+    /// By the index of the API's key.
     private var figures: [ApiFigures]
     private(set) var clients = ClientMeter()
 
-    /// No API of Kafka's has a higher key.
-    private static let keys = 128
-
     init(isOn: Bool) {
         self.isOn = isOn
-        figures = isOn ? Array(repeating: ApiFigures(), count: Self.keys) : []
+        figures = isOn ? Array(repeating: ApiFigures(), count: ApiKey.indexCount) : []
     }
 
     /// What was counted, of the APIs that were asked for.
     var byKey: [ApiKey: ApiFigures] {
         var byKey: [ApiKey: ApiFigures] = [:]
         for (key, figures) in figures.enumerated() where figures.requests > 0 {
-            byKey[ApiKey(rawValue: Int16(key))] = figures
+            byKey[ApiKey(index: key)] = figures
         }
         return byKey
     }
@@ -67,7 +64,7 @@ struct LoopMeter {
     mutating func served(
         _ key: ApiKey, _ frame: RawSpan, since start: Instant?, on connection: ConnectionInfo
     ) {
-        let index = Int(key.rawValue)
+        let index = key.index
         guard let start, figures.indices.contains(index) else { return }
         let end = Instant.now()
         figures[index].requests += 1
@@ -79,7 +76,7 @@ struct LoopMeter {
 
     /// Counts an answer, the errors in it, and the pause that the client has to make after it.
     mutating func answered(_ key: ApiKey, _ reply: Reply, on connection: ConnectionInfo) {
-        let index = Int(key.rawValue)
+        let index = key.index
         guard isOn, figures.indices.contains(index) else { return }
         figures[index].replyBytes += reply.byteCount
         for (code, count) in reply.errors {
@@ -93,7 +90,7 @@ struct LoopMeter {
     mutating func throttled(
         _ key: ApiKey, milliseconds: Int32, on connection: ConnectionInfo
     ) {
-        let index = Int(key.rawValue)
+        let index = key.index
         guard isOn, milliseconds > 0, figures.indices.contains(index) else { return }
         figures[index].throttled += 1
         figures[index].throttledMs += Int64(milliseconds)
@@ -102,8 +99,8 @@ struct LoopMeter {
 
     /// Counts the end of a wait.
     mutating func waited(_ key: ApiKey, from begin: Instant, to end: Instant) {
-        guard isOn, figures.indices.contains(Int(key.rawValue)) else { return }
-        figures[Int(key.rawValue)].waiting.add(
+        guard isOn, figures.indices.contains(key.index) else { return }
+        figures[key.index].waiting.add(
             nanoseconds: end.nanoseconds - begin.nanoseconds)
     }
 }

@@ -35,7 +35,7 @@ def the_status_names_who_is_down_and_who_can_restart(_):
         strom("topic", "create", "spread", "-p", "3", "-r", "1", broker=cluster)
         until(lambda: strom("cluster", "status", "--check", broker=cluster), "no problem")
         assert [node["restart"] for node in nodes(cluster).values()] == [{"keepsMajority": True, "offlinePartitions": 1}] * 3
-        assert "safe; 1 partition offline meanwhile" in strom("cluster", "status", broker=cluster)
+        assert "no: 1 partition would be offline" in strom("cluster", "status", broker=cluster)
 
         cluster.node(3).end(signal.SIGKILL)
         until(lambda: nodes(cluster)[3]["state"] == "down", "node 3 is down")

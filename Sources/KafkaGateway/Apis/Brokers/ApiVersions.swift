@@ -29,8 +29,7 @@ package enum ApiVersions: Api {
 
     private static func response(to context: RequestContext) -> ApiVersionsResponse {
         var response = ApiVersionsResponse()
-        let audience = context.connection.audience
-        response.apiKeys = ApiTable.answered.announced(to: audience)
+        response.apiKeys = ApiTable.answered.announced(to: context.connection)
         let kraft = (SupportedFeature.kraftVersion.name, context.broker.quorumView.kraftVersion)
         let finalized =
             context.image.features.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }

@@ -28,11 +28,13 @@ struct ClusterNode: Equatable {
     var partitions = 0
     /// The partitions that no other broker could lead.
     var solePartitions = 0
+    /// A data directory is full, has failed or hangs.
+    var hasDiskTrouble = false
     /// The data directory that votes is not the one that the node has now.
     var hasNewDirectory = false
 
     /// Whether its vote can be counted on.
-    var canVote: Bool { isVoter == true && state == .up && !hasNewDirectory }
+    var canVote: Bool { isVoter == true && state == .up && !hasNewDirectory && !hasDiskTrouble }
 
     /// Corrects the leader's view, which can be seconds old, by whether the broker answers now.
     mutating func note(isReached: Bool, isFenced: Bool) {
@@ -54,14 +56,22 @@ struct RestartForecast: Equatable {
     /// A majority of the voters remains, so metadata can be changed.
     let keepsMajority: Bool
     let offlinePartitions: Int
+    /// Partitions that would keep a leader, and refuse acks=all for `min.insync.replicas`.
+    let refusingPartitions: Int
     /// There is no other node.
     let isAlone: Bool
+
+    /// Whether metadata can be changed meanwhile, and all partitions take acks=all.
+    var isSafe: Bool {
+        !isAlone && keepsMajority && offlinePartitions == 0 && refusingPartitions == 0
+    }
 
     var text: String {
         guard !isAlone else { return "the cluster is offline meanwhile" }
         guard keepsMajority else { return "no: too few voters would remain" }
-        return offlinePartitions == 0
-            ? "safe" : "safe; \(Count.of(offlinePartitions, "partition")) offline meanwhile"
+        let effects = [(offlinePartitions, "be offline"), (refusingPartitions, "refuse acks=all")]
+            .filter { $0.0 > 0 }.map { "\(Count.of($0.0, "partition")) would \($0.1)" }
+        return isSafe ? "safe" : "no: \(effects.joined(separator: ", "))"
     }
 
     var json: JSON {
@@ -79,6 +89,8 @@ struct ClusterProblem: Equatable {
     let advice: String
     /// Each with the case that it is for.
     var commands: [Command] = []
+    /// The kind of a node's alert; nil for what the command has found itself.
+    var kind: String?
 
     struct Command: Equatable {
         let purpose: String
@@ -94,6 +106,7 @@ struct ClusterProblem: Equatable {
         .object([
             ("node", node.map { JSON($0) } ?? .null), ("problem", .string(sentence)),
             ("advice", .string(advice)), ("commands", .array(commands.map { .string($0.line) })),
+            ("kind", JSON(kind)),
         ])
     }
 }

@@ -1,3 +1,4 @@
+import Cluster
 import KafkaClient
 
 extension ClusterOverview {
@@ -6,7 +7,11 @@ extension ClusterOverview {
     /// `options` go into each command, so that it reaches the same brokers.
     func problems(options: String = "") -> [ClusterProblem] {
         var problems = leader == nil ? [missingLeader] : []
+        problems += alerts.flatMap(\.problems)
         problems += nodes.compactMap { problem(of: $0, options) }
+        problems += outage(
+            of: writes.refusing, "below min.insync.replicas",
+            advice: "Writes with acks=all fail until more replicas are in sync.", options)
         problems += outage(
             of: failedPartitions, "offline on running brokers",
             advice: "The broker's log names the damaged file or the failed disk.", options)
@@ -35,7 +40,42 @@ extension ClusterOverview {
             of: moving, "moving to other brokers",
             advice: "`strom topic reassign` shows the moves, and cancels one that does not end.",
             options)
-            + moreReplicas(options)
+            + moreReplicas(options) + moreCopies(options) + upgrade(options)
+    }
+
+    private func moreCopies(_ options: String) -> [ClusterProblem] {
+        guard let first = writes.singleCopyTopics.first else { return [] }
+        let count = writes.singleCopyTopics.count
+        return [
+            ClusterProblem(
+                node: nil,
+                sentence: (count == 1 ? "topic \(first) has" : "\(count) topics have")
+                    + " three replicas, but min.insync.replicas is 1",
+                advice: "While two replicas are away, acks=all is acknowledged with one copy. "
+                    + "With 2 such writes fail; a topic with two replicas then needs both.",
+                commands: [
+                    .init(
+                        purpose: "require two copies",
+                        line: "strom config set --broker all min.insync.replicas=2\(options)")
+                ])
+        ]
+    }
+
+    private func upgrade(_ options: String) -> [ClusterProblem] {
+        guard upgradableFeatures.contains(SupportedFeature.clusterVersion) else { return [] }
+        return [
+            ClusterProblem(
+                node: nil,
+                sentence: "the cluster has not raised \(SupportedFeature.clusterVersion)",
+                advice: "With it, partitions return after a power cut without waiting for every "
+                    + "node, and restored backups and second clusters are recognized. "
+                    + "Older versions of Strom cannot join afterwards.",
+                commands: [
+                    .init(
+                        purpose: "when all nodes run this version",
+                        line: "strom cluster upgrade\(options)")
+                ])
+        ]
     }
 
     private func moreReplicas(_ options: String) -> [ClusterProblem] {

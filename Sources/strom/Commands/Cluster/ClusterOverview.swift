@@ -25,6 +25,11 @@ struct ClusterOverview {
     let moving: [String]
     /// Users' topics that have one replica only, although there are more brokers.
     let singleTopics: [String]
+    let writes: WriteAvailability
+    /// What the nodes have said of themselves, by ascending id.
+    let alerts: [DescribeNodeResponse]
+    /// The features that `strom cluster upgrade` would raise.
+    var upgradableFeatures: [String] = []
     /// The brokers that clients can use.
     let usableBrokers: Int
     /// Whether `controller.quorum.voters` names the voters, so that no command changes them.
@@ -39,7 +44,8 @@ struct ClusterOverview {
     init(
         _ cluster: DescribeClusterResponse, _ metadata: MetadataResponse,
         _ quorum: (quorum: Quorum, nodes: [DescribeQuorumResponse.Nodes])?,
-        reached: Set<Int32>? = nil, moves: [ListPartitionReassignmentsResponse.Topics] = []
+        reached: Set<Int32>? = nil, moves: [ListPartitionReassignmentsResponse.Topics] = [],
+        minimums: WriteAvailability.Minimums = [:], alerts: [DescribeNodeResponse] = []
     ) {
         var nodes: [Int32: ClusterNode] = [:]
         for broker in cluster.brokers {
@@ -67,6 +73,10 @@ struct ClusterOverview {
                 nodes[id]?.note(isReached: reached.contains(id), isFenced: fenced.contains(id))
             }
         }
+        for alert in alerts where alert.hasDiskTrouble {
+            nodes[alert.nodeId]?.hasDiskTrouble = true
+        }
+        self.alerts = alerts.sorted { $0.nodeId < $1.nodeId }
         var adding: [String: [Int32]] = [:]
         for topic in moves {
             for move in topic.partitions {
@@ -75,6 +85,9 @@ struct ClusterOverview {
         }
         moving = adding.keys.sorted()
         underReplicated = Self.underReplicated(in: metadata, nodes, adding: adding)
+        writes = WriteAvailability(metadata, minimums: minimums, adding: adding) { [nodes] id in
+            nodes[id].map { $0.state != .down && !$0.hasDiskTrouble } ?? false
+        }
         var failed: [String] = []
         var lost: [String] = []
         var stranded: [String] = []
@@ -139,7 +152,8 @@ struct ClusterOverview {
         let others = voters.count { $0.canVote && $0.id != node.id }
         return RestartForecast(
             keepsMajority: leader != nil && others >= majority,
-            offlinePartitions: node.solePartitions, isAlone: nodes.count == 1)
+            offlinePartitions: node.solePartitions,
+            refusingPartitions: writes.dependents[node.id, default: 0], isAlone: nodes.count == 1)
     }
 }
 

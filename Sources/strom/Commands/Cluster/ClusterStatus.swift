@@ -11,7 +11,8 @@ struct ClusterStatus: ParsableCommand {
         discussion: """
             The leader and the voters keep the metadata; observers only follow it. LAG is
             the number of metadata records that a node lacks. RESTART says what a restart
-            of the node would interrupt. Restart one node at a time.
+            of the node would interrupt; "safe" means that all partitions go on taking
+            writes with acks=all. Restart one node at a time.
 
             EXAMPLES
               strom cluster status
@@ -45,25 +46,50 @@ struct ClusterStatus: ParsableCommand {
     private func overview() throws -> ClusterOverview {
         let client = try options.client()
         let cluster = try client.cluster()
-        let metadata = try client.metadata(of: nil)
+        let metadata = try metadata(from: client)
+        let minimums = try client.minInSyncReplicas(of: metadata.topics.compactMap(\.name))
         let patient = try options.client(longestMs: Self.longestElectionMs)
         patient.whileWaiting = { _ in }
-        let reached = Set(
-            cluster.brokers.filter { client.reaches($0.address, in: cluster.clusterId) }.map(
-                \.brokerId))
+        let reached = cluster.brokers.filter { client.reaches($0.address, in: cluster.clusterId) }
+        var alerts = reached.compactMap { client.alerts(at: $0.address) }
+        var quorum: (quorum: ClusterOverview.Quorum, nodes: [DescribeQuorumResponse.Nodes])?
         do {
-            let quorum = try patient.quorumWithNodes()
-            let moves = (try? patient.reassignments()) ?? []
-            var overview = ClusterOverview(
-                cluster, metadata, quorum, reached: reached, moves: moves)
-            overview.hasNamedVoters = try client.features().contains {
-                $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
-            }
-            return overview
+            quorum = try patient.quorumWithNodes()
         } catch {
             guard error.isPassing else { throw error }
         }
-        return ClusterOverview(cluster, metadata, nil, reached: reached)
+        for node in quorum?.nodes ?? []
+        where !cluster.brokers.contains(where: { $0.brokerId == node.nodeId }) {
+            guard let listener = node.listeners.first,
+                let told = client.alerts(
+                    at: BootstrapAddress(host: listener.host, port: listener.port))
+            else { continue }
+            alerts.append(told)
+        }
+        var overview = ClusterOverview(
+            cluster, metadata, quorum, reached: Set(reached.map(\.brokerId)),
+            moves: quorum == nil ? [] : (try? patient.reassignments()) ?? [], minimums: minimums,
+            alerts: alerts)
+        guard quorum != nil else { return overview }
+        let features = try client.features()
+        overview.hasNamedVoters = features.contains {
+            $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
+        }
+        overview.upgradableFeatures = features.filter { $0.finalized < $0.highest }
+            .map(\.name)
+        return overview
+    }
+
+    /// All topics; a node that cannot tell them, because it does not take part, says why.
+    private func metadata(from client: KafkaClient) throws -> MetadataResponse {
+        do {
+            return try client.metadata(of: nil)
+        } catch {
+            for problem in client.alertsOfBootstrapNodes().flatMap(\.problems) {
+                Notice.print("\(problem.sentence). \(problem.advice)")
+            }
+            throw error
+        }
     }
 
     private func lines(of overview: ClusterOverview, _ problems: [ClusterProblem]) -> [String] {
@@ -97,14 +123,16 @@ struct ClusterStatus: ParsableCommand {
     }
 
     private func json(of node: ClusterNode, in overview: ClusterOverview) -> JSON {
-        .object([
+        let restart = overview.restart(of: node)
+        return .object([
             ("node", JSON(node.id)), ("host", JSON(node.address?.host)),
             ("port", node.address.map { JSON($0.port) } ?? .null),
             ("leader", .bool(node.isLeader)),
             ("voter", node.isVoter.map { .bool($0) } ?? .null), ("broker", .bool(node.isBroker)),
             ("state", .string(node.state.rawValue)), ("lag", node.lag.map { JSON($0) } ?? .null),
             ("partitions", JSON(node.partitions)),
-            ("restart", overview.restart(of: node)?.json ?? .null),
+            ("restart", restart?.json ?? .null), ("safeToRestart", .bool(restart?.isSafe ?? false)),
+            ("neededForWrites", JSON(restart?.refusingPartitions ?? 0)),
         ])
     }
 }

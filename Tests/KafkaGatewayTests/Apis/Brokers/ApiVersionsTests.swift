@@ -15,7 +15,7 @@ import Testing
             request.clientSoftwareVersion = "1.7.1"
         }
         #expect(response.errorCode == 0)
-        #expect(response.apiKeys.count == ApiTable.answered.announced(to: .clients).count)
+        #expect(response.apiKeys.count == ApiTable.answered.announced(to: world.connection).count)
         let produce = response.apiKeys.first { $0.apiKey == 0 }
         #expect(produce?.minVersion == 0)
         #expect(produce?.maxVersion == 13)
@@ -45,6 +45,8 @@ import Testing
         #expect(client.isSuperset(of: [produce, describeQuorum]) && !client.contains(heartbeat))
         let tool = try keys("kcat", forControllers: true)
         #expect(tool.isSuperset(of: [heartbeat, describeQuorum]) && !tool.contains(produce))
+        #expect(client.union(tool).allSatisfy { $0 < 10_000 })
+        #expect(try keys("strom").contains(ApiKey.describeNode.rawValue))
         let peer = try keys("strom-peer")
         #expect(peer == Set(ApiTable.answered.rows.map(\.key.rawValue)))
     }

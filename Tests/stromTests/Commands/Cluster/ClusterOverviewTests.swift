@@ -18,7 +18,8 @@ struct ClusterOverviewTests {
 
     private func overview(
         voters: [Copy], observers: [Copy] = [], fenced: Set<Int32> = [],
-        partitions: [(replicas: [Int32], inSync: [Int32], leader: Int32)] = []
+        partitions: [(replicas: [Int32], inSync: [Int32], leader: Int32)] = [],
+        minimum: (count: Int, isOfTopic: Bool)? = nil, alerts: [DescribeNodeResponse] = []
     ) -> ClusterOverview {
         var quorum = ClusterOverview.Quorum()
         quorum.leaderId = 1
@@ -44,7 +45,7 @@ struct ClusterOverviewTests {
         }
         return ClusterOverview(
             cluster(Set((voters + observers).map(\.node)), fenced: fenced), metadata(partitions),
-            (quorum, []))
+            (quorum, []), minimums: minimum.map { ["t": $0] } ?? [:], alerts: alerts)
     }
 
     private func cluster(_ ids: Set<Int32>, fenced: Set<Int32>) -> DescribeClusterResponse {
@@ -92,12 +93,52 @@ struct ClusterOverviewTests {
             partitions: [([2], [2], 2), ([3, 1], [3, 1], 3), ([3, 2], [3], 3)])
         let voter = "voter, broker"
         #expect(overview.nodes.map(\.roles) == ["leader, broker", voter, voter])
-        let offline = "safe; 1 partition offline meanwhile"
+        let offline = "no: 1 partition would be offline"
         #expect(restarts(overview) == ["safe", offline, offline])
         #expect(
             overview.problems().map(\.sentence) == [
                 "1 partition with a replica that is not in sync: t:2"
             ])
+    }
+
+    @Test func `a restart is not safe if too few replicas would stay in sync`() {
+        let voters = [Copy(node: 1), Copy(node: 2), Copy(node: 3)]
+        let two = overview(
+            voters: voters, partitions: [([1, 2, 3], [1, 2], 1)], minimum: (2, true))
+        let no = "no: 1 partition would refuse acks=all"
+        #expect(restarts(two) == [no, no, "safe"])
+        #expect(two.writes.refusing.isEmpty)
+        let one = overview(voters: voters, partitions: [([1, 2, 3], [1], 1)], minimum: (2, true))
+        #expect(one.problems().first?.sentence == "1 partition below min.insync.replicas: t:0")
+        let single = overview(voters: voters, partitions: [([1], [1], 1)], minimum: (2, false))
+        #expect(single.problems().isEmpty)
+    }
+
+    @Test func `two copies are suggested for three replicas, unless the topic chose one`() {
+        func suggestions(_ minimum: (count: Int, isOfTopic: Bool)) -> [String] {
+            let overview = overview(
+                voters: [Copy(node: 1), Copy(node: 2), Copy(node: 3)],
+                partitions: [([1, 2, 3], [1, 2, 3], 1)], minimum: minimum)
+            #expect(overview.problems().isEmpty)
+            return overview.suggestions().flatMap(\.commands).map(\.line)
+        }
+        #expect(suggestions((1, false)) == ["strom config set --broker all min.insync.replicas=2"])
+        #expect(suggestions((1, true)).isEmpty && suggestions((2, false)).isEmpty)
+    }
+
+    @Test func `a node with a bad disk is a problem, and the others cannot count on it`() {
+        var alert = DescribeNodeResponse.Kinds.Alerts()
+        alert.problem = "/data hangs"
+        var kind = DescribeNodeResponse.Kinds()
+        (kind.name, kind.count, kind.alerts) = ("disk", 3, [alert])
+        var told = DescribeNodeResponse()
+        (told.nodeId, told.kinds) = (2, [kind])
+        let overview = overview(
+            voters: [Copy(node: 1), Copy(node: 2), Copy(node: 3)], observers: [Copy(node: 4)],
+            partitions: [([4, 2], [4, 2], 4)], alerts: [told])
+        #expect(overview.problems().map(\.sentence) == ["node 2: /data hangs (and 2 more)"])
+        let no = "no: too few voters would remain"
+        #expect(restarts(overview) == [no, "safe", no, "no: 1 partition would refuse acks=all"])
     }
 
     @Test func `topics with one replica are suggested for more, which is no problem`() {

@@ -1,0 +1,120 @@
+import Bytes
+import KafkaProtocol
+import LogEngine
+import ObjectStorage
+import Syscalls
+
+/// Objects that this broker has found missing or damaged, until they are back or no partition needs them.
+final class LostObjects: Sendable {
+    private enum Finding {
+        /// A read has failed; it may have used a manifest that is no longer valid.
+        case suspected
+        /// The object is needed. The store lists it so, or not at all; it is read again when that changes.
+        case lost(StoredObject?)
+    }
+
+    private struct State {
+        var findings: [String: Finding] = [:]
+        var nextReview: Instant?
+    }
+
+    private let state = Lock(State())
+    private let alerts: NodeAlerts
+
+    private static let mostObjects = 100
+    private static let reviewIntervalMs: Int64 = 10_000
+
+    init(reportingTo alerts: NodeAlerts) {
+        self.alerts = alerts
+    }
+
+    /// Notes that an object could not be read.
+    func suspect(_ key: String, at now: Instant) {
+        state.withLock { state in
+            guard state.findings[key] == nil, state.findings.count < Self.mostObjects else {
+                return
+            }
+            state.findings[key] = .suspected
+            state.nextReview = now
+        }
+    }
+
+    /// Whether ``review(in:against:at:)`` has something to do.
+    func isReviewDue(at now: Instant) -> Bool {
+        state.withLock { !$0.findings.isEmpty && $0.nextReview ?? now <= now }
+    }
+
+    /// Raises and clears the alerts; the caller waits for the object store.
+    func review(in store: any ObjectStore, against image: MetadataImage, at now: Instant) {
+        let findings = state.withLock { state in
+            state.nextReview = now.advanced(byMilliseconds: Self.reviewIntervalMs)
+            return state.findings
+        }
+        for (key, before) in findings.sorted(by: { $0.key < $1.key }) {
+            let owner = image.tieredPartition(withObject: key)
+            let finding: Finding?
+            do throws(ObjectStoreError) {
+                finding = try owner.flatMap { owner throws(ObjectStoreError) in
+                    try Self.examine(key, of: owner.folder, owner.pointer, in: store, before)
+                }
+            } catch {
+                continue
+            }
+            state.withLock { $0.findings[key] = finding }
+            guard let owner, case .lost(let listed)? = finding else {
+                alerts.clear(.lostObjects, subject: key)
+                continue
+            }
+            alerts.raise(
+                NodeAlert(
+                    .lostObjects, subject: key,
+                    problem: "the object \(key) of \(owner.topic):\(owner.folder.partition) is "
+                        + (listed == nil ? "missing" : "damaged"),
+                    advice: "Put it back from a backup, or give up its records. "
+                        + "`strom tier verify` names all lost objects and their offsets."))
+        }
+    }
+
+    /// What an object is now; nil if it is sound or not needed.
+    private static func examine(
+        _ key: String, of folder: TierFolder, _ pointer: TierPointer, in store: any ObjectStore,
+        _ before: Finding
+    ) throws(ObjectStoreError) -> Finding? {
+        let objects = TierObjects(in: folder, of: store)
+        let listed = try store.listAll(key).first { $0.key == key }
+        let manifest: TierManifest
+        do throws(ObjectStoreError) {
+            manifest = try objects.manifest(pointer)
+        } catch {
+            guard error.isLoss, key == folder.key(ofManifest: pointer.manifest) else { throw error }
+            return .lost(listed)
+        }
+        let segment = manifest.segments.first {
+            $0.endOffset > pointer.startOffset && folder.key(of: $0) == key
+        }
+        guard let segment else { return nil }
+        if case .lost(let known) = before, known == listed { return before }
+        do throws(TierFailure) {
+            try objects.check(segment, wholly: true)
+            return nil
+        } catch {
+            if case .store(let refusal) = error, !refusal.isLoss { throw refusal }
+            return .lost(listed)
+        }
+    }
+}
+
+extension MetadataImage {
+    /// The partition in whose folder an object lies; nil if the object store holds nothing of it.
+    fileprivate func tieredPartition(
+        withObject key: String
+    ) -> (topic: String, folder: TierFolder, pointer: TierPointer)? {
+        let parts = Array(key.split(separator: "/").suffix(3))
+        guard parts.count == 3, let name = tierName, let id = Uuid(String(parts[0])),
+            let index = Int32(parts[1]), let topic = topics[id],
+            let pointer = topic.partition(index)?.tier
+        else { return nil }
+        let partition = PartitionIndex(rawValue: index)
+        return (topic.name, TierFolder(cluster: name, topicID: id, partition: partition), pointer)
+    }
+}

@@ -1,0 +1,72 @@
+import Syscalls
+
+/// A problem that only the node itself knows of, and that an operator should look after.
+package struct NodeAlert: Sendable, Equatable {
+    /// What an alert is about; the raw values are in the JSON of `strom cluster status`.
+    package enum Kind: String, Sendable, CaseIterable {
+        /// A data directory is full, has failed or hangs.
+        case disk
+        /// This node has refused another one, or was refused.
+        case refusedNode
+        /// A follower keeps committed records that its leader lacks.
+        case refusedTruncation
+        /// A partition has no leader until more of its replicas have answered.
+        case awaitedElection
+        /// The cluster uses another value than this node's settings have.
+        case overruledSetting
+        /// The object store lacks objects of a partition, or has damaged them.
+        case lostObjects
+    }
+
+    package let kind: Kind
+    /// What distinguishes alerts of a kind, such as a path or a partition.
+    package let subject: String
+    /// A sentence that names the subject, without a capital and a period.
+    package let problem: String
+    /// What to do, in whole sentences.
+    package let advice: String
+    /// Whether producers are refused because of it.
+    package let stopsWrites: Bool
+
+    package init(
+        _ kind: Kind, subject: String, problem: String, advice: String, stopsWrites: Bool = false
+    ) {
+        self.kind = kind
+        self.subject = subject
+        self.problem = problem
+        self.advice = advice
+        self.stopsWrites = stopsWrites
+    }
+}
+
+/// The alerts of a node; `strom cluster status` asks each node for them.
+///
+/// Any thread may call it, also with other locks held.
+package final class NodeAlerts: Sendable {
+    private let alerts = Lock<[NodeAlert.Kind: [String: NodeAlert]]>([:])
+
+    package init() {}
+
+    /// Adds an alert, or replaces the one of its kind and subject.
+    ///
+    /// - Returns: whether there was none, so that the caller logs the problem once.
+    @discardableResult
+    package func raise(_ alert: NodeAlert) -> Bool {
+        alerts.withLock {
+            $0[alert.kind, default: [:]].updateValue(alert, forKey: alert.subject) == nil
+        }
+    }
+
+    /// Removes an alert.
+    ///
+    /// - Returns: whether there was one.
+    @discardableResult
+    package func clear(_ kind: NodeAlert.Kind, subject: String) -> Bool {
+        alerts.withLock { $0[kind]?.removeValue(forKey: subject) != nil }
+    }
+
+    /// The alerts of a kind, by subject.
+    package func all(of kind: NodeAlert.Kind) -> [NodeAlert] {
+        alerts.withLock { $0[kind] ?? [:] }.values.sorted { $0.subject < $1.subject }
+    }
+}

@@ -1,0 +1,79 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10060_DescribeNode.txt.
+package import Bytes
+
+/// The response of DescribeNode.
+package struct DescribeNodeResponse: ResponseMessage {
+    package static var apiKey: Int16 { 10060 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var errorCode: Int16 = 0
+    package var nodeId: Int32 = 0
+    package var kinds: [Kinds] = []
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        errorCode = reader.int16()
+        nodeId = reader.int32()
+        kinds = reader.structs(true, version)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.errorCode(errorCode)
+        writer.int32(nodeId)
+        writer.structs(kinds, true, version)
+        writer.noTags(true)
+    }
+
+    /// What one of `kinds` holds.
+    package struct Kinds: Fields {
+        package var name: String = ""
+        package var count: Int32 = 0
+        package var alerts: [Alerts] = []
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            name = reader.string(true)
+            count = reader.int32()
+            alerts = reader.structs(true, version)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.string(name, true)
+            writer.int32(count)
+            writer.structs(alerts, true, version)
+            writer.noTags(true)
+        }
+
+        /// What one of `alerts` holds.
+        package struct Alerts: Fields {
+            package var subject: String = ""
+            package var problem: String = ""
+            package var advice: String = ""
+            package var stopsWrites: Bool = false
+
+            package init() {}
+
+            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                subject = reader.string(true)
+                problem = reader.string(true)
+                advice = reader.string(true)
+                stopsWrites = reader.bool()
+                reader.skipTags(true)
+            }
+
+            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                writer.string(subject, true)
+                writer.string(problem, true)
+                writer.string(advice, true)
+                writer.bool(stopsWrites)
+                writer.noTags(true)
+            }
+        }
+    }
+}
