@@ -50,6 +50,14 @@ let layers: [(target: String, imports: [String])] = [
             "Cluster", "KafkaGateway", "CHttp",
         ]
     ),
+    (
+        "Server",
+        [
+            "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "TLS", "OAuth",
+            "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine",
+            "KafkaClient", "Cluster", "KafkaGateway", "Admin",
+        ]
+    ),
 ]
 
 /// What lies outside the package, and the one layer that may import it.
@@ -130,8 +138,7 @@ let programs: [Target] = [
         dependencies: dependencies(
             "Admin", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage", "KafkaClient",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
-            "Security", "Telemetry",
-            "Syscalls", "Bytes")
+            "Security", "Telemetry", "Server", "Syscalls", "Bytes")
             + [.product(name: "ArgumentParser", package: "swift-argument-parser")],
         swiftSettings: strict,
         linkerSettings: [
@@ -209,9 +216,10 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
         "stromTests",
         [
             "strom", "KafkaClient", "KafkaMessages", "KafkaProtocol", "LogEngine", "Configuration",
-            "Security", "TLS", "Telemetry", "Syscalls", "Bytes",
+            "Security", "TLS", "Telemetry", "Server", "Syscalls", "Bytes",
         ], []
     ),
+    ("ServerTests", ["Server", "LogEngine", "Configuration", "Syscalls", "Bytes"], []),
     (
         "LogEngineTests",
         [

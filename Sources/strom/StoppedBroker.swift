@@ -5,6 +5,7 @@ import KafkaProtocol
 import LogEngine
 import ObjectStorage
 import Security
+import Server
 import Syscalls
 import Telemetry
 
@@ -18,7 +19,7 @@ struct StoppedBroker {
     ///
     /// `advice` is for those who have given the settings or the data directory of a cluster.
     init(_ options: ServeOptions, advice: String) throws(Failure) {
-        startup = try Startup(options, environment: Environment.all())
+        startup = try Startup(options.sources)
         let configuration = startup.configuration
         notAlone = Failure(
             "one broker cannot change the metadata of a cluster alone", advice: advice)

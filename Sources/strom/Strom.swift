@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
+import Server
 import Syscalls
 
 /// The program: `strom serve` is the broker, all else is the command line that sends requests to brokers.
@@ -49,13 +50,6 @@ enum Strom {
             end(error as? Failure ?? .reported)
         }
     }
-}
-
-/// The exit codes of the program.
-enum ExitStatus {
-    static let failed: Int32 = 1
-    /// The command line was not understood (sysexits.h).
-    static let usage: Int32 = 64
 }
 
 /// All commands.

@@ -2,6 +2,7 @@ import Cluster
 import Configuration
 import KafkaProtocol
 import LogEngine
+import Server
 import Syscalls
 import Telemetry
 
@@ -32,7 +33,7 @@ struct TrialStart {
         var options = ServeOptions()
         options.dataDirectory = directory
         options.configFile = configFile
-        let startup = try Startup(options, environment: Environment.all())
+        let startup = try Startup(options.sources)
         let broker: LocalBroker
         do {
             let disk = try ScratchDisk(over: PosixDisk(root: path))

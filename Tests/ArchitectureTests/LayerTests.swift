@@ -11,7 +11,7 @@ import Testing
 
     @Test func `a layer imports only what the manifest lets it`() throws {
         let layers = try Repository.layers()
-        #expect(layers.last?.target == "Admin")
+        #expect(layers.last?.target == "Server")
         for (target, allowed) in layers {
             for file in try Repository.swiftFiles(under: "Sources/\(target)") {
                 for module in file.imports where !allowed.contains(module) {

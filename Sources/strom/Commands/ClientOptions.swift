@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
+import Server
 import Syscalls
 
 /// The options of every command that sends requests to a broker.

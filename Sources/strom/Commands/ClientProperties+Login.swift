@@ -1,6 +1,7 @@
 import Configuration
 import OAuth
 import Security
+import Server
 
 extension ClientProperties {
     /// How the client logs in, and where it gets its tokens if the mechanism needs them.

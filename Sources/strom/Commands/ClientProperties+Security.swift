@@ -1,5 +1,6 @@
 import Configuration
 import KafkaClient
+import Server
 import TLS
 
 extension ClientProperties {

@@ -1,7 +1,6 @@
 import Configuration
-import KafkaClient
-import OAuth
 import Security
+import Server
 
 extension ClientProperties {
     /// Where the client gets its tokens for OAUTHBEARER, in the properties of Kafka or librdkafka.
@@ -65,18 +64,5 @@ extension ClientProperties {
             }
         }
         return options
-    }
-}
-
-extension ClientTokens {
-    /// Gets tokens for a client whose thread can wait.
-    var forClient: ClientIdentity.Token {
-        { () throws(TokenFlaw) in
-            do throws(WebError) {
-                return try self.token()
-            } catch {
-                throw TokenFlaw(error.reason)
-            }
-        }
     }
 }

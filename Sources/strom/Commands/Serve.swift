@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import Configuration
 import KafkaClient
+import Server
 import Syscalls
 import Telemetry
 
@@ -131,14 +132,14 @@ extension Serve {
         do {
             Signals.endAtNext()
             Signals.ignoreRequests()
-            let environment = Environment.all()
-            let startup = try Startup(options, environment: environment)
+            let sources = options.sources
+            let startup = try Startup(sources)
             let broker = try Broker(startup)
             let signals = try Signals()
             broker.announce()
             try broker.serve(until: signals) { log in
                 do throws(Failure) {
-                    let level = try Startup.logLevel(options, environment: environment)
+                    let level = try Startup.logLevel(sources)
                     startup.logs.levels.configure(level)
                     log.info("read the log level again", ["level": level])
                 } catch {

@@ -1,5 +1,7 @@
 import Configuration
 import KafkaClient
+import Server
+import Syscalls
 
 /// The command line of `strom serve`.
 struct ServeOptions: Equatable {
@@ -75,6 +77,17 @@ struct ServeOptions: Equatable {
 
     /// The levels that the help names; Kafka's words are accepted too.
     static let levels = ["trace", "debug", "info", "notice", "warning", "error", "critical"]
+
+    /// Where a start with these options takes its settings from.
+    var sources: SettingSources {
+        var sources = SettingSources(environment: Environment.all())
+        sources.flags = flags
+        (sources.host, sources.port) = (host, port)
+        sources.configFile = configFile
+        sources.defaults = defaults.map { ($0.key, $0.value) }
+        sources.join = join
+        return sources
+    }
 
     /// The flags that stand for a setting.
     ///

@@ -1,4 +1,5 @@
 import KafkaClient
+import Server
 import Syscalls
 import Telemetry
 

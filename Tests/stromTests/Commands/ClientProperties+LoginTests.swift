@@ -1,4 +1,5 @@
 import Security
+import Server
 import Testing
 
 @testable import strom

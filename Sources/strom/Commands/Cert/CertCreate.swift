@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Server
 import Syscalls
 import TLS
 

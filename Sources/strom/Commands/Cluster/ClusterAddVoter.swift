@@ -2,6 +2,7 @@ internal import ArgumentParser
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Server
 import Telemetry
 
 /// `strom cluster add-voter`.

@@ -2,6 +2,7 @@ internal import ArgumentParser
 import Cluster
 import KafkaClient
 import LogEngine
+import Server
 
 /// `strom cluster drain`.
 struct ClusterDrain: ParsableCommand {

@@ -5,6 +5,7 @@ import Configuration
 import KafkaClient
 import KafkaMessages
 import LogEngine
+import Server
 import Syscalls
 import Telemetry
 

@@ -4,6 +4,7 @@ import Configuration
 import KafkaProtocol
 import LogEngine
 import ObjectStorage
+import Server
 import Syscalls
 import Telemetry
 
@@ -64,8 +65,7 @@ struct ClusterRestore: ParsableCommand {
         serve.dataDirectory = dataDir
         serve.configFile = options.store.config
         serve.overrides = options.store.overrides
-        let path = FileSystem.absolutePath(
-            try Startup.dataDirectory(serve, environment: Environment.all()))
+        let path = FileSystem.absolutePath(try Startup.dataDirectory(serve.sources))
         guard try NodeIdentity.properties(in: path) == nil else {
             throw Failure(
                 "the data directory \(path) belongs to a cluster",

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import KafkaClient
 import KafkaMessages
+import Server
 import Telemetry
 
 /// `strom cluster status`.

@@ -1,6 +1,7 @@
 import Configuration
 import KafkaClient
 import KafkaMessages
+import Server
 
 /// Settings of a resource that are set, or reset to their defaults.
 struct SettingChanges {

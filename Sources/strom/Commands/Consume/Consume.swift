@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import KafkaClient
 import KafkaProtocol
+import Server
 
 /// `strom consume`.
 struct Consume: ParsableCommand {

@@ -1,5 +1,6 @@
 import KafkaClient
 import KafkaProtocol
+import Server
 
 extension ConsumeRun {
     /// Looks up where each partition starts and ends.

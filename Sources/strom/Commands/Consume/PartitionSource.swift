@@ -1,5 +1,6 @@
 import KafkaClient
 import KafkaMessages
+import Server
 
 /// The partitions that a command reads: of one topic, or of all that match a pattern.
 struct PartitionSource {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
+import Server
 import Telemetry
 
 /// `strom doctor`.

@@ -2,6 +2,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Security
+import Server
 import Syscalls
 import TLS
 import Telemetry

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import KafkaClient
 import KafkaProtocol
+import Server
 
 /// `strom group delete`.
 struct GroupDelete: ParsableCommand {

@@ -1,4 +1,5 @@
 import KafkaClient
+import Server
 import Telemetry
 
 /// An offset for a partition, as a file gives it.

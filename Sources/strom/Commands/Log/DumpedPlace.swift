@@ -1,3 +1,4 @@
+import Server
 import Syscalls
 
 /// The directory that `strom log dump` looks in, and the file in it; empty for all files.

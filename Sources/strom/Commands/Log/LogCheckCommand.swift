@@ -2,6 +2,7 @@ internal import ArgumentParser
 import Cluster
 import Configuration
 import LogEngine
+import Server
 import Syscalls
 
 /// `strom log check`.

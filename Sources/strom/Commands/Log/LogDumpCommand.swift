@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import LogEngine
+import Server
 import Syscalls
 
 /// `strom log dump`.

@@ -3,6 +3,7 @@ import Configuration
 import KafkaClient
 import KafkaMessages
 import Security
+import Server
 import TLS
 
 /// How to reach a cluster: each thread makes a client of its own.

@@ -2,6 +2,7 @@ import Bytes
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Server
 import Syscalls
 import Telemetry
 

@@ -3,6 +3,7 @@ import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Server
 import Telemetry
 
 /// `strom mirror finish`.

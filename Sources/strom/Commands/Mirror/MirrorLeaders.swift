@@ -3,6 +3,7 @@ import Cluster
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Server
 import Syscalls
 
 /// Tells all brokers again and again what to copy, and notes how far they are.

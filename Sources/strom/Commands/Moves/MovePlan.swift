@@ -3,6 +3,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import Server
 import Telemetry
 
 /// The brokers that partitions are to have, to be shown before anything moves.

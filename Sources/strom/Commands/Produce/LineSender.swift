@@ -1,6 +1,7 @@
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Server
 import Syscalls
 import Telemetry
 

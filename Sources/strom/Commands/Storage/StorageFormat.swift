@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import LogEngine
+import Server
 import Syscalls
 
 /// `strom storage format`, as `kafka-storage.sh` has it.
@@ -62,7 +63,7 @@ struct StorageFormat: ParsableCommand {
         options.configFile = config
         options.dataDirectory = dataDir
         options.defaults = defaults
-        let directory = try Startup.dataDirectory(options, environment: Environment.all())
+        let directory = try Startup.dataDirectory(options.sources)
         let path = FileSystem.absolutePath(directory)
         guard !FileSystem.exists("\(path)/\(MetaProperties.fileName)") else {
             guard !ignoreFormatted else { return }

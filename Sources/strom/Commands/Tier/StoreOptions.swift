@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import Configuration
 import ObjectStorage
+import Server
 import Syscalls
 
 /// The options of commands that use an object store themselves.

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import ObjectStorage
+import Server
 import Syscalls
 
 /// `strom tier test`.

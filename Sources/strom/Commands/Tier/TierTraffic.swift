@@ -2,6 +2,7 @@ import Configuration
 import KafkaClient
 import OAuth
 import Security
+import Server
 import Syscalls
 import Telemetry
 

@@ -3,6 +3,7 @@ import Cluster
 import KafkaProtocol
 import LogEngine
 import ObjectStorage
+import Server
 import Telemetry
 
 /// `strom tier verify`.

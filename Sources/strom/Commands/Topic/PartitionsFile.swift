@@ -1,4 +1,5 @@
 import KafkaClient
+import Server
 import Telemetry
 
 /// The JSON files of Kafka's tools: `{"version": 1, "partitions": [{"topic": "orders", "partition": 0, …}]}`.

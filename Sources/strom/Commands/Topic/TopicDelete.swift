@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
+import Server
 
 /// `strom topic delete`.
 struct TopicDelete: ParsableCommand {

@@ -1,6 +1,7 @@
 import Cluster
 import KafkaClient
 import KafkaMessages
+import Server
 
 /// Topics by a regular expression, which must match the whole name.
 enum TopicPattern {

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import KafkaClient
 import KafkaMessages
+import Server
 
 /// Partitions of a topic, written as `orders` or `orders:0,3`.
 struct TopicSelection: ExpressibleByArgument, Equatable {

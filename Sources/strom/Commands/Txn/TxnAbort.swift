@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import KafkaClient
 import KafkaProtocol
+import Server
 import Telemetry
 
 /// `strom txn abort`.

@@ -1,3 +1,4 @@
+import Server
 import Syscalls
 
 /// The arguments that the program was started with, byte for byte.

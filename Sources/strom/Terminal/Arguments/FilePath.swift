@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Server
 import Syscalls
 
 /// The path of a file, which need not be UTF-8; `-` is standard input.

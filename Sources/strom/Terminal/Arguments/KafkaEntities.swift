@@ -1,3 +1,5 @@
+import Server
+
 /// The entities of kafka-configs: `--entity-type topics --entity-name orders` is `--topic orders`.
 enum KafkaEntities {
     /// The option for an entity by name, and the words for its default.

@@ -1,3 +1,5 @@
+import Server
+
 /// Writes the options of other tools as a command has them.
 struct OptionTranslator {
     private let spellings: [String: OptionSpelling]

@@ -1,4 +1,5 @@
 import Bytes
+import Server
 import Syscalls
 
 /// The lines of a file or of standard input, as bytes.

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
+import Server
 import Syscalls
 
 /// Where a command gets a password from: never from the command line, which other users of the machine can see.

@@ -1,4 +1,5 @@
 import KafkaClient
+import Server
 
 /// A small text file, in UTF-8 or in UTF-16 with a byte-order mark.
 enum TextFile {

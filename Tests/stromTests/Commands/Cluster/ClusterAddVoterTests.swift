@@ -1,5 +1,6 @@
 import KafkaClient
 import KafkaProtocol
+import Server
 import Testing
 
 @testable import strom

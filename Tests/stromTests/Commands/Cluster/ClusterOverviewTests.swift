@@ -1,5 +1,6 @@
 import Bytes
 import KafkaMessages
+import Server
 import Testing
 
 @testable import strom

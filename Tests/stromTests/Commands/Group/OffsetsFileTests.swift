@@ -1,5 +1,6 @@
 import Foundation
 import KafkaClient
+import Server
 import Testing
 
 @testable import strom

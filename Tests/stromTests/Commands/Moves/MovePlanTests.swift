@@ -2,6 +2,7 @@ import Cluster
 import KafkaClient
 import KafkaProtocol
 import LogEngine
+import Server
 import Telemetry
 import Testing
 

@@ -1,3 +1,4 @@
+import Server
 import Testing
 
 @testable import strom

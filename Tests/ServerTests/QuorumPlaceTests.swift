@@ -2,7 +2,7 @@ import Configuration
 import Syscalls
 import Testing
 
-@testable import strom
+@testable import Server
 
 struct QuorumPlaceTests {
     private func place(_ servers: String, _ given: [String: String] = [:]) throws -> QuorumPlace {

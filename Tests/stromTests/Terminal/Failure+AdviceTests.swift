@@ -1,10 +1,11 @@
 import KafkaProtocol
 import KafkaClient
+import Server
 import Testing
 
 @testable import strom
 
-struct FailureTests {
+struct FailureAdviceTests {
     @Test(arguments: [
         ClientError.notReachable(address: "a:1", reason: "x"), .noSuchTopic("t"),
         .noSuchAddress("a", reason: "x"), .noLeader(topic: "t", partition: 0),

@@ -1,7 +1,7 @@
 import Cluster
-import Configuration
+package import Configuration
 import Syscalls
-import TLS
+package import TLS
 import Telemetry
 
 extension Startup {
@@ -86,7 +86,7 @@ extension Startup {
 
 extension Failure {
     /// Why certificates cannot be used, beginning with the place where their setting was given.
-    init(_ error: TLSError, _ given: GivenSettings) {
+    package init(_ error: TLSError, _ given: GivenSettings) {
         self.init(
             error.setting.map { given.explained(.conflict([$0], error.sentence)) }
                 ?? error.sentence,

@@ -1,19 +1,9 @@
 import KafkaClient
 import KafkaProtocol
+import Server
 import TLS
 
-/// Why a command fails, and what to do next.
-struct Failure: Error, Equatable {
-    let sentence: String
-    let advice: String?
-    let exitCode: Int32
-
-    init(_ sentence: String, advice: String? = nil, exitCode: Int32 = ExitStatus.failed) {
-        self.sentence = sentence
-        self.advice = advice
-        self.exitCode = exitCode
-    }
-
+extension Failure {
     /// The command has failed, and has already said why.
     static let reported = Failure("")
 
@@ -22,9 +12,7 @@ struct Failure: Error, Equatable {
         guard !sentence.isEmpty else { return "" }
         return "strom: \(sentence.printable)\n" + (advice.map { "       \($0.printable)\n" } ?? "")
     }
-}
 
-extension Failure {
     /// The error of a client, with advice.
     init(_ error: ClientError) {
         self.init(error.message, advice: Self.advice(for: error))

@@ -6,14 +6,14 @@ import EventLoop
 import KafkaGateway
 import LogEngine
 import OAuth
-import Syscalls
+package import Syscalls
 import TLS
-import Telemetry
+package import Telemetry
 
 /// The broker of this process, from its settings to the requests that it serves.
 ///
 /// Read it top to bottom: it is wired here once, and everything is handed down from here.
-struct Broker {
+package struct Broker {
     private let directories: DataDirectories
     private var directory: DataDirectory { directories.first }
     private let broker: LocalBroker
@@ -24,7 +24,7 @@ struct Broker {
 
     /// Opens the data directory, binds the listeners, brings back what lies on the disk, and
     /// serves.
-    init(_ startup: Startup) throws(Failure) {
+    package init(_ startup: Startup) throws(Failure) {
         if startup.configuration.mayHoldSecrets { Process.disableCoreDumps() }
         log = startup.logs.log("broker")
         for warning in startup.warnings { log.warning(warning) }
@@ -62,7 +62,7 @@ struct Broker {
     }
 
     /// Tells whoever started it that it serves: one line on standard output, and systemd.
-    func announce() {
+    package func announce() {
         let line =
             "strom ready kafka=\(listeners[0].address) node=\(broker.nodeID) "
             + "cluster=\(broker.clusterID)\(admin.map { " admin=\($0.address)" } ?? "")\n"
@@ -83,7 +83,9 @@ struct Broker {
     ///
     /// A second signal ends the process at once. The threads for work beside serving start here: clients need
     /// not wait for them. If the system refuses one, the broker stops in order too.
-    func serve(until signals: consuming Signals, reload: (Log) -> Void) throws(Failure) {
+    package func serve(
+        until signals: consuming Signals, reload: (Log) -> Void
+    ) throws(Failure) {
         var chores = Chores()
         do throws(Failure) {
             try chores.begin(for: broker, log)

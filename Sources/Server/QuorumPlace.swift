@@ -1,4 +1,4 @@
-import Configuration
+package import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
@@ -9,7 +9,7 @@ import TLS
 import Telemetry
 
 /// The place of this node among `controller.quorum.bootstrap.servers`.
-struct QuorumPlace: Equatable {
+package struct QuorumPlace: Equatable {
     /// The servers that are other nodes.
     let others: [QuorumConfiguration.Address]
     /// Whether this node is one of the servers.
@@ -74,15 +74,13 @@ struct QuorumPlace: Equatable {
     }
 
     /// Asks a node who leads the quorum; nil if it does not run, or nobody leads.
-    static func leader(
-        at address: QuorumConfiguration.Address, _ access: NodeAccess = NodeAccess()
-    ) -> Int32? {
+    package static func leader(at address: QuorumConfiguration.Address) -> Int32? {
         var topic = DescribeQuorumRequest.Topics()
         topic.topicName = "__cluster_metadata"
         topic.partitions = [DescribeQuorumRequest.Topics.Partitions()]
         var request = DescribeQuorumRequest()
         request.topics = [topic]
-        let answer = try? connection(to: address, access)?.ask(request)
+        let answer = try? connection(to: address, NodeAccess())?.ask(request)
         guard let partition = answer?.topics.first?.partitions.first, partition.errorCode == 0,
             partition.leaderId >= 0
         else { return nil }

@@ -3,7 +3,7 @@ import Security
 import Syscalls
 
 /// What `strom storage format` leaves in a data directory for the first start.
-struct FirstStart {
+package struct FirstStart {
     let clusterID: String?
     /// As `strom.add.scram` has them.
     let users: String
@@ -11,8 +11,13 @@ struct FirstStart {
     private static let fileName = "first-start.properties"
     private static let (clusterKey, usersKey) = ("cluster.id", "strom.add.scram")
 
+    package init(clusterID: String?, users: String) {
+        self.clusterID = clusterID
+        self.users = users
+    }
+
     /// Writes the file, which only this user can read, because it can have passwords.
-    func write(to directory: String) throws(Failure) {
+    package func write(to directory: String) throws(Failure) {
         do throws(ScramUser.Mistake) {
             _ = try ScramUser.list(users)
         } catch {

@@ -2,7 +2,7 @@ import Bytes
 import Configuration
 import Testing
 
-@testable import strom
+@testable import Server
 
 struct NodeIdentityTests {
     private func clusterID(_ voters: String) throws -> String? {

@@ -1,15 +1,16 @@
+import Configuration
 import LogEngine
 import Syscalls
 import Testing
 
-@testable import strom
+@testable import Server
 
 struct DataDirectoryTests {
     /// Opens a directory that no other test has.
     private func open(_ path: String, _ variables: [String: String] = [:]) throws -> Bool {
-        var options = ServeOptions()
-        options.dataDirectory = path
-        let startup = try Startup(options, environment: variables)
+        var sources = SettingSources(environment: variables)
+        sources.flags = [.init("--data-dir", "log.dirs", path)]
+        let startup = try Startup(sources)
         var directory: DataDirectory
         do throws(DirectoryFailure) {
             directory = try DataDirectory(path, startup)

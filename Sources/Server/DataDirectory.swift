@@ -1,13 +1,13 @@
 import Configuration
-import LogEngine
+package import LogEngine
 import Syscalls
 
 /// A data directory of this process, which no other broker can open.
-struct DataDirectory {
+package struct DataDirectory {
     /// The path as the settings have it.
     let name: String
     /// The path from the root of the file system.
-    let path: String
+    package let path: String
     let disk: PosixDisk
     let log: LogDirectory
     /// Files of the start that are written and not in their places.
@@ -119,7 +119,7 @@ enum DirectoryFailure: Error {
 
 extension Failure {
     /// Why the data directory cannot be used.
-    init(_ error: DirectoryError, _ path: String) {
+    package init(_ error: DirectoryError, _ path: String) {
         let directory = "the data directory \(path)"
         switch error {
         case .inUse:

@@ -3,13 +3,13 @@ import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import LogEngine
+package import LogEngine
 import Security
 import Syscalls
 import TLS
 
 /// What a node is called, as far as the settings do not say it.
-enum NodeIdentity {
+package enum NodeIdentity {
     /// Completes the settings: from the data directory, or from the cluster that the node joins.
     ///
     /// A node that joins gets the cluster's id and a free node id. The data directory keeps both, so
@@ -99,7 +99,7 @@ enum NodeIdentity {
     }
 
     /// What the data directory says of itself; nil if it is new.
-    static func properties(in directory: String) throws(Failure) -> MetaProperties? {
+    package static func properties(in directory: String) throws(Failure) -> MetaProperties? {
         let path = "\(directory)/\(MetaProperties.fileName)"
         guard FileSystem.exists(path), let text = try? FileSystem.contents(of: path) else {
             return nil

@@ -1,11 +1,11 @@
-import Configuration
+package import Configuration
 import Syscalls
-import Telemetry
+package import Telemetry
 
 /// The settings that a broker starts with, from flags, environment and file.
-struct Startup {
-    let configuration: BrokerConfiguration
-    let logs: Logs
+package struct Startup {
+    package let configuration: BrokerConfiguration
+    package let logs: Logs
     /// Sentences about values that have no effect, or not the one that was perhaps wanted.
     let warnings: [String]
     /// Sentences about values that another place replaced.
@@ -26,16 +26,16 @@ struct Startup {
     let sparePorts: [UInt16]
     let given: GivenSettings
 
-    init(_ options: ServeOptions, environment: [String: String]) throws(Failure) {
-        var given = try Self.given(options, environment)
+    package init(_ sources: SettingSources) throws(Failure) {
+        var given = try Self.given(sources)
         try Self.adoptLogins(&given)
-        isJoining = !options.join.isEmpty
-        hasChosenNode = !given.namesNode && !options.join.isEmpty
+        isJoining = !sources.join.isEmpty
+        hasChosenNode = !given.namesNode && !sources.join.isEmpty
         let directory = Self.dataDirectory(of: given)
         if try NodeIdentity.properties(in: directory) == nil {
             FirstStart.adopt(&given, from: directory)
         }
-        try NodeIdentity.complete(&given, directory: directory, joining: options.join)
+        try NodeIdentity.complete(&given, directory: directory, joining: sources.join)
         var configuration: BrokerConfiguration
         do {
             configuration = try BrokerConfiguration(
@@ -55,7 +55,7 @@ struct Startup {
         // A client in the container is told the same port as one on the host.
         sparePorts = given.sparePorts + (publishedPort > 0 ? [UInt16(publishedPort)] : [])
         notes = given.notes
-        warnings = given.warnings + Self.surprises(options, given, configuration)
+        warnings = given.warnings + Self.surprises(sources, given, configuration)
         self.given = given
 
         newClusterID = NodeIdentity.clusterID(of: configuration.quorum)
@@ -78,10 +78,8 @@ struct Startup {
     }
 
     /// The level of the logs that flags, environment and file say now.
-    static func logLevel(
-        _ options: ServeOptions, environment: [String: String]
-    ) throws(Failure) -> String {
-        let given = try given(options, environment)
+    package static func logLevel(_ sources: SettingSources) throws(Failure) -> String {
+        let given = try given(sources)
         let level = value("strom.log.level", given)
         do {
             try BrokerSettings.row("strom.log.level")?.check(level)
@@ -92,10 +90,8 @@ struct Startup {
     }
 
     /// The data directory that the settings name.
-    static func dataDirectory(
-        _ options: ServeOptions, environment: [String: String]
-    ) throws(Failure) -> String {
-        dataDirectory(of: try given(options, environment))
+    package static func dataDirectory(_ sources: SettingSources) throws(Failure) -> String {
+        dataDirectory(of: try given(sources))
     }
 
     /// The directory with the metadata log.
@@ -110,15 +106,13 @@ struct Startup {
         given.values[key] ?? BrokerSettings.row(key)?.fallback ?? ""
     }
 
-    private static func given(
-        _ options: ServeOptions, _ environment: [String: String]
-    ) throws(Failure) -> GivenSettings {
+    private static func given(_ sources: SettingSources) throws(Failure) -> GivenSettings {
         var file: (name: String, text: String)?
-        if let path = options.configFile { file = (path, try contents(of: path)) }
+        if let path = sources.configFile { file = (path, try contents(of: path)) }
         var given = GivenSettings(
-            flags: options.flags, environment: environment.map { ($0.key, $0.value) }, file: file,
-            defaults: options.defaults.map { ($0.key, $0.value) })
-        given.listen(host: options.host, port: options.port)
+            flags: sources.flags, environment: sources.environment.map { ($0.key, $0.value) },
+            file: file, defaults: sources.defaults.map { ($0.key, $0.value) })
+        given.listen(host: sources.host, port: sources.port)
         return given
     }
 
@@ -166,7 +160,7 @@ extension Startup {
     }
 
     private static func surprises(
-        _ options: ServeOptions, _ given: GivenSettings, _ configuration: BrokerConfiguration
+        _ sources: SettingSources, _ given: GivenSettings, _ configuration: BrokerConfiguration
     ) -> [String] {
         var surprises: [String] = []
         let (batch, request) = ("message.max.bytes", "socket.request.max.bytes")
@@ -176,7 +170,7 @@ extension Startup {
                 "\(batch)=\(mostBytes) is larger than \(request)=\(configuration.requests.maxBytes): "
                     + "clients that send a larger request are disconnected")
         }
-        if let file = options.configFile, !given.namesListeners {
+        if let file = sources.configFile, !given.namesListeners {
             surprises.append(
                 "\(file) does not set listeners: only this machine can connect. "
                     + "listeners=PLAINTEXT://:9092 lets other machines connect")

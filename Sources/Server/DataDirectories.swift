@@ -1,14 +1,14 @@
 import Bytes
-import Cluster
+package import Cluster
 import Configuration
-import LogEngine
+package import LogEngine
 import Syscalls
-import Telemetry
+package import Telemetry
 
 /// All data directories of this process.
-struct DataDirectories {
+package struct DataDirectories {
     /// The one with the metadata log.
-    let first: DataDirectory
+    package let first: DataDirectory
     private let others: [DataDirectory]
     /// The paths of those that cannot be used.
     private let unusable: [String]
@@ -19,7 +19,7 @@ struct DataDirectories {
     ///
     /// One that the disk refuses is left out with a warning, if there is another one; not so that with the metadata
     /// log, without which nothing else can be used.
-    init(_ startup: Startup, _ log: Log) throws(Failure) {
+    package init(_ startup: Startup, _ log: Log) throws(Failure) {
         let configuration = startup.configuration
         let metadata = configuration.metadataDirectory
         do throws(DirectoryFailure) {
@@ -77,7 +77,7 @@ struct DataDirectories {
     /// Notes on the disks that a broker uses the logs.
     ///
     /// A start that fails before leaves the next one as quick as it was.
-    func begin() throws(Failure) {
+    package func begin() throws(Failure) {
         for directory in all {
             do {
                 try directory.log.begin()
@@ -88,7 +88,7 @@ struct DataDirectories {
     }
 
     /// Leaves the marker for the next start; everything else is on the disks before.
-    func markClean(brokerEpoch: Int64) throws(DirectoryError) {
+    package func markClean(brokerEpoch: Int64) throws(DirectoryError) {
         for directory in all { try directory.log.markClean(brokerEpoch: brokerEpoch) }
     }
 
@@ -98,7 +98,7 @@ struct DataDirectories {
     }
 
     /// What a broker finds here.
-    func premises(endpoints: [Endpoint]) -> Premises {
+    package func premises(endpoints: [Endpoint]) -> Premises {
         let properties = first.log.properties
         var premises = Premises(
             disk: first.disk, clusterID: properties.clusterID, directoryID: properties.directoryID,

@@ -2,15 +2,16 @@ import Configuration
 import Syscalls
 import Testing
 
-@testable import strom
+@testable import Server
 
 struct StartupTests {
     @Test func `a port and a host are the listener, and the directory is log-dirs`() throws {
-        var options = ServeOptions()
-        options.port = 0
-        options.host = "::1"
-        options.dataDirectory = "/d"
-        let startup = try Startup(options, environment: ["KAFKA_LOG_DIRS": "/e"])
+        var sources = SettingSources()
+        sources.port = 0
+        sources.host = "::1"
+        sources.flags = [.init("--data-dir", "log.dirs", "/d")]
+        sources.environment = ["KAFKA_LOG_DIRS": "/e"]
+        let startup = try Startup(sources)
         #expect(startup.configuration.listeners.map(\.host) == ["::1"])
         #expect(startup.configuration.listeners.map(\.port) == [0])
         #expect(startup.configuration.dataDirectories == ["/d"])
@@ -23,16 +24,17 @@ struct StartupTests {
     func `a port alone leaves the host as it was, and a host the port`(
         host: String?, port: UInt16?, expectedHost: String, expectedPort: UInt16
     ) throws {
-        var options = ServeOptions()
-        (options.host, options.port) = (host, port)
-        let startup = try Startup(options, environment: ["KAFKA_LISTENERS": "PLAINTEXT://:7"])
+        var sources = SettingSources()
+        (sources.host, sources.port) = (host, port)
+        sources.environment = ["KAFKA_LISTENERS": "PLAINTEXT://:7"]
+        let startup = try Startup(sources)
         #expect(startup.configuration.listeners.map(\.host) == [expectedHost])
         #expect(startup.configuration.listeners.map(\.port) == [expectedPort])
     }
 
     @Test func `a bad value is reported with its place, key, value and what is allowed`() throws {
         let failure = #expect(throws: Failure.self) {
-            try Startup(ServeOptions(), environment: ["KAFKA_NUM_PARTITIONS": "0"])
+            try Startup(SettingSources(environment: ["KAFKA_NUM_PARTITIONS": "0"]))
         }
         #expect(
             failure?.sentence
@@ -42,15 +44,15 @@ struct StartupTests {
 
     @Test func `quotes in an env file are pointed out`() throws {
         let failure = #expect(throws: Failure.self) {
-            try Startup(ServeOptions(), environment: ["KAFKA_NUM_PARTITIONS": "\"3\""])
+            try Startup(SettingSources(environment: ["KAFKA_NUM_PARTITIONS": "\"3\""]))
         }
         #expect(failure?.advice?.hasPrefix("Remove the quotes") == true)
     }
 
     @Test func `a file that does not exist is reported`() {
-        var options = ServeOptions()
-        options.configFile = "/no/such/file"
-        #expect(throws: Failure.self) { try Startup(options, environment: [:]) }
+        var sources = SettingSources()
+        sources.configFile = "/no/such/file"
+        #expect(throws: Failure.self) { try Startup(sources) }
     }
 
     @Test func `a file in UTF-16 is read, and one without listeners is pointed out`() throws {
@@ -59,35 +61,34 @@ struct StartupTests {
         let text = "\u{FEFF}node.id=3\r\nstrom.log.level=error\r\n"
         try FileSystem.replace(
             path, with: text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] })
-        var options = ServeOptions()
-        options.configFile = path
-        let startup = try Startup(options, environment: [:])
+        var sources = SettingSources()
+        sources.configFile = path
+        let startup = try Startup(sources)
         #expect(startup.configuration.nodeID == 3)
         #expect(startup.warnings.map { $0.contains("only this machine") } == [true])
-        #expect(try Startup.logLevel(options, environment: [:]) == "error")
-        options.host = "::"
-        #expect(try Startup(options, environment: [:]).warnings.isEmpty)
+        #expect(try Startup.logLevel(sources) == "error")
+        sources.host = "::"
+        #expect(try Startup(sources).warnings.isEmpty)
     }
 
     @Test func `settings without effect are reported`() throws {
-        var options = ServeOptions()
-        options.overrides = [
-            try #require(KeyValue(argument: "zookeeper.connect=zk:2181"))
-        ]
-        #expect(try Startup(options, environment: ["KAFKA_NONSENSE": "1"]).warnings.count == 2)
+        var sources = SettingSources()
+        sources.flags = [.init("--override", "zookeeper.connect", "zk:2181")]
+        sources.environment = ["KAFKA_NONSENSE": "1"]
+        #expect(try Startup(sources).warnings.count == 2)
     }
 
     @Test(arguments: [("message.max.bytes", "200000000"), ("socket.request.max.bytes", "1000000")])
     func `records that fit into no request are pointed out`(key: String, value: String) throws {
-        var options = ServeOptions()
-        options.overrides = [try #require(KeyValue(argument: "\(key)=\(value)"))]
-        let warnings = try Startup(options, environment: [:]).warnings
+        var sources = SettingSources()
+        sources.flags = [.init("--override", key, value)]
+        let warnings = try Startup(sources).warnings
         #expect(warnings.map { $0.contains("are disconnected") } == [true])
     }
 
     @Test func `a published port is open in the container too`() throws {
         let startup = try Startup(
-            ServeOptions(), environment: ["STROM_PUBLISHED_PORT": "19092"])
+            SettingSources(environment: ["STROM_PUBLISHED_PORT": "19092"]))
         #expect(startup.publishedPort == 19092)
         #expect(startup.sparePorts == [19092])
     }

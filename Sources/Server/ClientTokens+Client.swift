@@ -1,0 +1,16 @@
+package import KafkaClient
+package import OAuth
+import Security
+
+extension ClientTokens {
+    /// Gets tokens for a client whose thread can wait.
+    package var forClient: ClientIdentity.Token {
+        { () throws(TokenFlaw) in
+            do throws(WebError) {
+                return try self.token()
+            } catch {
+                throw TokenFlaw(error.reason)
+            }
+        }
+    }
+}
