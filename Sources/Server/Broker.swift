@@ -16,7 +16,8 @@ package import Telemetry
 package struct Broker {
     private let directories: DataDirectories
     private var directory: DataDirectory { directories.first }
-    private let broker: LocalBroker
+    private let node: Node
+    private var broker: LocalBroker { node.broker }
     private let gateway: Gateway
     private let listeners: [BoundListener]
     private let admin: AdminServer?
@@ -32,21 +33,12 @@ package struct Broker {
 
         Self.warnOfOpenListeners(startup.configuration, log)
         directories = try DataDirectories(startup, log)
-        let directory = directories.first
         if startup.isJoining { try Self.checkIdentity(directories, startup) }
         listeners = try Self.bound(startup, log)
         let tokens = try startup.tokenVerifiers(log)
         let adminListener = try Self.adminListener(startup, log)
-        try directories.begin()
-        broker = try Self.started(
-            directories, startup, listeners, security: try startup.peerSecurity(log), log)
-        if directory.log.properties.isOfKafka {
-            log.info("took over a data directory of Apache Kafka", ["data": directory.path])
-        } else if directory.log.isNew {
-            log.info(
-                "created a new data directory",
-                ["data": directory.path, "cluster": directory.log.properties.clusterID])
-        }
+        node = try Self.started(directories, startup, listeners, log)
+        let broker = node.broker
         let gateway = try Self.gateway(broker, startup, listeners, tokens)
         try starting { () throws(Errno) in try gateway.start() }
         self.gateway = gateway
@@ -54,11 +46,18 @@ package struct Broker {
         admin = try adminListener.map { listener throws(Failure) in
             try Self.admin(on: listener, pages, AdminLogin(startup))
         }
-        if !broker.isServing {
-            if startup.isJoining { try checkAddress(startup.configuration) }
-            try Self.join(broker, directories, startup, log)
+        if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }
+        while true {
+            switch try node.join(now: .now()) {
+            case .waiting: node.rest()
+            case .serving: return
+            case .mustBeginAnew:
+                Process.beginAnew()
+                throw Failure(
+                    "the cluster has refused the ids that this new node chose",
+                    advice: "Start the node again.")
+            }
         }
-        FirstStart.forget(in: directory.path)
     }
 
     /// Tells whoever started it that it serves: one line on standard output, and systemd.
@@ -105,21 +104,14 @@ package struct Broker {
         Process.notifySupervisor("STOPPING=1")
         log.info("stopping", why)
         Signals.endAtNext()
-        broker.leave()
-        admin?.stop()
-        gateway.stop()
-        gateway.join()
-        broker.endUpkeep()
-        broker.endCompaction()
-        chores.join()
-        if broker.stop(threads: broker.configuration.logs.recoveryThreads) {
-            do {
-                try directories.markClean(brokerEpoch: broker.epoch)
-            } catch {
-                log.error("the clean marker was not written", ["reason": "\(error)"])
-            }
+        while !node.leave() { node.rest() }
+        node.stop {
+            admin?.stop()
+            gateway.stop()
+            gateway.join()
+        } awaitingChores: {
+            chores.join()
         }
-        log.info("stopped")
     }
 }
 
@@ -181,41 +173,26 @@ extension Broker {
 
     private static func started(
         _ directories: DataDirectories, _ startup: Startup, _ listeners: [BoundListener],
-        security: PeerSecurity, _ log: Log
-    ) throws(Failure) -> LocalBroker {
+        _ log: Log
+    ) throws(Failure) -> Node {
         let configuration = startup.configuration
-        var security = security
+        var security = try startup.peerSecurity(log)
         security.logins = try startup.peerLogins(log)
-        let directory = directories.first
-        var premises = directories.premises(
-            endpoints: endpoints(
+        return try Node(startup, directories, now: .now(), threads: true) {
+            premises throws(Failure) in
+            premises.endpoints = endpoints(
                 of: configuration.listeners, configuration.advertisedListeners, listeners
-            ) { _ in "" })
-        premises.nodeEndpoints = endpoints(
-            of: configuration.listeners, configuration.advertisedListeners, listeners,
-            host: nodeHost)
-        // The rest is for sockets: see ConnectionLimits.
-        premises.openFiles = max(min(Machine.raiseOpenFiles() / 2, 1024) - 128, 32)
-        premises.log = log
-        premises.connect(with: security)
-        premises.controllerEndpoints = endpoints(
-            of: configuration.controllerListeners, configuration.advertisedControllerListeners,
-            listeners, host: nodeHost)
-        premises.formsQuorum = startup.formsQuorum
-        premises.store = try startup.objectStore()
-        do {
-            return try LocalBroker.start(
-                premises, configuration: configuration, random: SystemRandomNumberGenerator(),
-                now: .now(), threads: true)
-        } catch {
-            throw Failure(
-                "the broker cannot start: \(error.message)",
-                advice: Reserve(on: directory.disk).isNeeded
-                    ? "The disk is full. In the data directory you may delete only *-stray and *.log.torn."
-                    : directory.foreignFile.map {
-                        "This user cannot write to \($0). Make it the owner of all files: "
-                            + "chown -R USER \(directory.path)"
-                    })
+            ) { _ in "" }
+            premises.nodeEndpoints = endpoints(
+                of: configuration.listeners, configuration.advertisedListeners, listeners,
+                host: nodeHost)
+            // The rest is for sockets: see ConnectionLimits.
+            premises.openFiles = max(min(Machine.raiseOpenFiles() / 2, 1024) - 128, 32)
+            premises.connect(with: security)
+            premises.controllerEndpoints = endpoints(
+                of: configuration.controllerListeners, configuration.advertisedControllerListeners,
+                listeners, host: nodeHost)
+            premises.store = try startup.objectStore()
         }
     }
 
@@ -261,55 +238,6 @@ extension Broker {
             }
             try directories.forget()
             throw error
-        }
-    }
-
-    /// Takes part in a cluster.
-    ///
-    /// If another new broker was faster and has the same node id, this one asks for another id: it begins
-    /// anew without its directory's first files. So it does if its cluster turns out to have another id.
-    private static func join(
-        _ broker: LocalBroker, _ directories: DataDirectories, _ startup: Startup, _ log: Log
-    ) throws(Failure) {
-        let isNew = directories.first.log.isNew
-        var other: QuorumPlace.OtherCluster?
-        do {
-            try broker.join(isNew: isNew, now: .now()) {
-                other = QuorumPlace.otherCluster(than: broker.clusterID, startup.configuration)
-                if let other, !isNew {
-                    log.error(
-                        "a controller belongs to another cluster than the data directory; correct its address, or log.dirs",
-                        [
-                            "address": "\(other.address)", "cluster": other.id,
-                            "own": broker.clusterID,
-                        ])
-                }
-                return other != nil
-            }
-        } catch .inconsistentClusterID {
-            if isNew, startup.given.clusterID == nil {
-                // The cluster was down when this node guessed its id.
-                try directories.forget()
-                Process.beginAnew()
-            }
-            throw Failure(
-                "the cluster at \(other.map { "\($0.address)" } ?? "") has the ID \(other?.id ?? ""), "
-                    + "but this new node has \(broker.clusterID)",
-                advice:
-                    "Delete the data directory \(directories.first.path), which has no records, and "
-                    + "start the node again while the cluster runs. If CLUSTER_ID is set, correct it."
-            )
-        } catch .duplicateBroker {
-            try directories.forget()
-            if startup.hasChosenNode { Process.beginAnew() }
-            throw Failure(
-                "another broker of the cluster has the node id \(broker.nodeID)",
-                advice: "Choose another one with --override node.id=ID.")
-        } catch .invalidConfig(let sentence) where isNew {
-            try directories.forget()
-            throw Failure(sentence, advice: "Set strom.tier as on the other nodes.")
-        } catch {
-            throw Failure("the broker cannot join its cluster: \(error.message)")
         }
     }
 

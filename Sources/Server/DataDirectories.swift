@@ -32,7 +32,7 @@ package struct DataDirectories {
         firstHoldsPartitions = names.contains { FileSystem.absolutePath($0) == path }
         var (others, unusable): ([DataDirectory], [String]) = ([], [])
         for name in names where FileSystem.absolutePath(name) != path {
-            try Self.checkMetadata(of: first, isNotIn: name)
+            try Self.checkMetadata(of: first, isNotIn: name, startup.host)
             do throws(DirectoryFailure) {
                 others.append(
                     try DataDirectory(name, startup, of: first.log.properties.clusterID))
@@ -53,15 +53,15 @@ package struct DataDirectories {
 
     /// Refuses to begin with new metadata if another directory has some, or has partitions.
     private static func checkMetadata(
-        of first: DataDirectory, isNotIn name: String
+        of first: DataDirectory, isNotIn name: String, _ host: any NodeHost
     ) throws(Failure) {
         let path = FileSystem.absolutePath(name)
-        guard !FileSystem.exists("\(path)/\(DataDirectory.metadataFolder)") else {
+        guard !host.exists("\(path)/\(DataDirectory.metadataFolder)") else {
             throw Failure(
                 "the metadata log is in \(name), but \(first.name) should have it",
                 advice: "Set metadata.log.dir=\(name).")
         }
-        guard first.log.isNew, FileSystem.exists("\(path)/\(MetaProperties.fileName)") else {
+        guard first.log.isNew, host.exists("\(path)/\(MetaProperties.fileName)") else {
             return
         }
         throw Failure(
@@ -72,7 +72,7 @@ package struct DataDirectories {
 
     private var all: [DataDirectory] { [first] + others }
 
-    var disks: [PosixDisk] { all.map(\.disk) }
+    var disks: [PosixDisk] { all.compactMap { $0.disk as? PosixDisk } }
 
     /// Notes on the disks that a broker uses the logs.
     ///

@@ -8,11 +8,11 @@ package struct DataDirectory {
     let name: String
     /// The path from the root of the file system.
     package let path: String
-    let disk: PosixDisk
+    let disk: any Disk
     let log: LogDirectory
     /// Files of the start that are written and not in their places.
     var files: Replacements
-    private let lock: DirectoryLock
+    private let lock: AnyObject
 
     /// Creates the directory if it does not exist, unless the settings require that it has data.
     ///
@@ -23,18 +23,18 @@ package struct DataDirectory {
         let configuration = startup.configuration
         self.name = name
         path = FileSystem.absolutePath(name)
-        if !FileSystem.exists("\(path)/\(MetaProperties.fileName)") {
+        if !startup.host.exists("\(path)/\(MetaProperties.fileName)") {
             do throws(Failure) {
                 try Self.checkNew(name, path, startup)
             } catch {
                 throw .refused(error)
             }
         }
-        disk = PosixDisk(root: path)
+        disk = startup.host.disk(at: path)
         var files = Replacements(on: disk)
-        var random = SystemRandomNumberGenerator()
+        var random = startup.host.random()
         do throws(DirectoryError) {
-            lock = try DirectoryLock.take(path)
+            lock = try startup.host.lock(path)
             log = try LogDirectory(
                 on: disk, nodeID: configuration.nodeID,
                 clusterID: cluster == nil ? configuration.clusterID : nil,
@@ -68,15 +68,26 @@ package struct DataDirectory {
             ("~", name.hasPrefix("~")), ("$", name.contains("$")), ("#", name.contains(" #")),
         ]
         let mark = marks.first { $0.1 }?.0
-        if let mark, !FileSystem.exists(path) {
+        if let mark, !startup.host.exists(path) {
             throw Failure(
                 "the data directory \(name) does not exist, and \(mark) has no meaning in its name",
                 advice: "Write the whole path. If this is its name, create the directory.")
         }
     }
 
+    /// What may help if a broker cannot start on it.
+    var adviceAfterFailure: String? {
+        guard !Reserve(on: disk).isNeeded else {
+            return
+                "The disk is full. In the data directory you may delete only *-stray and *.log.torn."
+        }
+        return foreignFile.map {
+            "This user cannot write to \($0). Make it the owner of all files: chown -R USER \(path)"
+        }
+    }
+
     /// A file that this process cannot write to, as a start by another user leaves them; nil if there is none.
-    var foreignFile: String? {
+    private var foreignFile: String? {
         for folder in [path, "\(path)/\(Self.metadataFolder)"] {
             for entry in (try? FileSystem.list(folder)) ?? [] {
                 let file = "\(folder)/\(entry.name)"

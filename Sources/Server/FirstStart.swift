@@ -1,4 +1,5 @@
 import Configuration
+import LogEngine
 import Security
 import Syscalls
 
@@ -36,8 +37,8 @@ package struct FirstStart {
     }
 
     /// Takes the settings of the file, if there is one; others replace them.
-    static func adopt(_ given: inout GivenSettings, from directory: String) {
-        guard let text = try? FileSystem.contents(of: "\(directory)/\(fileName)") else { return }
+    static func adopt(_ given: inout GivenSettings, from directory: String, on host: any NodeHost) {
+        guard let text = host.contents(of: "\(directory)/\(fileName)") else { return }
         for entry in PropertiesFile.parse(FileText.decode(text)) {
             switch entry.key {
             case clusterKey: if given.clusterID == nil { given.adopt(clusterID: entry.value) }
@@ -48,7 +49,7 @@ package struct FirstStart {
     }
 
     /// Removes the file once the broker has data.
-    static func forget(in directory: String) {
-        try? FileSystem.remove("\(directory)/\(fileName)")
+    static func forget(on disk: any Disk) {
+        try? disk.remove(fileName)
     }
 }

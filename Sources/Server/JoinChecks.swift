@@ -14,7 +14,8 @@ struct JoinChecks {
 
     /// Refuses the data directory of another cluster.
     func checkCluster(of path: String) throws(Failure) {
-        guard let other = QuorumPlace.otherCluster(than: clusterID, configuration) else { return }
+        guard let other = QuorumPlace.otherCluster(than: clusterID, configuration, PosixHost())
+        else { return }
         throw Failure(
             "the data directory \(path) belongs to the cluster \(clusterID), but the cluster at "
                 + "\(other.address) has the ID \(other.id)",

@@ -5,7 +5,6 @@ import KafkaMessages
 import KafkaProtocol
 package import LogEngine
 import Security
-import Syscalls
 import TLS
 
 /// What a node is called, as far as the settings do not say it.
@@ -15,9 +14,10 @@ package enum NodeIdentity {
     /// A node that joins gets the cluster's id and a free node id. The data directory keeps both, so
     /// the address may be given again at later starts, or left out.
     static func complete(
-        _ given: inout GivenSettings, directory: String, joining addresses: [BootstrapAddress]
+        _ given: inout GivenSettings, directory: String, joining addresses: [BootstrapAddress],
+        on host: any NodeHost
     ) throws(Failure) {
-        let known = try properties(in: directory)
+        let known = properties(in: directory, on: host)
         if let known, !given.namesNode { given.adopt(nodeID: known.nodeID) }
         guard !addresses.isEmpty else { return }
         let login = login(given)
@@ -99,9 +99,10 @@ package enum NodeIdentity {
     }
 
     /// What the data directory says of itself; nil if it is new.
-    package static func properties(in directory: String) throws(Failure) -> MetaProperties? {
-        let path = "\(directory)/\(MetaProperties.fileName)"
-        guard FileSystem.exists(path), let text = try? FileSystem.contents(of: path) else {
+    package static func properties(
+        in directory: String, on host: any NodeHost = PosixHost()
+    ) -> MetaProperties? {
+        guard let text = host.contents(of: "\(directory)/\(MetaProperties.fileName)") else {
             return nil
         }
         // What is wrong with the file is reported when the directory is opened.

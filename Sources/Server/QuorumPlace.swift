@@ -6,7 +6,6 @@ import OAuth
 import Security
 import Syscalls
 import TLS
-import Telemetry
 
 /// The place of this node among `controller.quorum.bootstrap.servers`.
 package struct QuorumPlace: Equatable {
@@ -26,31 +25,11 @@ package struct QuorumPlace: Equatable {
         isFirst = servers.min { $0.description < $1.description }.map(own.contains) ?? false
     }
 
-    /// The id of the cluster to which a new node belongs; nil if it may choose one.
-    ///
-    /// A node that may form a cluster asks once, because the others may be new too. All others need a
-    /// controller in any case, and wait for it.
-    static func clusterID(
-        of configuration: BrokerConfiguration, at place: QuorumPlace, _ log: Log
-    ) -> String? {
+    /// The nodes that a new node asks for the id of its cluster.
+    func informants(_ configuration: BrokerConfiguration) -> [QuorumConfiguration.Address] {
         let voters = configuration.quorum.voters
-        guard voters[configuration.nodeID] == nil else { return nil }
-        let addresses = voters.sorted { $0.key < $1.key }.map(\.value) + place.others
-        guard !addresses.isEmpty else { return nil }
-        var isWaiting = false
-        while true {
-            for address in addresses {
-                if let id = clusterID(at: address, configuration.quorumAccess) { return id }
-            }
-            if place.isServer { return nil }
-            if !isWaiting {
-                log.info(
-                    "waiting for a controller, to learn the cluster's id",
-                    ["controllers": addresses.map(\.description).joined(separator: ",")])
-            }
-            isWaiting = true
-            Thread.sleep(milliseconds: 200)
-        }
+        guard voters[configuration.nodeID] == nil else { return [] }
+        return voters.sorted { $0.key < $1.key }.map(\.value) + others
     }
 
     /// A cluster that is not this node's.
@@ -61,13 +40,15 @@ package struct QuorumPlace: Equatable {
 
     /// Another cluster to which the other controllers belong; nil if none of them says so.
     static func otherCluster(
-        than id: String, _ configuration: BrokerConfiguration
+        than id: String, _ configuration: BrokerConfiguration, _ host: any NodeHost
     ) -> OtherCluster? {
         let voters = configuration.quorum.voters.filter { $0.key != configuration.nodeID }
         let addresses =
             voters.sorted { $0.key < $1.key }.map(\.value) + configuration.quorum.bootstrapServers
         for address in addresses {
-            guard let found = clusterID(at: address, configuration.quorumAccess) else { continue }
+            guard let found = clusterID(at: address, configuration.quorumAccess, host) else {
+                continue
+            }
             return found == id ? nil : OtherCluster(address: address, id: found)
         }
         return nil
@@ -98,23 +79,21 @@ package struct QuorumPlace: Equatable {
     }
 
     /// Asks a node for the id of its cluster; on a listener for controllers it describes only these.
-    private static func clusterID(
-        at address: QuorumConfiguration.Address, _ access: NodeAccess
+    static func clusterID(
+        at address: QuorumConfiguration.Address, _ access: NodeAccess, _ host: any NodeHost
     ) -> String? {
-        guard let node = connection(to: address, access) else { return nil }
         for endpointType: Int8 in [2, 1] {
             var request = DescribeClusterRequest()
             request.endpointType = endpointType
-            if let answer = try? node.ask(request), answer.errorCode == 0 {
-                return answer.clusterId
-            }
+            guard let answer = host.ask(request, at: address, access) else { return nil }
+            if answer.errorCode == 0 { return answer.clusterId }
         }
         return nil
     }
 }
 
 /// How a node connects to others before it takes part.
-struct NodeAccess {
+package struct NodeAccess {
     /// The settings of the listener to which the node connects.
     var login: SaslConfiguration?
     var security = ClientSecurity()

@@ -4,7 +4,7 @@ package import Telemetry
 
 /// The settings that a broker starts with, from flags, environment and file.
 package struct Startup {
-    package let configuration: BrokerConfiguration
+    package private(set) var configuration: BrokerConfiguration
     package let logs: Logs
     /// Sentences about values that have no effect, or not the one that was perhaps wanted.
     let warnings: [String]
@@ -25,17 +25,23 @@ package struct Startup {
     /// Ports on which the first listener takes connections too, if they are free.
     let sparePorts: [UInt16]
     let given: GivenSettings
+    let host: any NodeHost
+    private let place: QuorumPlace
+    /// Whether the data directory has no identity yet.
+    private let isNew: Bool
+    /// Whether the log has said that the node waits for a controller.
+    private var isWaiting = false
 
-    package init(_ sources: SettingSources) throws(Failure) {
+    package init(_ sources: SettingSources, on host: any NodeHost = PosixHost()) throws(Failure) {
+        self.host = host
         var given = try Self.given(sources)
         try Self.adoptLogins(&given)
         isJoining = !sources.join.isEmpty
         hasChosenNode = !given.namesNode && !sources.join.isEmpty
         let directory = Self.dataDirectory(of: given)
-        if try NodeIdentity.properties(in: directory) == nil {
-            FirstStart.adopt(&given, from: directory)
-        }
-        try NodeIdentity.complete(&given, directory: directory, joining: sources.join)
+        isNew = NodeIdentity.properties(in: directory, on: host) == nil
+        if isNew { FirstStart.adopt(&given, from: directory, on: host) }
+        try NodeIdentity.complete(&given, directory: directory, joining: sources.join, on: host)
         var configuration: BrokerConfiguration
         do {
             configuration = try BrokerConfiguration(
@@ -46,7 +52,7 @@ package struct Startup {
                 given.explained(error),
                 advice: error.advice ?? "docs/CONFIGURATION.md describes every setting.")
         }
-        logs = Logs(
+        logs = host.logs(
             level: Self.value("strom.log.level", given),
             format: LogFormat(rawValue: Self.value("strom.log.format", given).lowercased()) ?? .text
         )
@@ -59,17 +65,35 @@ package struct Startup {
         self.given = given
 
         newClusterID = NodeIdentity.clusterID(of: configuration.quorum)
-        let place = QuorumPlace(configuration)
+        place = QuorumPlace(configuration)
         configuration.quorum.bootstrapServers = place.others
         formsQuorum = place.isFirst
-        if try NodeIdentity.properties(in: directory) == nil {
-            try Self.checkControllers(of: configuration)
-            if configuration.clusterID == nil {
-                configuration.clusterID = QuorumPlace.clusterID(
-                    of: configuration, at: place, logs.log("broker"))
-            }
-        }
+        if isNew { try Self.checkControllers(of: configuration) }
         self.configuration = configuration
+    }
+
+    /// Has a new node ask once for the id of its cluster.
+    ///
+    /// A node that may form a cluster goes on without an answer, because the others may be new too. All others
+    /// need a controller in any case.
+    ///
+    /// - Returns: whether the data directories may be opened; if not, the caller tries again in a moment.
+    package mutating func findCluster() -> Bool {
+        guard isNew, configuration.clusterID == nil else { return true }
+        let addresses = place.informants(configuration)
+        for address in addresses {
+            let id = QuorumPlace.clusterID(at: address, configuration.quorumAccess, host)
+            configuration.clusterID = id
+            if id != nil { return true }
+        }
+        if addresses.isEmpty || place.isServer { return true }
+        if !isWaiting {
+            logs.log("broker").info(
+                "waiting for a controller, to learn the cluster's id",
+                ["controllers": addresses.map(\.description).joined(separator: ",")])
+        }
+        isWaiting = true
+        return false
     }
 
     /// The sentence, beginning with the place where the setting was given.

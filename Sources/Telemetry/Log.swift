@@ -63,19 +63,27 @@ package struct Log: Sendable {
 package struct Logs: Sendable {
     /// The levels, which may be changed.
     package let levels: LogLevels
-    private let format: LogFormat
+    private let write: @Sendable (LogLine) -> Void
 
     /// `level` is a value of `strom.log.level`.
     package init(level: String = "info", format: LogFormat = .text) {
+        self.init(level: level) { line in
+            // Nobody could be told that telling failed.
+            try? StandardStream.error.write(line.rendered(as: format))
+        }
+    }
+
+    /// Passes the lines to `write`, and not to standard error.
+    package init(level: String, write: @escaping @Sendable (LogLine) -> Void) {
         levels = LogLevels(level)
-        self.format = format
+        self.write = write
     }
 
     /// A log for a part of the broker, such as `cluster`.
     package func log(_ part: String) -> Log {
         levels.add(part)
         let logger = Logger(label: part) { label in
-            LineLogHandler(part: label, levels: levels, format: format)
+            LineLogHandler(part: label, levels: levels, write: write)
         }
         return Log(logger, by: self)
     }
@@ -92,11 +100,11 @@ package enum LogFormat: String, Sendable, CaseIterable {
     case json
 }
 
-/// Writes each line to standard error.
+/// Makes a line of each event.
 private struct LineLogHandler: LogHandler {
     let part: String
     let levels: LogLevels
-    let format: LogFormat
+    let write: @Sendable (LogLine) -> Void
     var metadata: Logger.Metadata = [:]
 
     /// swift-log sets it on copies only, of which this broker makes none.
@@ -116,8 +124,7 @@ private struct LineLogHandler: LogHandler {
         let line = LogLine(
             time: .now(), level: event.level.rawValue, part: part, message: "\(event.message)",
             fields: fields)
-        // Nobody could be told that telling failed.
-        try? StandardStream.error.write(line.rendered(as: format))
+        write(line)
     }
 }
 

@@ -120,7 +120,7 @@ import Testing
         let world = try World()
         #expect(world.ask("/readyz") == (200, "ok\n"))
         #expect(world.ask("/insyncz") == (200, "ok\n"))
-        world.broker.leave()
+        _ = Leaving(world.broker)
         #expect(world.ask("/readyz").status == 503)
         #expect(world.ask("/insyncz").status == 503)
         #expect(world.ask("/healthz").status == 200)

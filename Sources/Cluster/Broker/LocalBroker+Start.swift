@@ -105,7 +105,7 @@ extension LocalBroker {
     ///
     /// Each start is a new life: a registration with a new incarnation, a new broker epoch, and two
     /// new leader epochs for each partition (log-format.md, *Epochs*). A broker that is the only voter
-    /// of its cluster leads its partitions on return; all others call ``join()``.
+    /// of its cluster leads its partitions on return; all others go through ``Joining``.
     ///
     /// With `threads`, logs are opened and synced by threads of the broker's own. Without, all
     /// happens on the caller's, and whoever runs the broker runs ``syncs`` too.

@@ -133,7 +133,8 @@ extension Serve {
             Signals.endAtNext()
             Signals.ignoreRequests()
             let sources = options.sources
-            let startup = try Startup(sources)
+            var startup = try Startup(sources)
+            while !startup.findCluster() { Thread.sleep(milliseconds: 200) }
             let broker = try Broker(startup)
             let signals = try Signals()
             broker.announce()

@@ -18,17 +18,13 @@ final class ClusterNode {
     /// What happens while the process is paused comes afterwards.
     var missed: [ClusterStage.Event]?
     /// How far the broker has joined the cluster.
-    var joining = Joining.seeking
+    var joining: Joining?
     /// When the machine starts again, if it is down.
     var restartsAt: Int64 = 0
     /// How many times longer than usual the disk takes.
     var slowdown = 1
     /// The disk has had no room since the process was started.
     var hasFullDisk = false
-
-    enum Joining {
-        case seeking, registering, done
-    }
 
     /// Prepares a machine; the settings name the voters, or only addresses.
     init(
@@ -90,11 +86,10 @@ final class ClusterNode {
             premises, configuration: configuration, random: random,
             now: stage.wallTime(at: index), threads: false)
         isNew = false
-        joining = broker.isServing ? .done : .seeking
         life = try ClusterLife(
             node: index, number: number, broker: broker, disk: disk, stage: stage,
             checkers: checkers)
-        if !broker.isServing { broker.seekQuorum() }
+        joining = broker.isServing ? nil : Joining(broker, isNew: false)
     }
 
     /// The id in `meta.properties`, which a node writes that has lost its vote.

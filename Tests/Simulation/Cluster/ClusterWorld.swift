@@ -113,25 +113,14 @@ package final class ClusterWorld: SeededWorld {
         guard life.broker.failure == nil else { return try endFailed(node, life) }
         life.broker.tick(now: life.now, wallTime: life.wallTime)
         do {
-            try join(node, life.broker)
+            let isDone = try node.joining?.advance(now: life.wallTime) { false }
+            if isDone == true { node.joining = nil }
         } catch {
             try hold(
                 "RF13", node.excuses(error),
                 "node \(node.index + 1) cannot join: \(error)")
         }
         try follow(node, life)
-    }
-
-    private func join(_ node: ClusterNode, _ broker: LocalBroker) throws {
-        switch node.joining {
-        case .seeking where broker.hasMetadata:
-            try broker.takeUpLife()
-            node.joining = .registering
-        case .registering where broker.isAccepted:
-            broker.serveClients(now: stage.wallTime(at: node.index))
-            node.joining = .done
-        default: break
-        }
     }
 
     // MARK: Events

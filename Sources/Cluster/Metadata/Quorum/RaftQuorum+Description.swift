@@ -29,18 +29,20 @@ extension RaftQuorum {
     /// Whether enough voters run for a majority, as far as this node knows.
     var canHaveMajority: Bool { state.withLock { $0.node.canHaveMajority } }
 
-    /// Has this node take part in no more elections; if it leads, waits until another one does.
+    /// Has this node take part in no more elections.
     ///
-    /// The successor may need its vote: the other voters refuse theirs until they have heard of the resignation.
-    func retire(within milliseconds: Int64) {
+    /// - Returns: whether it was the leader, and another voter can succeed it.
+    func retire() -> Bool {
         let wasLeader = state.withLock { $0.node.isLeader }
         step(.retire, mayWait: true)
-        guard wasLeader, hasOtherVoters else { return }
-        _ = wait(milliseconds) {
-            state.withLock { state in
-                !state.node.isLeader
-                    && (state.node.leadership.leader != nil || !state.node.canHaveMajority)
-            }
+        return wasLeader && hasOtherVoters
+    }
+
+    /// Whether another node leads after ``retire()``, or none can.
+    var hasHandedOver: Bool {
+        state.withLock { state in
+            !state.node.isLeader
+                && (state.node.leadership.leader != nil || !state.node.canHaveMajority)
         }
     }
 

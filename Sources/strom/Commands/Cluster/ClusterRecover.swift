@@ -33,7 +33,7 @@ struct ClusterRecover: ParsableCommand {
 
     func run() throws {
         let path = FileSystem.absolutePath(dataDir)
-        guard let nodeID = try NodeIdentity.properties(in: path)?.nodeID else {
+        guard let nodeID = NodeIdentity.properties(in: path)?.nodeID else {
             throw Failure(
                 "\(path) is not the data directory of a node",
                 advice: "Name the directory of log.dirs, which has the file meta.properties.")

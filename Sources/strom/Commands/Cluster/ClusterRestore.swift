@@ -66,7 +66,7 @@ struct ClusterRestore: ParsableCommand {
         serve.configFile = options.store.config
         serve.overrides = options.store.overrides
         let path = FileSystem.absolutePath(try Startup.dataDirectory(serve.sources))
-        guard try NodeIdentity.properties(in: path) == nil else {
+        guard NodeIdentity.properties(in: path) == nil else {
             throw Failure(
                 "the data directory \(path) belongs to a cluster",
                 advice: "Name an empty directory with --data-dir.")
