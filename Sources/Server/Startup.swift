@@ -118,12 +118,21 @@ package struct Startup {
         dataDirectory(of: try given(sources))
     }
 
+    /// All data directories that the settings name; that with the metadata log may be there twice.
+    package static func dataDirectories(_ sources: SettingSources) throws(Failure) -> [String] {
+        let given = try given(sources)
+        return [dataDirectory(of: given)] + logDirectories(of: given)
+    }
+
+    private static func logDirectories(of given: GivenSettings) -> [String] {
+        listItems(value(given.values["log.dirs"] == nil ? "log.dir" : "log.dirs", given))
+    }
+
     /// The directory with the metadata log.
     private static func dataDirectory(of given: GivenSettings) -> String {
         let metadata = value("metadata.log.dir", given)
         guard metadata.isEmpty else { return metadata }
-        let key = given.values["log.dirs"] == nil ? "log.dir" : "log.dirs"
-        return listItems(value(key, given)).first ?? ""
+        return logDirectories(of: given).first ?? ""
     }
 
     private static func value(_ key: String, _ given: GivenSettings) -> String {

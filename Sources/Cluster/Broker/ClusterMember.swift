@@ -34,6 +34,7 @@ final class ClusterMember: Sendable {
     let identity: QuorumIdentity
     /// What others are told of this broker.
     let registration: Registration
+    let directoryEpochs: DirectoryEpochs
     /// What others are told of this controller; nil if the node is none.
     let controller: ControllerImage?
     private let clock: @Sendable () -> Instant
@@ -43,12 +44,16 @@ final class ClusterMember: Sendable {
     private let state: Monitor<State>
 
     init(
-        _ registration: Registration, controller: ControllerImage?, identity: QuorumIdentity,
+        _ registration: Registration, directoryEpochs: DirectoryEpochs,
+        controller: ControllerImage?, identity: QuorumIdentity,
         heartbeatMs: Int64, sessionMs: Int64,
         clock: @escaping @Sendable () -> Instant, notices: Notices,
         network: Premises.Network
     ) {
+        var registration = registration
+        registration.storedEpochs = directoryEpochs.found
         self.registration = registration
+        self.directoryEpochs = directoryEpochs
         self.controller = controller
         self.identity = identity
         self.clock = clock
@@ -194,7 +199,11 @@ final class ClusterMember: Sendable {
             guard let response = try? result.get(), response.errorCode == 0 else {
                 return fail(try? result.get().errorCode)
             }
-            change { life, now in life.registered(epoch: response.brokerEpoch, at: now) }
+            // The first heartbeat may unfence the broker.
+            quorum.decisions.add(mayWait: false) { [weak self] in
+                self?.directoryEpochs.store(response.brokerEpoch)
+                self?.change { life, now in life.registered(epoch: response.brokerEpoch, at: now) }
+            }
         }
     }
 
@@ -322,6 +331,12 @@ extension BrokerRegistrationRequest {
         incarnationId = registration.incarnation
         rack = registration.rack
         logDirs = registration.directories
+        storedEpochs = registration.storedEpochs.map { stored in
+            var entry = StoredEpochs()
+            entry.ids = stored.ids
+            entry.brokerEpoch = stored.brokerEpoch
+            return entry
+        }
         listeners = registration.endpoints.map { endpoint in
             var listener = Listeners()
             listener.name = endpoint.name

@@ -36,10 +36,13 @@ extension Premises {
             wasStoppedClean: wasStoppedClean)
     }
 
-    /// The ids of the directories that can have partitions, which the broker registers.
-    var registeredDirectories: [Uuid] {
-        (holdsPartitions ? [directoryID] : []) + otherDirectories.map(\.id)
+    /// The directories that can have partitions.
+    var partitionDirectories: [DirectoryPremises] {
+        (holdsPartitions ? [firstDirectory] : []) + otherDirectories
     }
+
+    /// The ids of the directories that can have partitions, which the broker registers.
+    var registeredDirectories: [Uuid] { partitionDirectories.map(\.id) }
 
     /// All directories that can be used, that with the metadata log first.
     func directories(notices: Notices) throws(Errno) -> [HostedDirectory] {

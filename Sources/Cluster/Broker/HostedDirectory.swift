@@ -12,6 +12,7 @@ final class HostedDirectory: Sendable {
     let files: OpenFiles
     let retired: RetiredDirectories
     let copies: MarkedCopies
+    let cutRecords: CutRecords
     /// What its checkpoints said when the broker was started.
     let known: Lock<KnownLogs>
     /// What the checkpoints on the disk hold; nil if that is not known.
@@ -36,6 +37,7 @@ final class HostedDirectory: Sendable {
         files = OpenFiles(on: premises.disk, limit: openFiles, smallTail: smallTail)
         retired = RetiredDirectories(on: premises.disk, notices: notices)
         copies = MarkedCopies(on: premises.disk, retired)
+        cutRecords = CutRecords(on: premises.disk)
         known = Lock(try KnownLogs(isClean: premises.wasStoppedClean, from: premises.disk))
         state = Lock(State(id: premises.id, formerIDs: premises.formerIDs))
     }

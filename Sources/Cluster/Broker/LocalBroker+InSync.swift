@@ -73,6 +73,15 @@ extension LocalBroker {
         sendInSyncRequest()
     }
 
+    /// Has the sets that are due proposed, in one request.
+    func requestInSync(_ replicas: [Replica]) {
+        guard !replicas.isEmpty else { return }
+        inSyncRequests.withLock { requests in
+            for replica in replicas { requests.waiting[ObjectIdentifier(replica)] = replica }
+        }
+        sendInSyncRequest()
+    }
+
     private func sendInSyncRequest() {
         let waiting = inSyncRequests.withLock { requests -> [Replica] in
             guard !requests.isUnderWay, !requests.waiting.isEmpty else { return [] }

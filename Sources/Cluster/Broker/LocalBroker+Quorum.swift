@@ -16,6 +16,7 @@ extension ClusterMember {
                 id: configuration.nodeID, incarnation: incarnation,
                 endpoints: premises.nodeEndpoints, rack: configuration.rack,
                 directories: premises.registeredDirectories),
+            directoryEpochs: DirectoryEpochs(premises.partitionDirectories),
             controller: configuration.roles.isController
                 ? ControllerImage(
                     id: configuration.nodeID, incarnation: incarnation,
@@ -145,6 +146,7 @@ extension LocalBroker: QuorumObserver {
         publisher.publish()
         member.note(metadataOffset: image.offset)
         admitFollowers()
+        answerController()
     }
 
     func quorumMakesWay(because reason: String) {

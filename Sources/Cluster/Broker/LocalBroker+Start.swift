@@ -231,13 +231,14 @@ extension LocalBroker {
         _ premises: Premises, _ incarnation: Uuid, now: Timestamp
     ) throws(ClusterError) {
         guard configuration.roles.isBroker else { return }
-        let registration = try controller.register(
-            Registration(
-                id: nodeID, incarnation: incarnation,
-                endpoints: isClustered ? premises.nodeEndpoints : premises.endpoints,
-                rack: configuration.rack, directories: premises.registeredDirectories),
-            now: now)
+        var own = Registration(
+            id: nodeID, incarnation: incarnation,
+            endpoints: isClustered ? premises.nodeEndpoints : premises.endpoints,
+            rack: configuration.rack, directories: premises.registeredDirectories)
+        own.storedEpochs = member.directoryEpochs.found
+        let registration = try controller.register(own, now: now)
         member.change { life, _ in life.resume(epoch: registration.value) }
+        storeEpochOnce()
     }
 
     /// Unfences the broker, if the node is one, and waits until that is in force.

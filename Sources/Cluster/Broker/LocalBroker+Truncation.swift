@@ -1,3 +1,4 @@
+import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry
@@ -5,14 +6,21 @@ import Telemetry
 /// Records that followers remove because their leader does not have them.
 extension LocalBroker {
     static var truncationChores: [Chore] {
-        [Chore { broker, _ in broker.truncateFollowers() }]
+        [
+            Chore { broker, _ in broker.truncateFollowers() },
+            Chore(everyMs: 1000) { broker, round in
+                for directory in broker.hosting.directories where directory.isOnline {
+                    directory.cutRecords.expire(now: round.trustedTime)
+                }
+            },
+        ]
     }
 
     /// Does the truncations that wait, all with one change of the checkpoints.
     ///
     /// The thread that writes checkpoints calls it, so that none of them is written meanwhile.
     func truncateFollowers() {
-        let truncations = hosting.fetchers.surroundings.takeTruncations()
+        let truncations = hosting.fetchers.surroundings.takeTruncations().filter { !refuse($0) }
         guard !truncations.isEmpty else { return }
         for each in truncations
         where each.replica.prepareTruncation(at: each.divergence, from: each.position) {
@@ -36,9 +44,52 @@ extension LocalBroker {
         }
     }
 
+    /// Refuses a truncation of committed records, and has the controller depose the leader.
+    ///
+    /// Below `strom.cluster.version` 1 nothing tells whether an unclean election has allowed it.
+    ///
+    /// - Returns: whether it is refused.
+    private func refuse(_ truncation: Truncation) -> Bool {
+        let replica = truncation.replica
+        guard image.clusterVersion >= 1,
+            let refusal = replica.refusal(of: truncation.divergence, from: truncation.position)
+        else { return false }
+        if hosting.undecided.withLock({ $0.note(refusal: refusal.report, of: refusal.leader) }) {
+            notices.log.error(
+                "a follower refuses to remove committed records that its leader does not have",
+                [
+                    "partition": "\(replica.partition)", "leader": "\(refusal.leader)",
+                    "from": "\(refusal.records.lowerBound)", "to": "\(refusal.records.upperBound)",
+                ])
+            answerController()
+        }
+        return true
+    }
+
+    /// Copies what a truncation removes: the high watermark that a start finds may be some seconds old.
+    private func keepCutRecords(of truncation: Truncation) {
+        let replica = truncation.replica
+        guard let directory = hosting.directory(of: replica),
+            let (view, start) = replica.records(
+                cutAt: truncation.divergence, from: truncation.position)
+        else { return }
+        let folder = directory.cutRecords.keep(
+            view, from: start, of: replica.partition, now: hosting.fetchers.surroundings.wallTime,
+            unless: { isStopping })
+        notices.log.info(
+            "a follower removes records that its leader does not have",
+            [
+                "partition": "\(replica.partition)", "from": "\(start)", "to": "\(view.endOffset)",
+                "copy": folder.map { "\(directory.path)/\($0)" } ?? "none",
+            ])
+    }
+
     /// - Returns: false if the disk has refused.
     private func truncate(_ truncation: Truncation) -> Bool {
         let replica = truncation.replica
+        keepCutRecords(of: truncation)
+        // The copy may have been broken off; the next start truncates.
+        guard !isStopping else { return false }
         do throws(LogError) {
             let lost = try replica.truncate(
                 at: truncation.divergence, from: truncation.position,

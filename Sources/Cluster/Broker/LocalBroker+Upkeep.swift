@@ -41,12 +41,14 @@ extension LocalBroker {
             + checkpointChores(configuration)
             + retentionChores(configuration) + removalChores + snapshotChores(configuration)
             + clusterNodesChores + directoryChores + tierChores(configuration)
+            + directoryEpochChores
     }
 
     fileprivate static func coordinationChores(_ configuration: BrokerConfiguration) -> [Chore] {
         groupChores(configuration) + transactionChores(configuration)
             + sessionChores(configuration) + tokenChores(configuration) + growthChores
             + inSyncChores(configuration) + leaderChores(configuration) + assignmentChores
+            + electionChores
     }
 
     /// Waits until there is something to do for a half of upkeep, or it is time to look.

@@ -57,6 +57,7 @@ package final class LocalBroker: Sendable {
     /// What the file ``ClusterNodes`` has; nil if that is not known.
     let storedNodes = Lock<ClusterNodes?>(nil)
     let inSyncRequests = Lock(InSyncRequests())
+    let awaitedElections = Lock(AwaitedElections())
     let mending = Lock(MendingCopies())
     /// What `strom mirror` has this broker copy, by the ids of the commands.
     let mirrors = Lock<[Uuid: MirrorJob]>([:])

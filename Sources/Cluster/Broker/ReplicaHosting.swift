@@ -23,6 +23,7 @@ final class ReplicaHosting: Sendable {
     let groups: GroupCoordinator
     let transactions: TransactionCoordinator
     let assignments = Lock(DirectoryAssignments())
+    let undecided = Lock(UndecidedPartitions())
     private let interruptedMoves = Lock<[(TopicPartition, HostedDirectory)]>([])
     /// The replicas whose logs are to be opened again.
     let interrupted = Lock<[Replica]>([])
@@ -173,6 +174,7 @@ final class ReplicaHosting: Sendable {
         if let first = replica.assume(partition, on: node, configuration) {
             fetchers.surroundings.truncate(first)
         }
+        undecided.withLock { $0.note(partition, as: PartitionKey(replica), on: node) }
         fetchers.follow(replica, partition)
     }
 
@@ -216,6 +218,7 @@ final class ReplicaHosting: Sendable {
         let directory = directory(of: replica)
         replicas.remove(replica)
         fetchers.forget(PartitionKey(replica))
+        undecided.withLock { $0.forget(PartitionKey(replica)) }
         let hadPast = replica.retire()
         directory?.count(-1)
         directory?.retired.retire(replica.partition, of: replica.topicID, hadPast: hadPast)

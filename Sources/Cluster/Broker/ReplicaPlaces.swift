@@ -105,10 +105,14 @@ final class ReplicaPlaces {
     }
 
     /// The id of the directory that the metadata names, and its number if it can be used.
+    ///
+    /// A directory that was missing and is back has the records, and not the one in which the replica began anew.
     private func assignment(of partition: PartitionImage, on node: Int32) -> (Uuid, Int?) {
         let id = partition.directory(on: node)
-        let known = directories.firstIndex { $0.takesPartitions && $0.isOnline && $0.isCalled(id) }
-        return (id, known)
+        let known = (partition.missingDirectories + [id]).lazy.compactMap { [directories] id in
+            directories.firstIndex { $0.takesPartitions && $0.isOnline && $0.isCalled(id) }
+        }
+        return (id, known.first)
     }
 
     /// The directory with the fewest replicas, as in Kafka.

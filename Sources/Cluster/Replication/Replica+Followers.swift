@@ -175,6 +175,8 @@ extension Replica.State {
         longestLagMs: Int64, now: Instant, _ eligible: Set<Int32>
     ) -> [Int32]? {
         let laggards = inSync.laggards(leaderEnd: endOffset, longestMs: longestLagMs, at: now)
+        // A follower that the controller refuses must not hold up the confirmation.
+        if mustConfirmInSync { return inSync.members.filter { !laggards.contains($0) } }
         let joining = inSync.followerIDs.filter { canJoin($0) && eligible.contains($0) }
         guard !laggards.isEmpty || !joining.isEmpty || isRecovering else { return nil }
         return inSync.members.filter { !laggards.contains($0) } + joining

@@ -16,6 +16,46 @@ extension Replica {
         case tiered(end: Offset, ProducerStates?)
     }
 
+    /// A truncation that would remove committed records, although no unclean election has given them up.
+    struct Refusal {
+        let leader: Int32
+        let records: Range<Offset>
+        let report: LogReport
+    }
+
+    /// Why the replica must not follow its leader; nil if it may.
+    ///
+    /// A topic with `unclean.leader.election.enable` has given up such records in advance.
+    func refusal(of divergence: Divergence, from position: FetchPosition) -> Refusal? {
+        let key = PartitionKey(self)
+        return state.withLock { state in
+            guard state.isStill(at: position), let log = state.log,
+                !state.configuration.uncleanLeaderElectionEnable,
+                case .following(let leader, _) = state.role
+            else { return nil }
+            let start = max(state.end(after: divergence), log.startOffset)
+            guard start < state.highWatermark else { return nil }
+            let epoch = log.epochs.epoch(at: state.highWatermark.advanced(by: -1)) ?? .none
+            guard epoch >= state.uncleanEpoch else { return nil }
+            return Refusal(
+                leader: leader, records: start..<state.highWatermark,
+                report: state.report(of: key, .refusing))
+        }
+    }
+
+    /// The records that a truncation removes from the end; nil for none.
+    ///
+    /// The view must be given up before the truncation, which would otherwise copy what it keeps.
+    func records(
+        cutAt divergence: Divergence, from position: FetchPosition
+    ) -> (view: LogView, start: Offset)? {
+        state.withLock { state in
+            guard state.isStill(at: position), let log = state.log else { return nil }
+            let start = max(state.end(after: divergence), log.startOffset)
+            return start < log.endOffset ? (log.view(), start) : nil
+        }
+    }
+
     /// Has the checkpoints promise no more than what is left after the truncation.
     ///
     /// They must be on the disk before ``truncate(at:from:now:)``.

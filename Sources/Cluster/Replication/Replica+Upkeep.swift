@@ -21,6 +21,8 @@ extension Replica {
             state.isShared = image.replicas.count > 1
             state.isRecovering = image.leaderRecoveryState == PartitionImage.isRecovering
             state.minInsyncReplicas = image.leastInSync(configuration.minInsyncReplicas)
+            state.unconfirmedEpoch = image.formerMembers.isEmpty ? nil : image.partitionEpoch
+            state.uncleanEpoch = image.uncleanEpoch
             let isNewEpoch = image.leaderEpoch > state.leaderEpoch
             state.inSync.assume(
                 image.isr, partitionEpoch: image.partitionEpoch, replicas: image.replicas,

@@ -15,6 +15,7 @@ import Syscalls
 /// - `Replica+Leading`: appends of producers and coordinators, the high watermark
 /// - `Replica+Followers`: what the leader knows of them, the in-sync set
 /// - `Replica+Following`: what a follower fetches
+/// - `Replica+Elections`: what the controller needs to know before it chooses a leader
 /// - `Replica+Truncation`: what a follower removes
 /// - `Replica+Reading`, `Replica+Lookup`: fetches; offsets by time and by epoch
 /// - `Replica+Waiting`: who is told of an advance
@@ -60,6 +61,10 @@ package final class Replica: Sendable {
         var minInsyncReplicas = 1
         /// Whether the leader was elected from outside the in-sync set, and the controller waits to hear that it leads.
         var isRecovering = false
+        /// The partition epoch in which there are former members: nothing is committed without them.
+        var unconfirmedEpoch: Int32?
+        /// The epoch of the partition's last unclean election.
+        var uncleanEpoch = LeaderEpoch.none
         /// Whether a member of the in-sync set has fetched in this epoch since the log went out of service.
         var hasSuccessor = false
         /// Whether other brokers have copies, so that what is not committed may be truncated.
@@ -285,6 +290,7 @@ extension Replica.State {
     /// - Returns: the loops to tell, if it moved.
     mutating func advance() -> [LoopWatch] {
         guard isLeading, inSync.members.count >= minInsyncReplicas else { return [] }
+        guard unconfirmedEpoch == nil else { return [] }
         let end = inSync.replicatedEnd(own: acknowledgedEnd)
         guard end > highWatermark else { return [] }
         highWatermark = end

@@ -12,6 +12,7 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
     package var brokerId: Int32 = 0
     package var brokerEpoch: Int64 = -1
     package var directories: [Directories] = []
+    package var logs: [Logs] = []
 
     package init() {}
 
@@ -19,14 +20,25 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
         brokerId = reader.int32()
         brokerEpoch = reader.int64()
         directories = reader.structs(true, version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10020: logs = reader.structs(true, version)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.int32(brokerId)
         writer.int64(brokerEpoch)
         writer.structs(directories, true, version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !logs.isEmpty {
+            writer.begin(10020, &tags)
+            writer.structs(logs, true, version)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `directories` holds.
@@ -83,6 +95,38 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
                     writer.noTags(true)
                 }
             }
+        }
+    }
+
+    /// What one of `logs` holds.
+    package struct Logs: Fields {
+        package var topicId: Uuid = .zero
+        package var partitionIndex: Int32 = 0
+        package var leaderEpoch: Int32 = 0
+        package var condition: Int8 = 0
+        package var lastEpoch: Int32 = 0
+        package var endOffset: Int64 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            topicId = reader.uuid()
+            partitionIndex = reader.int32()
+            leaderEpoch = reader.int32()
+            condition = reader.int8()
+            lastEpoch = reader.int32()
+            endOffset = reader.int64()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.uuid(topicId)
+            writer.int32(partitionIndex)
+            writer.int32(leaderEpoch)
+            writer.int8(condition)
+            writer.int32(lastEpoch)
+            writer.int64(endOffset)
+            writer.noTags(true)
         }
     }
 }

@@ -21,6 +21,7 @@ package struct BrokerRegistrationRequest: RequestMessage {
     package var logDirs: [Uuid] = []
     /// In versions 3+.
     package var previousBrokerEpoch: Int64 = -1
+    package var storedEpochs: [StoredEpochs] = []
 
     package init() {}
 
@@ -40,7 +41,13 @@ package struct BrokerRegistrationRequest: RequestMessage {
         if version >= 3 {
             previousBrokerEpoch = reader.int64()
         }
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10020: storedEpochs = reader.structs(true, version)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -59,7 +66,12 @@ package struct BrokerRegistrationRequest: RequestMessage {
         if version >= 3 {
             writer.int64(previousBrokerEpoch)
         }
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !storedEpochs.isEmpty {
+            writer.begin(10020, &tags)
+            writer.structs(storedEpochs, true, version)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `listeners` holds.
@@ -107,6 +119,26 @@ package struct BrokerRegistrationRequest: RequestMessage {
             writer.string(name, true)
             writer.int16(minSupportedVersion)
             writer.int16(maxSupportedVersion)
+            writer.noTags(true)
+        }
+    }
+
+    /// What one of `storedEpochs` holds.
+    package struct StoredEpochs: Fields {
+        package var ids: [Uuid] = []
+        package var brokerEpoch: Int64 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            ids = reader.uuids(true)
+            brokerEpoch = reader.int64()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.uuids(ids, true)
+            writer.int64(brokerEpoch)
             writer.noTags(true)
         }
     }

@@ -152,6 +152,23 @@ import Testing
         #expect(try world.broker.values(in: world.broker.replica("t", away)) == ["kept"])
     }
 
+    @Test func `a directory that was left out for one start leads again`() throws {
+        let world = try World()
+        try world.broker.create("t", partitions: 2)
+        world.tick(2)
+        let away = try #require(world.paths(of: "t").first { $0.value == "/second" }?.key)
+        try world.broker.append(["kept"], to: world.broker.replica("t", away))
+        world.broker.settle()
+        for others in [[], [World.premises(world.second, clean: true)]] {
+            _ = world.broker.broker.stop()
+            world.broker.others = others
+            try world.broker.begin(clean: true)
+            world.tick(4)
+        }
+        #expect(world.broker.broker.image.topics["t"]?.partitions[Int(away)].leader == 1)
+        #expect(try world.broker.values(in: world.broker.replica("t", away)) == ["kept"])
+    }
+
     @Test func `records that are gone with their directory are not replaced in silence`() throws {
         let world = try World()
         try world.broker.create("t", partitions: 2)

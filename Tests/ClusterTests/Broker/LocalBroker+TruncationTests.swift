@@ -9,18 +9,37 @@ import Testing
 @Suite struct LocalBroker_TruncationTests {
     /// Has the replica follow broker 2 in an epoch, and begin again at an offset.
     private func restart(
-        _ world: BrokerWorld, at offset: Int64, in epoch: Int32,
+        _ world: BrokerWorld, at offset: Int64, in epoch: Int32, unclean: LeaderEpoch = .none,
         done: @escaping @Sendable () -> Void
     ) throws {
         let (replica, epoch) = (try world.replica("t"), LeaderEpoch(rawValue: epoch))
         let image = PartitionImage(
             replicas: [1, 2], isr: [2], leader: 2, leaderEpoch: epoch,
-            partitionEpoch: epoch.rawValue, directories: [])
+            partitionEpoch: epoch.rawValue, directories: [], uncleanEpoch: unclean)
         replica.assume(image, on: 1, replica.configuration)
         world.broker.hosting.fetchers.surroundings.truncate(
             Truncation(
                 replica: replica, divergence: .tiered(end: Offset(rawValue: offset), nil),
                 position: try #require(replica.fetchPosition(in: epoch)), done: done))
+    }
+
+    @Test func `committed records are cut only after an unclean election, and are kept aside`()
+        throws
+    {
+        let world = try BrokerWorld()
+        try world.create("t")
+        let replica = try world.replica("t")
+        for value in ["a", "b", "c"] { try world.append([value], to: replica) }
+        world.settle()
+        // That election came before the records.
+        try restart(world, at: 1, in: 5, unclean: replica.leaderEpoch) {}
+        world.broker.truncateFollowers()
+        #expect(replica.status.endOffset.rawValue == 3)
+        #expect(world.broker.hosting.undecided.withLock { $0.refusals.values.map(\.leader) } == [2])
+        try restart(world, at: 1, in: 7, unclean: LeaderEpoch(rawValue: 6)) {}
+        world.broker.truncateFollowers()
+        #expect(replica.status.endOffset.rawValue == 1)
+        #expect(world.disk.files.keys.contains { $0.hasPrefix("t-0.cut-") })
     }
 
     @Test func `ST4: only the newest truncation waits for room, and is done when it has got some`()

@@ -8,7 +8,7 @@ extension Controller {
     /// Notes in which directories a broker's replicas are.
     ///
     /// A replica in a directory that does not work is not in sync. One in ``Bytes/Uuid/lostDirectory`` has no
-    /// records any more.
+    /// records any more. The request may also report logs (``LogReport``).
     ///
     /// - Throws: ``ClusterError/staleBrokerEpoch`` for an earlier life of the broker, or an unknown one.
     package func assignReplicas(
@@ -20,7 +20,14 @@ extension Controller {
             }
             return .success(draft.assign(request))
         }
-        return Decision(value: try decision.value.get(), offset: decision.offset)
+        let response = try decision.value.get()
+        guard !request.logs.isEmpty else {
+            return Decision(value: response, offset: decision.offset)
+        }
+        let offset = try note(
+            request.logs.compactMap { LogReport($0) }, by: request.brokerId,
+            brokerEpoch: request.brokerEpoch, now: now)
+        return Decision(value: response, offset: offset)
     }
 
     /// Takes a broker's replicas in failed directories from the in-sync sets; others lead instead.
@@ -96,9 +103,17 @@ extension Draft {
         var old = before
         if directory == .lostDirectory {
             wanted = wanted.withoutRecords(of: broker)
+            if image.clusterVersion >= 1, before.candidates.contains(broker),
+                !image.hasDirectory(of: before, on: broker)
+            {
+                wanted.missingDirectories.append(before.directory(on: broker))
+            }
             old = wanted
         } else if !image.hasDirectory(of: wanted, on: broker) {
             wanted = wanted.withoutInSync(broker)
+        } else if before.missingDirectories.contains(directory) {
+            wanted = wanted.afterReturn(of: directory, on: broker)
+            old = wanted
         }
         do throws(ClusterError) {
             try change(

@@ -1,3 +1,4 @@
+import Bytes
 import KafkaProtocol
 package import LogEngine
 package import Syscalls
@@ -6,7 +7,7 @@ package import Syscalls
 package enum Election: Int8, Sendable {
     /// The first replica, if it is in sync.
     case preferred = 0
-    /// Anyone, where there is no leader: one in sync if possible, else one that may lack records.
+    /// Anyone, where there is no leader: one in sync if possible, else the best log, which may lack records.
     case unclean = 1
 }
 
@@ -18,10 +19,11 @@ extension Controller {
     package func elect(
         _ election: Election, in partitions: [TopicPartition]?, now: Timestamp
     ) throws(ClusterError) -> Decision<[(partition: TopicPartition, error: ClusterError?)]> {
-        try decide(now: now) { draft in
+        let logs = reportedLogs.withLock { $0 }
+        return try decide(now: now) { draft in
             let elections = draft.elections()
             let results = (partitions ?? draft.allPartitions).map { partition in
-                (partition: partition, error: draft.hold(election, elections, in: partition))
+                (partition: partition, error: draft.hold(election, elections, logs, in: partition))
             }
             return partitions == nil
                 ? results.filter { $0.error != .electionNotNeeded } : results
@@ -53,7 +55,8 @@ extension Draft {
     }
 
     fileprivate mutating func hold(
-        _ kind: Election, _ elections: (TopicImage) -> LeaderElection, in name: TopicPartition
+        _ kind: Election, _ elections: (TopicImage) -> LeaderElection, _ logs: ReportedLogs,
+        in name: TopicPartition
     ) -> ClusterError? {
         do throws(ClusterError) {
             let (topic, partition) = try find(name)
@@ -61,7 +64,12 @@ extension Draft {
             var election = elections(topic)
             election.prefersFirst = kind == .preferred
             election.allowsUnclean = { kind == .unclean }
-            let next = election.result(of: partition, from: partition)
+            let key = PartitionKey(topic: topic.id, partition: name.partition.rawValue)
+            let next =
+                kind == .unclean
+                ? election.requestedResult(
+                    in: partition, logs.election(of: key, partition, in: image))
+                : election.result(of: partition, from: partition)
             guard next != partition else {
                 throw kind == .preferred
                     ? .preferredLeaderNotAvailable : .eligibleLeadersNotAvailable
@@ -71,6 +79,22 @@ extension Draft {
         } catch {
             return error
         }
+    }
+}
+
+extension LeaderElection {
+    /// The next state of a partition in which an operator accepts a loss: the best log that is known leads.
+    fileprivate func requestedResult(
+        in partition: PartitionImage, _ logs: LogElection
+    ) -> PartitionImage {
+        var election = self
+        election.awaitsLogs = false
+        election.canLead = { canLead($0) && !logs.broken.contains($0) }
+        // The deposed leader is the operator's choice, also before it has reported.
+        guard !(partition.isDisputed && election.canLead(partition.disputedLeader)),
+            let winner = logs.winner(isOverdue: true, allowsUnclean: { true })
+        else { return election.result(of: partition, from: partition) }
+        return election.result(of: winner, in: partition)
     }
 }
 

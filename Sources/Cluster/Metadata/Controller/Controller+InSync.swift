@@ -67,7 +67,7 @@ extension Draft {
         var changed = before
         changed.isr = wanted.inSync.map(\.brokerId)
         changed.leaderRecoveryState = wanted.leaderRecoveryState
-        let next = elections(topic).result(of: changed, from: before)
+        let next = elections(topic).result(ofProposal: changed, from: before)
         do throws(ClusterError) {
             try change(index, of: topic, from: before, to: next)
         } catch {

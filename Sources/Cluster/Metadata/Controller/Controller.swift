@@ -18,6 +18,8 @@ package final class Controller: Sendable {
     let formatted: [MetadataRecord]
     /// When brokers were last heard of.
     let sessions = Lock(BrokerSessions())
+    /// What brokers have reported of the logs of partitions without a leader.
+    let reportedLogs = Lock(ReportedLogs())
 
     private struct State {
         /// The epoch of the metadata log in which this controller decides; nil if another one does.

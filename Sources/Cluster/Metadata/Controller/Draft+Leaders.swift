@@ -12,21 +12,36 @@ extension Draft {
     mutating func withdraw(_ broker: Int32, reserving reserved: Int = 0) -> Bool {
         changePartitions(elections(without: broker), reserving: reserved) { partition, election in
             guard partition.isr.contains(broker) || partition.leader == broker else { return nil }
-            return election.result(of: partition.withoutInSync(broker), from: partition)
+            return election.result(without: broker, in: partition)
         }
     }
 
     /// As ``withdraw(_:reserving:)`` for a broker that has started anew.
     ///
-    /// After a crash it may lack records of topics that do not wait for disks. If a directory is missing, the
-    /// broker says which replicas have lost their records (``Controller/assignReplicas(_:now:)``).
-    mutating func withdraw(restarted id: Int32, hasCrashed: Bool) -> Bool {
-        changePartitions(elections(without: id, hasCrashed: hasCrashed)) { partition, election in
+    /// It stays a candidate, whose log is compared with the others', unless its directory is a backup. After a crash
+    /// it may lack records of topics that do not wait for disks. If a directory is missing, the broker says which
+    /// replicas have lost their records (``Controller/assignReplicas(_:now:)``).
+    mutating func withdraw(restarted broker: Registration, hasCrashed: Bool) -> Bool {
+        let (id, backups) = (broker.id, BackupDirectories(of: broker, in: image))
+        return changePartitions(elections(without: id, hasCrashed: hasCrashed)) {
+            partition, election in
+            let isShared = partition.replicas.count > 1
+            if isShared, partition.replicas.contains(id), backups.hold(partition, on: id) {
+                let kept = partition.disqualifying(id)
+                guard kept != partition else { return nil }
+                let wanted = kept.candidates.isEmpty ? partition.withoutRecords(of: id) : kept
+                return election.result(of: wanted, from: wanted)
+            }
             guard
                 partition.isr.contains(id) || partition.leader == id
                     || partition.eligibleLeaderReplicas.contains(id)
             else { return nil }
-            return election.result(of: partition.withoutInSync(id), from: partition)
+            // A report could not tell that a log which does not wait for disks was closed in order.
+            guard isShared, election.keepsHistory, hasCrashed || election.waitsForDisks() else {
+                return election.result(without: id, in: partition)
+            }
+            let wanted = partition.afterRestart(of: id)
+            return election.result(of: wanted, from: wanted)
         }
     }
 
@@ -77,6 +92,9 @@ extension Draft {
         without absent: Int32? = nil, hasCrashed: Bool = false
     ) -> (TopicImage) -> LeaderElection {
         let (image, keepsEligibleLeaders) = (image, keepsEligibleLeaders)
+        let keepsHistory = image.clusterVersion >= 1
+        // Apache Kafka never waits for disks.
+        let isOfKafka = absent.flatMap { image.brokers[$0] }?.isOfKafka == true
         let configurations = TopicConfigurations(
             image, on: configuration.nodeID, given: configuration)
         return { topic in
@@ -90,11 +108,15 @@ extension Draft {
                 canLead: { $0 != absent && image.brokers[$0]?.isUsable == true },
                 hasDirectory: { image.hasDirectory(of: $1, on: $0) },
                 allowsUnclean: { configuration().uncleanLeaderElectionEnable })
+            election.keepsHistory = keepsHistory
+            election.waitsForDisks = { configuration().durability == .sync }
             if keepsEligibleLeaders {
                 election.leastInSync = { image.minInsyncReplicas(of: $0, configuration()) }
             }
             if hasCrashed {
-                election.hasDoubts = { $0 == absent && configuration().durability == .async }
+                election.hasDoubts = {
+                    $0 == absent && (isOfKafka || configuration().durability == .async)
+                }
             }
             return election
         }

@@ -1,10 +1,11 @@
 import Bytes
+import KafkaProtocol
 
 /// Finds what a change makes of a partition, as Kafka's controller does.
 ///
 /// A reassignment ends as soon as all replicas that stay are in sync. Whoever leads goes on if it can.
 /// Otherwise the first replica that has all records leads: one in sync, or an eligible one if none is in sync
-/// (KIP-966).
+/// (KIP-966). Where only former members are left, a ``LogElection`` decides.
 struct LeaderElection {
     /// Whether a broker takes part, and is not on its way out.
     var canLead: (Int32) -> Bool
@@ -19,6 +20,12 @@ struct LeaderElection {
     var leastInSync: ((PartitionImage) -> Int)?
     /// Whether a broker may have lost records since it was in sync.
     var hasDoubts: (Int32) -> Bool = { _ in false }
+    /// Whether the metadata keeps former members and unclean epochs (`strom.cluster.version` 1).
+    var keepsHistory = false
+    /// Whether an unclean election gives way to a ``LogElection`` among former members that run.
+    var awaitsLogs = true
+    /// Whether the topic acknowledges only what is on the disks.
+    var waitsForDisks: () -> Bool = { true }
 
     /// The next state of a partition that is to change from `before` to `wanted`.
     ///
@@ -33,16 +40,59 @@ struct LeaderElection {
                 next.eligibleLeaderReplicas.removeAll { $0 == leader }
             }
         } else if let leader = uncleanLeader(of: next) {
-            next.leader = leader
-            next.isr = [leader]
-            next.eligibleLeaderReplicas = []
-            next.leaderRecoveryState = PartitionImage.isRecovering
+            next = unclean(next, ledBy: leader)
         } else {
             next.leader = -1
         }
         next.lastKnownEligibleLeaders = lastLeader(of: next, from: before)
         // Without eligible leaders the last replica in sync stays so, since it alone has all records.
         if next.isr.isEmpty, leastInSync == nil { next.isr = before.isr }
+        next.formerMembers = next.formerMembers.filter { broker in
+            next.replicas.contains(broker) && !next.isr.contains(broker)
+        }
+        if next.hasLeader { (next.disputedLeader, next.missingDirectories) = (-1, []) }
+        return next
+    }
+
+    /// The next state of a partition whose leader proposes the in-sync set of `wanted`.
+    ///
+    /// The leader may commit without the former members from now on, unless the set is too small for that.
+    func result(ofProposal wanted: PartitionImage, from before: PartitionImage) -> PartitionImage {
+        var wanted = wanted
+        if Set(wanted.isr) == Set(before.isr) || wanted.isr.count >= leastInSync?(wanted) ?? 0 {
+            wanted.formerMembers = []
+        }
+        return result(of: wanted, from: before)
+    }
+
+    /// The next state of a partition from whose in-sync set the controller takes a broker that keeps its records.
+    func result(without broker: Int32, in partition: PartitionImage) -> PartitionImage {
+        let wanted = partition.withoutInSync(broker)
+        return result(of: keepsHistory ? wanted.remembering(broker) : wanted, from: partition)
+    }
+
+    /// The next state of a partition whose leader the logs have chosen.
+    func result(of winner: LogElection.Winner, in partition: PartitionImage) -> PartitionImage {
+        var wanted = partition
+        switch winner.standing {
+        case .complete, .unsynced:
+            wanted.formerMembers = partition.candidates
+            wanted.isr = [winner.broker]
+            if winner.standing == .unsynced { wanted.uncleanEpoch = partition.nextLeaderEpoch }
+        case .unclean: wanted = unclean(partition, ledBy: winner.broker)
+        }
+        return result(of: wanted, from: winner.standing == .unclean ? wanted : partition)
+    }
+
+    /// The partition under a leader that may lack committed records.
+    private func unclean(_ partition: PartitionImage, ledBy leader: Int32) -> PartitionImage {
+        var next = partition
+        next.leader = leader
+        next.isr = [leader]
+        next.eligibleLeaderReplicas = []
+        next.formerMembers = []
+        next.leaderRecoveryState = PartitionImage.isRecovering
+        if keepsHistory { next.uncleanEpoch = partition.nextLeaderEpoch }
         return next
     }
 
@@ -71,12 +121,18 @@ struct LeaderElection {
 
     /// A leader where no replica is known to have all records: the one that led last, or any if allowed.
     private func uncleanLeader(of partition: PartitionImage) -> Int32? {
-        if leastInSync != nil, partition.isr.isEmpty, partition.eligibleLeaderReplicas.isEmpty,
+        if leastInSync != nil, partition.candidates.isEmpty,
             let last = partition.lastKnownEligibleLeaders.only, mayLead(last, partition)
         {
             return last
         }
         guard allowsUnclean() else { return nil }
+        if partition.isDisputed, mayLead(partition.disputedLeader, partition) {
+            return partition.disputedLeader
+        }
+        if awaitsLogs, partition.formerMembers.contains(where: { mayLead($0, partition) }) {
+            return nil
+        }
         return partition.replicas.first { mayLead($0, partition) }
     }
 
@@ -91,29 +147,5 @@ struct LeaderElection {
             return next.lastKnownEligibleLeaders
         }
         return [before.leader]
-    }
-}
-
-extension PartitionImage {
-    /// ``leaderRecoveryState`` after an unclean election.
-    static let isRecovering: Int8 = 1
-
-    /// The same with one broker less in sync.
-    func withoutInSync(_ broker: Int32) -> PartitionImage {
-        var next = self
-        next.isr = isr.filter { $0 != broker }
-        return next
-    }
-
-    /// The same with a replica that has lost all its records.
-    ///
-    /// Without a leader to copy them from, it goes to the end: an unclean election takes the first.
-    func withoutRecords(of broker: Int32) -> PartitionImage {
-        var next = withoutInSync(broker)
-        next.eligibleLeaderReplicas.removeAll { $0 == broker }
-        next.lastKnownEligibleLeaders.removeAll { $0 == broker }
-        if leader == broker { next.leader = -1 }
-        guard !hasLeader || next.isr.isEmpty else { return next }
-        return next.held(by: replicas.filter { $0 != broker } + [broker])
     }
 }

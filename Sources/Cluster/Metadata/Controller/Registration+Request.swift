@@ -15,6 +15,9 @@ extension Registration {
                 SupportedFeature(
                     name: feature.name, feature.minSupportedVersion, feature.maxSupportedVersion)
             })
+        storedEpochs = request.storedEpochs.map {
+            StoredEpoch(ids: $0.ids, brokerEpoch: $0.brokerEpoch)
+        }
     }
 }
 

@@ -10,6 +10,8 @@ package struct Registration: Sendable {
     package let directories: [Uuid]
     /// The versions of the cluster's features that it can do.
     package let features: [SupportedFeature]
+    /// Of the directories that have stored one.
+    var storedEpochs: [StoredEpoch] = []
 
     package init(
         id: Int32, incarnation: Uuid, endpoints: [Endpoint], rack: String?, directories: [Uuid],

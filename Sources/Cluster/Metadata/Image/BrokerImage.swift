@@ -20,6 +20,9 @@ package struct BrokerImage: Sendable, Equatable {
     /// Whether it can lead, and gets new partitions.
     package var isUsable: Bool { !isFenced && !isInControlledShutdown }
 
+    /// Whether Apache Kafka runs there: it knows none of Strom's features.
+    var isOfKafka: Bool { !features.contains { $0.name.hasPrefix("strom.") } }
+
     /// The endpoint of a listener.
     package func endpoint(named name: String) -> Endpoint? {
         endpoints.first { $0.name == name }

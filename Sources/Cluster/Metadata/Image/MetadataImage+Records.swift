@@ -14,7 +14,7 @@ extension MetadataImage {
             try body(.featureLevel(.init(name: name, level: level)))
         }
         for broker in brokers.values.sorted(by: { $0.id < $1.id }) {
-            try body(.registerBroker(RegisterBrokerRecord(broker)))
+            try body(.registerBroker(withLastService(RegisterBrokerRecord(broker))))
         }
         for controller in controllers.values.sorted(by: { $0.id < $1.id }) {
             try body(.registerController(RegisterControllerRecord(controller)))
@@ -114,6 +114,10 @@ extension PartitionRecord {
         if !partition.lastKnownEligibleLeaders.isEmpty {
             lastKnownElr = partition.lastKnownEligibleLeaders
         }
+        formerMembers = partition.formerMembers
+        uncleanEpoch = partition.uncleanEpoch.rawValue
+        disputedLeader = partition.disputedLeader
+        missingDirs = partition.missingDirectories
         tierPointer = partition.tier?.bytes
     }
 }

@@ -47,6 +47,7 @@ extension MetadataImage {
 
     private mutating func replay(_ record: MetadataRecord) -> MetadataChange {
         if record.changesTopics { topicsVersion = offset.rawValue + 1 }
+        defer { noteService(after: record) }
         switch record {
         case .registerBroker(let record): return register(record)
         case .unregisterBroker(let record):
@@ -214,6 +215,9 @@ extension PartitionImage {
             leaderRecoveryState: record.leaderRecoveryState, directories: record.directories,
             eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? [],
             lastKnownEligibleLeaders: record.lastKnownElr ?? [],
+            formerMembers: record.formerMembers,
+            uncleanEpoch: LeaderEpoch(rawValue: record.uncleanEpoch),
+            disputedLeader: record.disputedLeader, missingDirectories: record.missingDirs,
             tier: record.tierPointer.flatMap { TierPointer($0) })
     }
 
@@ -233,6 +237,10 @@ extension PartitionImage {
         directories = record.directories ?? directories
         eligibleLeaderReplicas = record.eligibleLeaderReplicas ?? eligibleLeaderReplicas
         lastKnownEligibleLeaders = record.lastKnownElr ?? lastKnownEligibleLeaders
+        formerMembers = record.formerMembers ?? formerMembers
+        if record.uncleanEpoch >= 0 { uncleanEpoch = LeaderEpoch(rawValue: record.uncleanEpoch) }
+        if record.disputedLeader != Self.sameLeader { disputedLeader = record.disputedLeader }
+        missingDirectories = record.missingDirs ?? missingDirectories
         if let pointer = record.tierPointer { tier = TierPointer(pointer) }
         if record.leaderRecoveryState >= 0 { leaderRecoveryState = record.leaderRecoveryState }
         if record.leader != Self.sameLeader {

@@ -18,6 +18,8 @@ package struct MetadataImage: Sendable {
     /// The broker that decides about metadata; -1 for none.
     package internal(set) var controllerID: Int32 = -1
     package internal(set) var brokers: [Int32: BrokerImage] = [:]
+    /// The last incarnation of each broker that has served, as far as it is known.
+    var lastServices: [Int32: LastService] = [:]
     /// The nodes that can decide about metadata, as far as they have registered.
     package internal(set) var controllers: [Int32: ControllerImage] = [:]
     package internal(set) var topics = TopicTable()

@@ -1,5 +1,6 @@
 package import Bytes
 package import KafkaMessages
+internal import KafkaProtocol
 internal import LogEngine
 
 extension PartitionChangeRecord {
@@ -23,6 +24,10 @@ extension PartitionChangeRecord {
         if old.lastKnownEligibleLeaders != new.lastKnownEligibleLeaders {
             lastKnownElr = new.lastKnownEligibleLeaders
         }
+        if old.formerMembers != new.formerMembers { formerMembers = new.formerMembers }
+        if old.uncleanEpoch != new.uncleanEpoch { uncleanEpoch = new.uncleanEpoch.rawValue }
+        if old.disputedLeader != new.disputedLeader { disputedLeader = new.disputedLeader }
+        if old.missingDirectories != new.missingDirectories { missingDirs = new.missingDirectories }
         if old.tier != new.tier { tierPointer = new.tier?.bytes ?? [] }
         if old.leaderRecoveryState != new.leaderRecoveryState {
             leaderRecoveryState = new.leaderRecoveryState

@@ -38,6 +38,16 @@ package struct PartitionImage: Sendable, Equatable {
     package internal(set) var directories: [Uuid]
     package internal(set) var eligibleLeaderReplicas: [Int32] = []
     package internal(set) var lastKnownEligibleLeaders: [Int32] = []
+    /// Those that the controller has taken from ``isr``, and without which nothing was committed since.
+    ///
+    /// A leader commits nothing while there are any: it first confirms the smaller set, which empties the list.
+    package internal(set) var formerMembers: [Int32] = []
+    /// The last epoch whose leader may have lacked committed records when it was elected.
+    package internal(set) var uncleanEpoch = LeaderEpoch.none
+    /// The leader that was deposed because it lacks committed records of ``formerMembers``; -1 for none.
+    package internal(set) var disputedLeader: Int32 = -1
+    /// Data directories that went missing with all committed records, while nobody could take over.
+    package internal(set) var missingDirectories: [Uuid] = []
     /// What the object store holds of it; nil for nothing.
     package internal(set) var tier: TierPointer?
 

@@ -23,6 +23,10 @@ package struct PartitionChangeRecord: TypedMessage {
     /// In versions 2+.
     package var lastKnownElr: [Int32]? = nil
     package var tierPointer: [UInt8]? = nil
+    package var formerMembers: [Int32]? = nil
+    package var uncleanEpoch: Int32 = -1
+    package var disputedLeader: Int32 = -2
+    package var missingDirs: [Uuid]? = nil
 
     package init() {}
 
@@ -42,6 +46,10 @@ package struct PartitionChangeRecord: TypedMessage {
             case 7 where version >= 2: lastKnownElr = reader.optionalInt32s(true, nullable: true)
             case 8 where version >= 1: directories = reader.optionalUuids(true, nullable: true)
             case 10000: tierPointer = reader.optionalBytes(true, nullable: true)
+            case 10020: formerMembers = reader.optionalInt32s(true, nullable: true)
+            case 10021: uncleanEpoch = reader.int32()
+            case 10022: disputedLeader = reader.int32()
+            case 10023: missingDirs = reader.optionalUuids(true, nullable: true)
             default: break
             }
         }
@@ -99,6 +107,26 @@ package struct PartitionChangeRecord: TypedMessage {
         if tierPointer != nil {
             writer.begin(10000, &tags)
             writer.optionalBytes(tierPointer, true, nullable: true)
+            writer.end(&tags)
+        }
+        if formerMembers != nil {
+            writer.begin(10020, &tags)
+            writer.optionalInt32s(formerMembers, true, nullable: true)
+            writer.end(&tags)
+        }
+        if uncleanEpoch != -1 {
+            writer.begin(10021, &tags)
+            writer.int32(uncleanEpoch)
+            writer.end(&tags)
+        }
+        if disputedLeader != -2 {
+            writer.begin(10022, &tags)
+            writer.int32(disputedLeader)
+            writer.end(&tags)
+        }
+        if missingDirs != nil {
+            writer.begin(10023, &tags)
+            writer.optionalUuids(missingDirs, true, nullable: true)
             writer.end(&tags)
         }
     }

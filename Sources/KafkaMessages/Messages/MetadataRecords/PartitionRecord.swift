@@ -25,6 +25,10 @@ package struct PartitionRecord: TypedMessage {
     /// In versions 2+.
     package var lastKnownElr: [Int32]? = nil
     package var tierPointer: [UInt8]? = nil
+    package var formerMembers: [Int32] = []
+    package var uncleanEpoch: Int32 = -1
+    package var disputedLeader: Int32 = -1
+    package var missingDirs: [Uuid] = []
 
     package init() {}
 
@@ -48,6 +52,10 @@ package struct PartitionRecord: TypedMessage {
             case 1 where version >= 2: eligibleLeaderReplicas = reader.optionalInt32s(true, nullable: true)
             case 2 where version >= 2: lastKnownElr = reader.optionalInt32s(true, nullable: true)
             case 10000: tierPointer = reader.optionalBytes(true, nullable: true)
+            case 10020: formerMembers = reader.int32s(true)
+            case 10021: uncleanEpoch = reader.int32()
+            case 10022: disputedLeader = reader.int32()
+            case 10023: missingDirs = reader.uuids(true)
             default: break
             }
         }
@@ -85,6 +93,26 @@ package struct PartitionRecord: TypedMessage {
         if tierPointer != nil {
             writer.begin(10000, &tags)
             writer.optionalBytes(tierPointer, true, nullable: true)
+            writer.end(&tags)
+        }
+        if !formerMembers.isEmpty {
+            writer.begin(10020, &tags)
+            writer.int32s(formerMembers, true)
+            writer.end(&tags)
+        }
+        if uncleanEpoch != -1 {
+            writer.begin(10021, &tags)
+            writer.int32(uncleanEpoch)
+            writer.end(&tags)
+        }
+        if disputedLeader != -1 {
+            writer.begin(10022, &tags)
+            writer.int32(disputedLeader)
+            writer.end(&tags)
+        }
+        if !missingDirs.isEmpty {
+            writer.begin(10023, &tags)
+            writer.uuids(missingDirs, true)
             writer.end(&tags)
         }
     }

@@ -21,6 +21,8 @@ package struct RegisterBrokerRecord: TypedMessage {
     package var inControlledShutdown: Bool = false
     /// In versions 3+.
     package var logDirs: [Uuid] = []
+    package var servedEpoch: Int64 = -1
+    package var servedDirs: [Uuid] = []
 
     package init() {}
 
@@ -42,6 +44,8 @@ package struct RegisterBrokerRecord: TypedMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0 where version >= 3: logDirs = reader.uuids(true)
+            case 10020: servedEpoch = reader.int64()
+            case 10021: servedDirs = reader.uuids(true)
             default: break
             }
         }
@@ -65,6 +69,16 @@ package struct RegisterBrokerRecord: TypedMessage {
         if version >= 3, !logDirs.isEmpty {
             writer.begin(0, &tags)
             writer.uuids(logDirs, true)
+            writer.end(&tags)
+        }
+        if servedEpoch != -1 {
+            writer.begin(10020, &tags)
+            writer.int64(servedEpoch)
+            writer.end(&tags)
+        }
+        if !servedDirs.isEmpty {
+            writer.begin(10021, &tags)
+            writer.uuids(servedDirs, true)
             writer.end(&tags)
         }
     }

@@ -3,6 +3,6 @@ internal import ArgumentParser
 /// `strom storage`.
 struct Storage: ParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: "Prepare the data directory of a new broker.",
-        subcommands: [StorageFormat.self, StorageUuid.self])
+        abstract: "Prepare the data directory of a new or restored broker.",
+        subcommands: [StorageFormat.self, StorageRenew.self, StorageUuid.self])
 }

@@ -59,14 +59,31 @@ import Testing
             _ = try world.controller.createTopics([topic], now: world.now).value[0].result.get()
         }
         try world.register(world.registration(2))
-        #expect(try partition(world, "sync").eligibleLeaderReplicas == [2])
-        #expect(try partition(world, "async").eligibleLeaderReplicas == [])
         _ = try world.beat(3, wantsFence: true)
         _ = try world.beat(2)
+        try world.report("sync", by: 2, .synced)
+        try world.report("async", by: 2, .unsynced)
+        try world.awaitAnswers()
         #expect(world.leaders("sync") == [2])
         #expect(world.leaders("async") == [-1])
         _ = try world.beat(3)
         #expect(world.leaders("async") == [3])
+    }
+
+    @Test(arguments: [false, true])
+    func `below the feature level a crashed broker stays eligible, unless it is Apache Kafka`(
+        isKafka: Bool
+    ) throws {
+        let world = try MemberWorld(brokers: 1...3)
+        try world.setLevel(0)
+        let topic = NewTopic(
+            name: "t", assignments: [(0, [2, 3])], configs: [("min.insync.replicas", "2")])
+        _ = try world.controller.createTopics([topic], now: world.now).value[0].result.get()
+        let features = SupportedFeature.ofThisBuild.filter {
+            !isKafka || !$0.name.hasPrefix("strom.")
+        }
+        try world.register(world.registration(2, features: features))
+        #expect(try partition(world, "t").eligibleLeaderReplicas == (isKafka ? [] : [2]))
     }
 
     @Test func `partitions go back to their preferred leaders where these are in sync`() throws {
@@ -93,6 +110,7 @@ import Testing
         let world = try MemberWorld(brokers: 1...3)
         try world.create("t", on: [[2, 3]])
         _ = try world.beat(3, wantsFence: true)
+        try world.confirm()
         _ = try world.beat(2, wantsFence: true)
         _ = try world.beat(3)
         #expect(world.leaders("t") == [-1])

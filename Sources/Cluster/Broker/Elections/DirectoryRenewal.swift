@@ -1,0 +1,35 @@
+package import Bytes
+package import LogEngine
+package import Syscalls
+
+/// Tells a cluster that a data directory was restored from a backup, and has forgotten what it had promised.
+///
+/// It works on the directory of a node that does not run.
+package enum DirectoryRenewal {
+    /// Renews a directory; it is durable on return, and can be done again after a crash in the middle.
+    ///
+    /// No replica in it is a candidate at the next start, and each follows its leader whatever it has to remove.
+    /// A node that votes with others loses its vote. The only voter keeps its id, which the quorum knows it by.
+    ///
+    /// - Returns: whether the directory has got the new id.
+    package static func renew(
+        _ properties: MetaProperties, on disk: any Disk, as id: Uuid
+    ) throws(Errno) -> Bool {
+        try DirectoryEpochs.store(StoredEpoch.renewed, on: disk)
+        try disk.remove(OffsetCheckpoint.Name.highWatermark.rawValue)
+        try disk.syncDirectory("")
+        let metadata = MetadataLog.directory
+        if try disk.list("").contains(where: { $0.name == metadata }) {
+            let nodes = try ClusterNodes.load(from: disk)
+            guard !nodes.addresses.isEmpty, !nodes.isOnlyVoter else { return false }
+            try disk.remove("\(metadata)/\(QuorumState.fileName)")
+            try disk.syncDirectory(metadata)
+        }
+        var renewed = properties
+        renewed.formerIDs.append(properties.directoryID)
+        renewed.directoryID = id
+        try CheckpointFile.replace(
+            MetaProperties.fileName, with: Array(renewed.text.utf8), on: disk)
+        return true
+    }
+}

@@ -1,0 +1,76 @@
+import Bytes
+import KafkaProtocol
+import Syscalls
+
+/// The partitions about which the controller waits for a word of this broker.
+struct UndecidedPartitions: Sendable {
+    /// Those without a leader: the controller needs their logs.
+    private(set) var leaderless: Set<PartitionKey> = []
+    /// Those that this broker leads, and that have former members: it confirms their in-sync sets.
+    private(set) var unconfirmed: Set<PartitionKey> = []
+    /// Those whose leader asks for the removal of committed records.
+    private(set) var refusals: [PartitionKey: (leader: Int32, report: LogReport)] = [:]
+    private var hasNewUnconfirmed = false
+    /// When the reports are repeated, for a controller that has not got them; nil for at once.
+    private var nextReport: Instant?
+    private var isReporting = false
+
+    private static let repetitionMs: Int64 = 500
+
+    /// Follows a partition of a new image.
+    mutating func note(_ partition: PartitionImage, as key: PartitionKey, on node: Int32) {
+        if !partition.hasLeader, partition.replicas.count > 1 {
+            leaderless.insert(key)
+            nextReport = nil
+        } else if !leaderless.isEmpty {
+            leaderless.remove(key)
+        }
+        if partition.leader == node, !partition.formerMembers.isEmpty {
+            unconfirmed.insert(key)
+            hasNewUnconfirmed = true
+        } else if !unconfirmed.isEmpty {
+            unconfirmed.remove(key)
+        }
+        if !refusals.isEmpty, refusals[key]?.report.leaderEpoch != partition.leaderEpoch {
+            refusals[key] = nil
+        }
+    }
+
+    /// Forgets a partition that this broker holds no more.
+    mutating func forget(_ key: PartitionKey) {
+        leaderless.remove(key)
+        unconfirmed.remove(key)
+        refusals[key] = nil
+    }
+
+    /// The partitions whose sets are to be confirmed: all of them if one is new, or `again`.
+    mutating func takeUnconfirmed(again: Bool) -> Set<PartitionKey> {
+        defer { hasNewUnconfirmed = false }
+        return again || hasNewUnconfirmed ? unconfirmed : []
+    }
+
+    // MARK: Reports
+
+    /// Notes that a replica refuses a truncation.
+    ///
+    /// - Returns: whether this is news.
+    mutating func note(refusal: LogReport, of leader: Int32) -> Bool {
+        guard refusals[refusal.partition]?.report != refusal else { return false }
+        refusals[refusal.partition] = (leader, refusal)
+        nextReport = nil
+        return true
+    }
+
+    /// Whether there is anything to report.
+    var hasReports: Bool { !leaderless.isEmpty || !refusals.isEmpty }
+
+    /// Begins a request if one is due; one is under way at a time.
+    mutating func beginReport(at now: Instant) -> Bool {
+        guard hasReports, !isReporting, nextReport ?? now <= now else { return false }
+        nextReport = now.advanced(byMilliseconds: Self.repetitionMs)
+        isReporting = true
+        return true
+    }
+
+    mutating func endReport() { isReporting = false }
+}

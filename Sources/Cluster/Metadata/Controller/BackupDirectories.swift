@@ -1,0 +1,41 @@
+import Bytes
+
+/// The broker epoch that a data directory had stored when its broker started.
+struct StoredEpoch: Sendable, Equatable {
+    /// The directory's id, and those that it had before.
+    let ids: [Uuid]
+    let brokerEpoch: Int64
+
+    /// What `strom storage renew` stores: older than any incarnation.
+    static let renewed: Int64 = -1
+}
+
+/// The data directories of a broker that are older than its last service, and so may lack committed records.
+struct BackupDirectories {
+    private let ids: Set<Uuid>
+    /// Whether the broker has no other directory.
+    private let areAll: Bool
+
+    /// Judges the directories of a broker that has just registered.
+    ///
+    /// One that was absent during the last service has missed nothing that it acknowledged.
+    init(of broker: Registration, in image: MetadataImage) {
+        let service = image.lastServices[broker.id]
+        // This incarnation may have served already, and registers again.
+        let hasServed = service != nil && service?.epoch == image.brokers[broker.id]?.epoch
+        let backups = broker.storedEpochs.filter { stored in
+            guard !hasServed else { return false }
+            guard stored.brokerEpoch != StoredEpoch.renewed else { return true }
+            guard let service else { return false }
+            return stored.brokerEpoch < service.epoch
+                && stored.ids.contains(where: service.directories.contains)
+        }
+        ids = Set(backups.flatMap(\.ids))
+        areAll = !ids.isEmpty && broker.directories.allSatisfy(ids.contains)
+    }
+
+    /// Whether the broker's replica of a partition is in one of them.
+    func hold(_ partition: PartitionImage, on broker: Int32) -> Bool {
+        areAll || ids.contains(partition.directory(on: broker))
+    }
+}

@@ -1,0 +1,60 @@
+import Bytes
+import KafkaMessages
+import KafkaProtocol
+
+/// What a broker tells the controller of a replica's log, so that the controller can choose a leader.
+struct LogReport: Sendable, Equatable {
+    /// By the numbers of the protocol.
+    enum Condition: Int8 {
+        /// All that the replica has acknowledged was on its disk.
+        case synced = 0
+        /// It acknowledges from the page cache, which a crash may have lost.
+        case unsynced = 1
+        /// The log is damaged, or its directory does not work.
+        case outOfService = 2
+        /// It has committed records that the leader lacks, and refuses to remove them.
+        case refusing = 3
+    }
+
+    let partition: PartitionKey
+    /// The epoch in which the log is so: one without a leader, unless the replica refuses.
+    let leaderEpoch: LeaderEpoch
+    let condition: Condition
+    /// The epoch of the last batch; none in a log without batches.
+    let lastEpoch: LeaderEpoch
+    let endOffset: Offset
+
+    /// Whether this log is the better one to lead: by the epoch of its last batch, then by its length.
+    ///
+    /// A log that retention has emptied has only its length.
+    func isAhead(of other: LogReport) -> Bool {
+        guard lastEpoch != other.lastEpoch, lastEpoch != .none, other.lastEpoch != .none else {
+            return endOffset > other.endOffset
+        }
+        return lastEpoch > other.lastEpoch
+    }
+}
+
+extension LogReport {
+    /// Reads a report; nil if its condition is not known to this build.
+    init?(_ log: AssignReplicasToDirsRequest.Logs) {
+        guard let condition = Condition(rawValue: log.condition) else { return nil }
+        self.init(
+            partition: PartitionKey(topic: log.topicId, partition: log.partitionIndex),
+            leaderEpoch: LeaderEpoch(rawValue: log.leaderEpoch), condition: condition,
+            lastEpoch: LeaderEpoch(rawValue: log.lastEpoch),
+            endOffset: Offset(rawValue: log.endOffset))
+    }
+}
+
+extension AssignReplicasToDirsRequest.Logs {
+    init(_ report: LogReport) {
+        self.init()
+        topicId = report.partition.topic
+        partitionIndex = report.partition.partition
+        leaderEpoch = report.leaderEpoch.rawValue
+        condition = report.condition.rawValue
+        lastEpoch = report.lastEpoch.rawValue
+        endOffset = report.endOffset.rawValue
+    }
+}

@@ -1,0 +1,84 @@
+import Bytes
+import KafkaProtocol
+
+// Which replicas of a partition count as having all committed records, and what takes that from one.
+
+extension PartitionImage {
+    /// ``leaderRecoveryState`` after an unclean election.
+    static let isRecovering: Int8 = 1
+
+    /// The epoch of the next leader.
+    var nextLeaderEpoch: LeaderEpoch { LeaderEpoch(rawValue: leaderEpoch.rawValue + 1) }
+
+    /// The replicas without which nothing was committed, the preferred leader first.
+    var candidates: [Int32] {
+        replicas.filter { broker in
+            isr.contains(broker) || eligibleLeaderReplicas.contains(broker)
+                || formerMembers.contains(broker)
+        }
+    }
+
+    /// Whether an operator must choose between the logs of ``disputedLeader`` and of ``formerMembers``.
+    var isDisputed: Bool { disputedLeader >= 0 }
+
+    /// The same with one broker less in sync.
+    func withoutInSync(_ broker: Int32) -> PartitionImage {
+        var next = self
+        next.isr = isr.filter { $0 != broker }
+        return next
+    }
+
+    /// The same with a broker among the former members; the only replica needs no such note.
+    func remembering(_ broker: Int32) -> PartitionImage {
+        guard replicas.count > 1, !formerMembers.contains(broker) else { return self }
+        var next = self
+        next.formerMembers.append(broker)
+        return next
+    }
+
+    /// The same with a candidate that has started anew, and leads only after its log was compared.
+    func afterRestart(of broker: Int32) -> PartitionImage {
+        var next = withoutInSync(broker).remembering(broker)
+        next.eligibleLeaderReplicas.removeAll { $0 == broker }
+        return next
+    }
+
+    /// The same with a replica that lacks committed records, and leads only after an unclean election.
+    func disqualifying(_ broker: Int32) -> PartitionImage {
+        var next = withoutInSync(broker)
+        next.eligibleLeaderReplicas.removeAll { $0 == broker }
+        next.lastKnownEligibleLeaders.removeAll { $0 == broker }
+        next.formerMembers.removeAll { $0 == broker }
+        if leader == broker { next.leader = -1 }
+        if disputedLeader == broker { next.disputedLeader = -1 }
+        return next
+    }
+
+    /// The same with a replica that has lost all its records.
+    ///
+    /// Without a leader to copy them from, it goes to the end: an unclean election takes the first.
+    func withoutRecords(of broker: Int32) -> PartitionImage {
+        let next = disqualifying(broker)
+        guard !hasLeader || next.isr.isEmpty else { return next }
+        return next.held(by: replicas.filter { $0 != broker } + [broker])
+    }
+
+    /// The same with a candidate whose directory was missing, and is back.
+    func afterReturn(of directory: Uuid, on broker: Int32) -> PartitionImage {
+        var next = remembering(broker)
+        if replicas.count == 1 { next.isr = [broker] }
+        next.missingDirectories.removeAll { $0 == directory }
+        return next
+    }
+
+    /// The same after a follower has refused to remove committed records that the leader lacks.
+    ///
+    /// Nobody leads, so that no more records are acknowledged on either side.
+    func afterRefusal(by follower: Int32) -> PartitionImage {
+        guard hasLeader else { return remembering(follower) }
+        var next = self
+        (next.disputedLeader, next.leader, next.leaderRecoveryState) = (leader, -1, 0)
+        (next.isr, next.eligibleLeaderReplicas, next.formerMembers) = ([], [], [follower])
+        return next
+    }
+}

@@ -1,0 +1,46 @@
+import Bytes
+import KafkaMessages
+
+/// The last incarnation of a broker that the controller has unfenced.
+///
+/// Each of its data directories stored its epoch before that, so one with an older epoch is a backup.
+struct LastService: Sendable, Equatable {
+    let epoch: Int64
+    let directories: [Uuid]
+}
+
+extension MetadataImage {
+    /// Follows a record that was just replayed.
+    mutating func noteService(after record: MetadataRecord) {
+        switch record {
+        case .registerBroker(let record):
+            if record.servedEpoch >= 0 {
+                lastServices[record.brokerId] = LastService(
+                    epoch: record.servedEpoch, directories: record.servedDirs)
+            }
+            noteService(of: record.brokerId)
+        case .unfenceBroker(let record): noteService(of: record.id)
+        case .brokerRegistrationChange(let record): noteService(of: record.brokerId)
+        case .unregisterBroker(let record): lastServices[record.brokerId] = nil
+        default: break
+        }
+    }
+
+    private mutating func noteService(of id: Int32) {
+        guard let broker = brokers[id], !broker.isFenced else { return }
+        // Older builds and Apache Kafka store no epochs.
+        let storesEpoch = broker.features.versions(of: SupportedFeature.clusterVersion).contains(1)
+        lastServices[id] =
+            storesEpoch ? LastService(epoch: broker.epoch, directories: broker.directories) : nil
+    }
+
+    /// A registration for a snapshot, which lacks the records from which the last service follows.
+    func withLastService(_ record: RegisterBrokerRecord) -> RegisterBrokerRecord {
+        guard clusterVersion >= 1, record.fenced, let service = lastServices[record.brokerId]
+        else { return record }
+        var record = record
+        record.servedEpoch = service.epoch
+        record.servedDirs = service.directories
+        return record
+    }
+}

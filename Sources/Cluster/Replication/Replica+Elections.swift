@@ -1,0 +1,36 @@
+import Configuration
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// What the controller needs to know of a replica before it chooses a leader.
+extension Replica {
+    /// Where the log ends; nil if the partition has a leader, under which that may change.
+    var leaderlessReport: LogReport? {
+        let key = PartitionKey(self)
+        return state.withLock { state in
+            guard !state.isLeading, !state.isFollowing else { return nil }
+            guard state.isOnline else { return state.report(of: key, .outOfService) }
+            let isSynced = state.configuration.durability == .sync
+            return state.report(of: key, isSynced ? .synced : .unsynced)
+        }
+    }
+
+    /// Whether this leader must propose its in-sync set, so that it may commit without the former members.
+    var mustConfirmInSync: Bool { state.withLock { $0.mustConfirmInSync } }
+}
+
+extension Replica.State {
+    var mustConfirmInSync: Bool {
+        isLeading && unconfirmedEpoch == inSync.partitionEpoch
+            && inSync.members.count >= minInsyncReplicas
+    }
+
+    func report(of partition: PartitionKey, _ condition: LogReport.Condition) -> LogReport {
+        let end = log?.endOffset ?? .zero
+        let last = end > startOffset ? log?.epochs.epoch(at: end.advanced(by: -1)) : nil
+        return LogReport(
+            partition: partition, leaderEpoch: leaderEpoch, condition: condition,
+            lastEpoch: last ?? .none, endOffset: end)
+    }
+}
