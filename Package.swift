@@ -178,8 +178,8 @@ let simulation: [Target] = [
     .target(
         name: "Simulation",
         dependencies: dependencies(
-            "Cluster", "LogEngine", "ObjectStorage", "Raft", "Configuration", "KafkaMessages",
-            "KafkaProtocol", "EventLoop", "Syscalls", "Bytes"),
+            "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage", "Raft", "Configuration",
+            "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes"),
         path: "Tests/Simulation",
         // Optimized in debug builds too: hundreds of seeds are part of every test run.
         swiftSettings: strict + [.unsafeFlags(["-O"])])

@@ -1,23 +1,27 @@
-import Bytes
-import KafkaMessages
+package import Bytes
+package import KafkaMessages
 import KafkaProtocol
 
 /// A frame from another node, without its size.
-struct PeerFrame: Sendable {
+package struct PeerFrame: Sendable {
     let bytes: ArraySlice<UInt8>
+
+    package init(bytes: ArraySlice<UInt8>) {
+        self.bytes = bytes
+    }
 
     /// The largest frame that is taken.
     static let limit = 100 << 20
 
     /// The number of the request that the frame answers; nil if the frame is too short.
-    var correlationID: Int32? {
+    package var correlationID: Int32? {
         var reader = ByteReader(unsafe bytes.span.bytes)
         let id = reader.read(Int32.self)
         return reader.failed ? nil : id
     }
 
     /// Reads the response behind the header.
-    func response<Response: ResponseMessage>(
+    package func response<Response: ResponseMessage>(
         version: Int16
     ) throws(MalformedMessage) -> Response {
         var reader = ByteReader(
@@ -30,7 +34,7 @@ struct PeerFrame: Sendable {
     }
 
     /// Writes a request with its size and header.
-    static func request<Request: RequestMessage>(
+    package static func request<Request: RequestMessage>(
         _ request: Request, version: Int16, correlationID: Int32, clientID: String
     ) -> ByteBuffer {
         var writer = ByteWriter(capacity: 512)

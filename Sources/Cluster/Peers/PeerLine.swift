@@ -48,7 +48,7 @@ package struct PeerLine: Hashable, Sendable {
         case replication(Int)
 
         /// Whether a new request cancels the previous one.
-        var isExclusive: Bool {
+        package var isExclusive: Bool {
             switch self {
             case .quorum, .replication: true
             case .controller, .forwarding, .markers, .enrollment, .life, .copies: false

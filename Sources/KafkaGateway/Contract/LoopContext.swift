@@ -40,20 +40,24 @@ package final class LoopContext {
     private var appendedBytes = 0
     /// SCRAM credentials that this loop has made.
     var derivedCredentials = SaslDerivedCredentials()
+    /// Makes the ids of new members of groups.
+    var random: any RandomNumberGenerator
     /// How many appends there were, ever.
     package private(set) var appends = 0
     /// The time of this turn of the loop: what deadlines are compared with.
     package internal(set) var now: Instant
     /// Whether requests that wait are answered now, with what there is, whatever time they have left.
-    var endsWaits = false
+    package var endsWaits = false
     /// The world's time at this turn: what records are stamped with.
     package internal(set) var wallTime: Timestamp
 
     package init(
         broker: LocalBroker, sessions: FetchSessions, quotas: QuotaLedger, levels: LogLevels,
         warnings: ClientWarnings = ClientWarnings(), tokens: TokenVerifiers = TokenVerifiers(),
+        random: any RandomNumberGenerator = SystemRandomNumberGenerator(),
         mailbox: Mailbox<LoopLetter>, image: MetadataImage
     ) {
+        self.random = random
         self.levels = levels
         self.warnings = warnings
         self.tokens = tokens
@@ -74,7 +78,7 @@ package final class LoopContext {
     package var isServing: Bool { hasJoined && !(isStale && broker.pulse.isWithdrawn) }
 
     /// Begins a turn of the loop.
-    func beginTurn(at now: Instant, _ wallTime: Timestamp) {
+    package func beginTurn(at now: Instant, _ wallTime: Timestamp) {
         self.now = now
         self.wallTime = wallTime
         isStale = !broker.pulse.beat(at: now) && image.brokers.count > 1

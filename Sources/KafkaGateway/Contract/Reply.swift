@@ -1,14 +1,14 @@
-internal import Bytes
-internal import LogEngine
+package import Bytes
+package import LogEngine
 
 /// An encoded reply, and the parts of files that are sent in the midst of it.
 package final class Reply {
     /// The frame but for what comes from files, its size in front.
-    let bytes: ByteBuffer
+    package let bytes: ByteBuffer
     /// Where the parts of files belong, in order.
-    let splices: [Splice]
+    package let splices: [Splice]
     /// The parts of files, one for each splice.
-    let slices: [FileSlice]
+    package let slices: [FileSlice]
     /// Header and body, for a reply without parts of files.
     package var contents: [UInt8] {
         precondition(slices.isEmpty, "a part of the reply is in a file")

@@ -128,7 +128,7 @@ extension LoopMemory {
     /// Ends the request's work.
     ///
     /// - Returns: whether it has not begun for want of memory, and is to be begun again.
-    func endWork() -> Bool {
+    package func endWork() -> Bool {
         guard isLarge || isPutOff else { return false }
         ledger.enter(-work, in: .work)
         ledger.enter(-expanded, in: .decompression)

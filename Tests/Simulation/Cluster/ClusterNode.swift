@@ -10,7 +10,7 @@ final class ClusterNode {
     let disk: SimulatedDisk
     private let store: SimulatedStore?
     let configuration: BrokerConfiguration
-    private(set) var life: ClusterLife?
+    private(set) var life: SimulatedProcess?
     /// How often the process was started.
     private(set) var lives = 0
     /// Whether the data directory has never been used.
@@ -70,10 +70,13 @@ final class ClusterNode {
                     name: "PLAINTEXT", host: "node\(index + 1)",
                     port: SimulatedPeers.port(of: index), securityProtocol: 0)
             ], isNew: isNew, clock: { stage.instant(at: node) })
+        stage.listen(
+            at: PeerAddress(host: "node\(index + 1)", port: SimulatedPeers.port(of: index)),
+            machine: index)
         premises.formerIDs = properties?.formerIDs ?? []
         premises.formsQuorum = index == 0 && configuration.quorum.voters.isEmpty
         premises.network = { _, timer in
-            SimulatedPeers(node: node, life: number, disk: disk, stage: stage, timer: timer)
+            SimulatedPeers(node: node, life: number, disks: [disk], stage: stage, timer: timer)
         }
         premises.later = { work in
             stage.add(to: (node, number), within: 0..<2_000) { _ in work() }
@@ -86,8 +89,8 @@ final class ClusterNode {
             premises, configuration: configuration, random: random,
             now: stage.wallTime(at: index), threads: false)
         isNew = false
-        life = try ClusterLife(
-            node: index, number: number, broker: broker, disk: disk, stage: stage,
+        life = try SimulatedProcess(
+            node: index, number: number, broker: broker, disks: [disk], stage: stage,
             checkers: checkers)
         joining = broker.isServing ? nil : Joining(broker, isNew: false)
     }
@@ -109,6 +112,7 @@ final class ClusterNode {
 
     /// Ends the process.
     func end() {
+        life?.end(isNoticed: disk.lastCrash == .kill)
         life = nil
         missed = nil
     }

@@ -10,7 +10,7 @@ final class ClusterStage: Sendable {
         let node: Int
         /// The life of the node's process to which it belongs; nil for any.
         let life: Int?
-        let body: @Sendable (ClusterLife) -> Void
+        let body: @Sendable (SimulatedProcess) -> Void
         /// What happens if no process runs there.
         var otherwise: @Sendable () -> Void = {}
     }
@@ -23,6 +23,9 @@ final class ClusterStage: Sendable {
         var rates: [Double]
         /// How many milliseconds the wall clock of each node is wrong.
         var errors: [Int64]
+        var listeners: [Listener] = []
+        /// The open connections, and some that have ended.
+        var connections: [SimulatedConnection] = []
     }
 
     let state: Lock<State>
@@ -33,6 +36,23 @@ final class ClusterStage: Sendable {
                 random: SeededGenerator(seed: seed), network: QuorumNetwork(of: nodes),
                 rates: Array(repeating: 1, count: nodes),
                 errors: (0..<nodes).map { Int64($0) * -3_600_000 }))
+    }
+
+    /// Draws random numbers.
+    func draw<Value>(_ body: (inout SeededGenerator) -> Value) -> Value {
+        var random = state.withLock { $0.random }
+        defer { state.withLock { $0.random = random } }
+        return body(&random)
+    }
+
+    /// Drops all events and connections, whose closures hold the brokers and the stage itself.
+    func clear() {
+        for connection in state.withLock({ $0.connections }) { connection.discard() }
+        // They are released outside the lock.
+        _ = state.withLock { state in
+            defer { (state.schedule, state.connections) = (Schedule(), []) }
+            return (state.schedule, state.connections)
+        }
     }
 
     // MARK: Time
@@ -65,7 +85,7 @@ final class ClusterStage: Sendable {
     /// Has something happen in the same life of a node, between the given numbers of microseconds from now.
     func add(
         to life: (node: Int, number: Int), within range: Range<Int>,
-        _ body: @escaping @Sendable (ClusterLife) -> Void
+        _ body: @escaping @Sendable (SimulatedProcess) -> Void
     ) {
         state.withLock { state in
             let delay = Int64(state.random.number(in: range))
@@ -79,14 +99,6 @@ final class ClusterStage: Sendable {
         state.withLock { state in
             let time = Double(instant.nanoseconds) / 1_000 / state.rates[event.node]
             state.schedule.add(event, after: Int64(time) + 1 - state.schedule.now)
-        }
-    }
-
-    /// Sends a message; it may be lost, late, or come twice.
-    func send(_ event: Event, from sender: Int) {
-        state.withLock { state in
-            let delays = state.network.delays(from: sender, to: event.node, &state.random)
-            for delay in delays { state.schedule.add(event, after: delay) }
         }
     }
 }

@@ -1,53 +1,63 @@
+internal import Bytes
 internal import Cluster
+internal import KafkaGateway
+internal import KafkaMessages
+internal import KafkaProtocol
 internal import Syscalls
 
-/// Changes of metadata.
+/// Changes of metadata. Clients ask any broker, which passes the request on to the controller (KIP-590).
 extension ClusterWorld {
-    /// Has a node that decides about metadata change a topic; clients ask whoever claims to decide.
-    func changeMetadata() throws {
-        let controllers = nodes.filter { node in
-            node.missed == nil && node.life?.broker.controller.isActive == true
-        }
-        guard !controllers.isEmpty else { return }
-        let node = random.pick(controllers)
-        guard let life = node.life else { return }
-        if random.happens(0.25), let topic = random.pickTopic(of: checkers.topics) {
-            try delete(topic, at: life)
-        } else {
-            create(at: life)
-        }
-        try follow(node, life)
+    /// Shorter than `request.timeout.ms`, after which a broker answers without having the change in its image.
+    private static let timeoutMs: Int64 = 10_000
+
+    /// Creates or deletes a topic, unless nobody decides about metadata.
+    func changeMetadata() {
+        guard nodes.contains(where: { $0.life?.broker.controller.isActive == true }) else { return }
+        let present = checkers.topics.present
+        random.happens(0.25) && !present.isEmpty ? delete(random.pick(present)) : createTopic()
     }
 
-    func create(at life: ClusterLife) {
+    func createTopic() {
         topicCount += 1
         let name = "t\(topicCount)"
-        guard
-            let decision = try? life.broker.controller.createTopics(
-                [NewTopic(name: name, partitionCount: 1, replicationFactor: 1)],
-                now: life.wallTime),
-            let topic = try? decision.value[0].result.get()
-        else { return }
-        note("node \(life.node + 1) creates \(name) at \(decision.offset)")
+        var topic = CreateTopicsRequest.Topics()
+        (topic.name, topic.numPartitions, topic.replicationFactor) = (name, 1, 1)
+        var request = CreateTopicsRequest()
+        request.topics = [topic]
+        note("a client creates \(name)")
         let topics = checkers.topics
-        life.hold(for: decision) { topics.created(topic.id, name, at: decision.offset) }
+        // In this version the reply does not list all configs, which would take most of a step's time.
+        send(EncodedRequest(request, version: 4) { $0.response.topics[0].errorCode }) { process in
+            let image = process.broker.image
+            guard let created = image.topics[name] else {
+                return process.checkers.report(
+                    "RP1", "node \(process.node + 1) says that \(name) is created, and lacks it")
+            }
+            topics.created(created.id, name, at: image.offset)
+        }
     }
 
-    private func delete(_ topic: CommittedTopics.Topic, at life: ClusterLife) throws {
+    private func delete(_ topic: CommittedTopics.Topic) {
         let topics = checkers.topics
         topics.forget(topic.id)
-        guard
-            let decision = try? life.broker.controller.deleteTopics(
-                [.init(name: topic.name)], now: life.wallTime), decision.value[0].error == nil
-        else { return }
-        note("node \(life.node + 1) deletes \(topic.name) at \(decision.offset)")
-        life.hold(for: decision) { topics.deleted(topic.id, topic.name, at: decision.offset) }
+        var named = DeleteTopicsRequest.Topics()
+        named.topicId = topic.id
+        var request = DeleteTopicsRequest()
+        request.topics = [named]
+        note("a client deletes \(topic.name)")
+        send(EncodedRequest(request) { $0.response.responses[0].errorCode }) { process in
+            topics.deleted(topic.id, topic.name, at: process.broker.image.offset)
+        }
     }
-}
 
-extension SeededGenerator {
-    fileprivate mutating func pickTopic(of topics: CommittedTopics) -> CommittedTopics.Topic? {
-        let present = topics.present
-        return present.isEmpty ? nil : pick(present)
+    /// Sends a request whose answer is an error code; `succeeded` gets the broker that says that there is no error.
+    private func send(
+        _ request: EncodedRequest<Int16>, succeeded: @escaping @Sendable (SimulatedProcess) -> Void
+    ) {
+        let witness = SimulatedConnection.Witness<Int16>(answered: { code, process in
+            // A broker that stops does not wait for its image.
+            if code == 0, !process.gateway.isStopping { succeeded(process) }
+        })
+        stage.send(request, timeoutMs: Self.timeoutMs, witness: witness)
     }
 }

@@ -40,7 +40,7 @@ extension ClusterWorld {
         if random.happens(rates.voterChange) { removeVoter() }
         refuseCalls(of: node)
         changeStore()
-        try changeMetadata()
+        changeMetadata()
         try beginClients()
         try renewTopic()
         try continueTransactions()
@@ -111,7 +111,6 @@ extension ClusterWorld {
             stage.state.withLock { state in
                 state.network.loss = loss
                 state.network.lateness = lateness
-                state.network.repetition = 0.05
             }
         default:
             note("all links work")

@@ -27,14 +27,14 @@ extension ClusterWorld {
         }
     }
 
-    private func changeRenewedTopic(_ change: (ClusterLife) -> Void) throws {
+    private func changeRenewedTopic(_ change: (SimulatedProcess) -> Void) throws {
         let active = nodes.first { $0.missed == nil && $0.life?.broker.controller.isActive == true }
         guard let active, let life = active.life else { return }
         change(life)
         try follow(active, life)
     }
 
-    private func createRenewedTopic(at life: ClusterLife) {
+    private func createRenewedTopic(at life: SimulatedProcess) {
         let topic = NewTopic(
             name: Self.renewedName, partitionCount: 1, replicationFactor: SharedTopic.copies)
         _ = try? life.broker.controller.createTopics([topic], now: life.wallTime)

@@ -9,7 +9,7 @@ extension ClusterWorld {
         note("all faults end")
         stage.state.withLock { state in
             state.network.restoreLinks()
-            (state.network.loss, state.network.repetition, state.network.lateness) = (0, 0, 0)
+            (state.network.loss, state.network.lateness) = (0, 0)
         }
         store?.faults = SimulatedStore.Faults()
         for node in nodes {
@@ -24,7 +24,7 @@ extension ClusterWorld {
         try restartFailedLogs()
         try wait("the cluster does not settle") { self.isSettled }
         let before = checkers.topics.present.count
-        try changeMetadataForSure()
+        createTopic()
         try wait("a topic is not made") {
             self.checkers.topics.present.count > before && self.isSettled
         }
@@ -38,14 +38,6 @@ extension ClusterWorld {
             var logs = EqualLogs(of: directory)
             try logs.check(nodes)
         }
-    }
-
-    private func changeMetadataForSure() throws {
-        guard let node = nodes.first(where: { $0.life?.broker.controller.isActive == true }),
-            let life = node.life
-        else { throw Breach("RF1", "there is no controller: \(states)") }
-        create(at: life)
-        try follow(node, life)
     }
 
     func wait(

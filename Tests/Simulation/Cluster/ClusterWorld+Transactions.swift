@@ -79,7 +79,7 @@ extension ClusterWorld {
 
     /// ID1: no two producers get the same id.
     private func takeProducerIDs() throws {
-        guard let life = random.pick(nodes).life, life.isServing else { return }
+        guard let life = random.pick(nodes).life, life.broker.isServing else { return }
         for _ in 0..<200 {
             guard let id = life.broker.nextProducerID(now: life.wallTime) else { return }
             try hold(
@@ -135,7 +135,7 @@ extension ClusterWorld {
     private func leader(of partition: TopicPartition) -> Replica? {
         for life in nodes.compactMap(\.life) {
             guard let topic = life.broker.image.topics[partition.topic] else { continue }
-            let replica = life.replica(of: topic.id, partition.partition.rawValue)
+            let replica = life.ledReplica(of: topic.id, partition.partition.rawValue)
             if let replica { return replica }
         }
         return nil
@@ -159,7 +159,7 @@ extension ClusterWorld {
             else { continue }
             let found = try groups.committed(
                 by: group, memberID: nil, memberEpoch: -1, requiresStable: true,
-                of: [ClusterLife.source])
+                of: [SharedTopic.source])
             return try clients.checkers.checkLast(found.value[0].offset, of: group)
         }
         throw Breach("RF1", "nobody coordinates \(group)")

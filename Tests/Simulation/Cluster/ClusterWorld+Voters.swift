@@ -4,17 +4,18 @@ internal import Syscalls
 
 /// Changes of the voters, in worlds whose settings do not name them (faults.md, RF4, RF5).
 extension ClusterWorld {
-    /// Has the leader remove a voter, which joins again by itself.
+    /// Has a client ask to remove a voter, which joins again by itself.
     func removeVoter() {
         let leaders = nodes.compactMap(\.life).filter { $0.broker.controller.isActive }
         guard let life = leaders.first, nodes[life.node].missed == nil else { return }
         let quorum = life.broker.describeQuorum(now: life.wallTime)
         guard quorum.voters.count > 1 else { return }
         let voter = random.pick(quorum.voters)
-        note("node \(life.node + 1) is asked to remove the voter \(voter.id)")
+        note("a client asks to remove the voter \(voter.id)")
         var request = RemoveRaftVoterRequest()
         request.voterId = voter.id
         request.voterDirectoryId = voter.directory
-        life.broker.answer(request) { _ in }
+        request.clusterId = life.broker.clusterID
+        stage.request(request) { _ in }
     }
 }

@@ -6,7 +6,7 @@ internal import Syscalls
 /// production; disks, clocks and the network follow a seed.
 ///
 /// - `ClusterStage`: the order of events, the network and the clocks
-/// - `ClusterLife`, `SimulatedPeers`: requests between nodes, from one broker to the other
+/// - `SimulatedProcess`, `Network`: requests of clients and nodes, through the gateway of a broker
 /// - `ClusterWorld+Clients`: changes of metadata
 /// - `ClusterWorld+Records`: producers and readers
 /// - `ClusterWorld+RenewedTopic`: a topic that is deleted and created again
@@ -74,6 +74,11 @@ package final class ClusterWorld: SeededWorld {
         random = seeds
         driftClocks()
         for node in nodes { try start(node) }
+    }
+
+    deinit {
+        for node in nodes { node.end() }
+        stage.clear()
     }
 
     func note(_ line: String) {
@@ -144,12 +149,11 @@ package final class ClusterWorld: SeededWorld {
     }
 
     /// Does what follows from any event at a node, and checks the node.
-    func follow(_ node: ClusterNode, _ life: ClusterLife) throws {
-        guard !life.disk.isDown else {
+    func follow(_ node: ClusterNode, _ life: SimulatedProcess) throws {
+        guard !life.isDown else {
             for topic in recordTopics { checkers.records.noteEnd(of: life, topic) }
             return stop(node)
         }
-        life.giveAnswers()
         life.planTurn()
         life.planMarkers()
         try checkers.check(life)

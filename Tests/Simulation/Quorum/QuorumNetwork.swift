@@ -30,9 +30,11 @@ package struct QuorumNetwork {
 
     package mutating func restoreLinks() { cuts = Array(repeating: false, count: count * count) }
 
+    func isCut(_ from: Int, _ to: Int) -> Bool { cuts[from * count + to] }
+
     /// Returns a delay in microseconds for each time that a message arrives.
     func delays(from: Int, to: Int, _ random: inout SeededGenerator) -> [Int64] {
-        guard !cuts[from * count + to], !random.happens(loss) else { return [] }
+        guard !isCut(from, to), !random.happens(loss) else { return [] }
         let copies = random.happens(repetition) ? 2 : 1
         return (0..<copies).map { _ in time(&random) }
     }

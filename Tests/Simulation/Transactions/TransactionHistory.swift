@@ -7,6 +7,8 @@ internal import LogEngine
 /// Nothing is late or lost but what the test holds back.
 package final class TransactionHistory {
     private let world: TransactionWorld
+    /// The loop that serves the late requests; it takes a turn only when the test says so.
+    private let lateLoop: SimulatedGateway
     private let isNewProtocol: Bool
     private var identity = ProducerIdentity(id: .none, epoch: .none)
     private var sequences: [Int: Int32] = [:]
@@ -26,6 +28,7 @@ package final class TransactionHistory {
     /// The producer speaks the protocol of KIP-890, or the one before.
     package init(isNewProtocol: Bool) throws {
         world = try TransactionWorld(seed: 0, unrest: 0)
+        lateLoop = try SimulatedGateway(for: world.broker, seed: 0)
         self.isNewProtocol = isNewProtocol
         world.addClient(Self.id)
     }
@@ -95,27 +98,29 @@ package final class TransactionHistory {
 
     /// It arrives, and the broker comes so far that nothing is left but to append.
     package func arrive(_ late: Late) {
-        world.serve(late.call)
-        // The coordinator is asked, and what it says is committed.
-        world.goOn(with: late.call.number)
+        // A question waits for the coordinator's disk only if the transaction has just changed.
+        if !isNewProtocol { world.serve(call(.add(TransactionWorld.partitions[2]))) }
+        world.serve(late.call, at: lateLoop)
         world.sync()
     }
 
     /// The broker goes on with what has arrived.
-    package func finish(_ late: Late) -> Outcome { answer(to: late.call) }
+    package func finish(_ late: Late) -> Outcome { answer(to: late.call, at: lateLoop) }
 
     private func outcome(of call: TransactionCall) -> Outcome {
         world.serve(call)
         return answer(to: call)
     }
 
-    private func answer(to call: TransactionCall) -> Outcome {
+    private func answer(to call: TransactionCall, at loop: SimulatedGateway? = nil) -> Outcome {
         for _ in 0..<10 {
-            world.goOn(with: call.number)
+            world.turn(loop)
             world.sync()
         }
         defer { world.network.messages = [] }
-        guard case .answer(let answer, _)? = world.network.messages.last?.message else {
+        guard case .answer(let answer, let answered)? = world.network.messages.last?.message,
+            answered.number == call.number
+        else {
             return .tryAgain
         }
         switch answer {

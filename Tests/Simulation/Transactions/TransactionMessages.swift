@@ -69,34 +69,3 @@ enum TransactionAnswer {
     /// Another has taken over, or nobody knows.
     case fenced(String)
 }
-
-extension TransactionAnswer {
-    init(_ error: TransactionError) {
-        switch error {
-        case .notCoordinator, .loading, .notAvailable, .concurrent: self = .tryAgain
-        case .abortable: self = .abort("\(error)")
-        default: self = .fenced("\(error)")
-        }
-    }
-
-    init(_ error: ReplicaError) {
-        switch error {
-        case .log(.producer(let error)): self.init(error)
-        default: self = .tryAgain
-        }
-    }
-
-    init(_ error: GroupError) {
-        switch error {
-        case .producer(let error): self.init(error)
-        default: self = .tryAgain
-        }
-    }
-
-    private init(_ error: ProducerStateError) {
-        switch error {
-        case .staleEpoch: self = .fenced("\(error)")
-        default: self = .abort("\(error)")
-        }
-    }
-}

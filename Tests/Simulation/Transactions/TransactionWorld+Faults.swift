@@ -65,7 +65,7 @@ extension TransactionWorld {
     /// Starts the broker after the machine has stopped, which may stop once more meanwhile.
     func restart() throws {
         note("\(disk.lastCrash)")
-        jobs = []
+        gateway.end(isNoticed: false)
         var attempts = 0
         while true {
             disk.restart()
@@ -74,7 +74,7 @@ extension TransactionWorld {
             if attempts < 3 { armCrashOfStart(powerLoss: 0.5, within: 60) }
             attempts += 1
             do {
-                broker = try Self.start(disk, configuration, random.next(), wall)
+                gateway = try Self.start(disk, configuration, random.next(), wall)
                 // Loads transactions and groups.
                 broker.tick(now: instant, wallTime: now)
             } catch {
@@ -98,8 +98,8 @@ extension TransactionWorld {
 
     static func start(
         _ disk: SimulatedDisk, _ configuration: BrokerConfiguration, _ seed: UInt64, _ wall: Int64
-    ) throws -> LocalBroker {
-        try LocalBroker.start(
+    ) throws -> SimulatedGateway {
+        let broker = try LocalBroker.start(
             Premises.alone(
                 on: disk, wasStoppedClean: false,
                 // The same in all lives of a world.
@@ -107,6 +107,7 @@ extension TransactionWorld {
                     ? 0 : 64 << 10),
             configuration: configuration, random: SeededGenerator(seed: seed),
             now: Timestamp(rawValue: wall), threads: false)
+        return try SimulatedGateway(for: broker, seed: seed)
     }
 
     // MARK: The end
@@ -117,13 +118,11 @@ extension TransactionWorld {
         disk.disarm()
         heal()
         try settle()
-        while !network.messages.isEmpty || !jobs.isEmpty {
+        while !network.messages.isEmpty || gateway.hasRequests {
             while let (message, _) = network.messages.popLast() { arrive(message) }
-            let ready = jobs.filter { $0.isReady(at: wall) }
-            jobs.removeAll { $0.isReady(at: wall) }
-            for job in ready { job.goOn() }
-            wall += 10_000
             while broker.syncs.runRound() {}
+            turn()
+            wall += 10_000
         }
         try settle()
         try checkEnd()

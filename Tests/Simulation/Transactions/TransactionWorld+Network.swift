@@ -34,7 +34,7 @@ extension TransactionWorld {
     /// Lets nothing more come of the copies of a request.
     private func forget(_ call: TransactionCall) {
         network.purge(call.number)
-        jobs.removeAll { $0.call.number == call.number && !$0.isAnswer }
+        for (number, connection) in connections where number == call.number { connection.discard() }
     }
 
     func reply(_ answer: TransactionAnswer, to call: TransactionCall) {

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Cluster
 internal import Configuration
+internal import KafkaGateway
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls
@@ -9,12 +10,11 @@ internal import Syscalls
 /// seed, and without a thread.
 ///
 /// The broker is the whole of Cluster: coordinator, logs, groups and metadata, started anew after each
-/// crash. What the gateway does of a request stands in `TransactionWorld+Serving`, step by step, so that
-/// anything may happen between two of them.
+/// crash. Requests go through its APIs, and anything may happen while they wait.
 ///
 /// - `TransactionClient`: the producers, of the old protocol and of the new one (KIP-890)
 /// - `TransactionWorld+Network`: requests, answers and markers that are late, lost, doubled, out of order
-/// - `TransactionWorld+Serving`: what the broker does with a request
+/// - `TransactionWorld+Serving`: the connections to the gateway
 /// - `TransactionWorld+Faults`: crashes, restarts, time
 /// - `TransactionWorld+Checks`: what must hold
 package final class TransactionWorld: CrashWorld {
@@ -35,7 +35,8 @@ package final class TransactionWorld: CrashWorld {
     let disk: SimulatedDisk
     var random: SeededGenerator
     var configuration = BrokerConfiguration()
-    var broker: LocalBroker
+    var gateway: SimulatedGateway
+    var broker: LocalBroker { gateway.context.broker }
     /// How likely it is that a message is lost, or comes twice.
     let unrest: Double
     /// Whether producers and transactional ids are forgotten after a short while.
@@ -45,8 +46,8 @@ package final class TransactionWorld: CrashWorld {
     var wall: Int64 = 1_700_000_000_000
     var clients: [TransactionClient] = []
     var network = Network()
-    /// What the broker is at, and goes on with once something is committed.
-    var jobs: [Job] = []
+    /// The connections on which the broker serves calls, with the numbers of these.
+    var connections: [(call: Int, connection: ServedConnection)] = []
     /// The markers that were brought already, to be brought once more.
     var oldOrders: [MarkerOrder] = []
     /// What a reader of committed records and the groups have seen, and where the reader goes on.
@@ -81,7 +82,7 @@ package final class TransactionWorld: CrashWorld {
         configuration.offsets.partitionCount = 1
         configuration.transactions.partitionCount = 1
         configuration.logs.checkpointIntervalMs = random.pick([500, 5_000])
-        broker = try Self.start(disk, configuration, random.next(), wall)
+        gateway = try Self.start(disk, configuration, random.next(), wall)
         try makeTopics()
         if unrest == nil, random.happens(0.2) { try useUpEpochs() }
     }
@@ -95,6 +96,7 @@ package final class TransactionWorld: CrashWorld {
             ]
         let topics = [
             NewTopic(name: "in", partitionCount: 2, configs: rolls),
+            NewTopic(name: Self.source.topic, partitionCount: 1),
             NewTopic(name: "out", partitionCount: 1, configs: rolls),
             NewTopic(name: TopicName.consumerOffsets, partitionCount: 1, configs: compacted),
             NewTopic(name: TopicName.transactionState, partitionCount: 1, configs: compacted),
@@ -146,22 +148,22 @@ package final class TransactionWorld: CrashWorld {
         if random.happens(0.1) { return act(clients.indices.filter { !clients[$0].isDead }) }
         let free = clients.indices.filter { clients[$0].isFree }
         let canDeliver = network.messages.contains { $0.due <= wall }
-        let canGoOn = jobs.contains { $0.isReady(at: wall) }
+        let canGoOn = isTurnDue
         switch random.number(in: 0..<3) {
         case 0 where canDeliver: try deliver()
-        case 1 where canGoOn: goOn()
+        case 1 where canGoOn: turn()
         default:
             if !free.isEmpty { return act(free) }
             if canDeliver { return try deliver() }
-            if canGoOn { return goOn() }
+            if canGoOn { return turn() }
             waitForBroker()
         }
     }
 
     /// All clients wait: for the disk, for what is late, or for the coordinator.
     private func waitForBroker() {
-        if jobs.contains(where: { $0.goal != nil }) { return sync() }
-        if random.happens(0.5), !jobs.isEmpty || !network.messages.isEmpty {
+        if gateway.hasRequests, random.happens(0.8) { return sync() }
+        if random.happens(0.5), !network.messages.isEmpty {
             wall += 100
         } else {
             drive()

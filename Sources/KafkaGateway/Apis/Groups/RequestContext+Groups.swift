@@ -45,10 +45,7 @@ extension RequestContext {
     var clientHost: String { "/\(connection.peerAddress.ip)" }
 
     /// The end of the id that a new member is given: a random UUID in its usual letters.
-    var freshMemberSuffix: String {
-        var random = SystemRandomNumberGenerator()
-        return Uuid.random(using: &random).hyphenated
-    }
+    var freshMemberSuffix: String { Uuid.random(using: &loop.random).hyphenated }
 }
 
 /// The names in the order of their first mention: a group is answered once, however often it is named.

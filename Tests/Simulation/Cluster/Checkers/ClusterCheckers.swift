@@ -18,7 +18,7 @@ struct ClusterCheckers {
     }
 
     /// Checks a node after an event.
-    mutating func check(_ life: ClusterLife) throws(Breach) {
+    mutating func check(_ life: SimulatedProcess) throws(Breach) {
         try controllers.check(life)
         let image = life.broker.image
         guard checked[life.node] != image.offset else { return }

@@ -34,7 +34,7 @@ final class CommittedTopics: Sendable {
         known.withLock { $0[id] = nil }
     }
 
-    func check(_ image: MetadataImage, of life: ClusterLife) throws(Breach) {
+    func check(_ image: MetadataImage, of life: SimulatedProcess) throws(Breach) {
         for topic in known.withLock({ $0 }).values.sorted(by: { $0.offset < $1.offset })
         where topic.offset <= image.offset && (image.topics[topic.id] != nil) != topic.isPresent {
             throw Breach(

@@ -8,7 +8,7 @@ struct ControllersOfEpochs {
     /// How many epochs had a controller.
     var count: Int { lives.count }
 
-    mutating func check(_ life: ClusterLife) throws(Breach) {
+    mutating func check(_ life: SimulatedProcess) throws(Breach) {
         guard let epoch = life.broker.controller.epoch else { return }
         if let other = lives[epoch], other != (life.node, life.number) {
             throw Breach(

@@ -5,7 +5,7 @@ internal import KafkaProtocol
 struct EqualImages {
     private var digests: [Offset: [String]] = [:]
 
-    mutating func check(_ image: MetadataImage, of life: ClusterLife) throws(Breach) {
+    mutating func check(_ image: MetadataImage, of life: SimulatedProcess) throws(Breach) {
         let digest = image.digest
         if let other = digests[image.offset], other != digest {
             throw Breach(

@@ -8,7 +8,7 @@ struct InSyncSets {
     /// Where each registration, named by the broker's epoch, was first seen to take part.
     private var begins: [Int64: Offset] = [:]
 
-    mutating func check(_ image: MetadataImage, of life: ClusterLife) throws(Breach) {
+    mutating func check(_ image: MetadataImage, of life: SimulatedProcess) throws(Breach) {
         for broker in image.brokers.values where !broker.isFenced {
             begins[broker.epoch] = min(begins[broker.epoch] ?? image.offset, image.offset)
         }

@@ -1,5 +1,7 @@
 internal import Bytes
 internal import Cluster
+internal import KafkaMessages
+internal import KafkaProtocol
 
 /// A member of a group, as consumers are written: what it asks next, and what it makes of answers.
 ///
@@ -25,7 +27,7 @@ struct GroupMember {
     private enum Phase {
         case joining
         /// It is in a generation, and waits for its partitions.
-        case syncing(JoinAnswer)
+        case syncing(JoinGroupResponse)
         case working
     }
 
@@ -42,11 +44,11 @@ struct GroupMember {
 
     // MARK: What it asks
 
-    /// What it asks next; a classic group makes its id of `fresh`.
-    mutating func next(_ random: inout SeededGenerator, fresh: String) -> GroupCall {
+    /// What it asks next.
+    mutating func next(_ random: inout SeededGenerator) -> GroupCall {
         if case .syncing(let joined) = phase { return .sync(sync(after: joined)) }
         guard case .working = phase else {
-            return isNewProtocol ? .consumerHeartbeat(heartbeat) : .join(join(fresh))
+            return isNewProtocol ? .consumerHeartbeat(heartbeat) : .join(join)
         }
         if isNewProtocol, mustReport { return .consumerHeartbeat(heartbeat) }
         guard let partition = owned.sorted().randomElement(using: &random), random.happens(0.5)
@@ -58,43 +60,51 @@ struct GroupMember {
         return .commit(partition, position, epoch: epoch)
     }
 
-    private func join(_ fresh: String) -> JoinRequest {
-        var request = JoinRequest()
-        request.memberID = id
-        request.sessionTimeoutMs = GroupCheckers.timeoutMs
-        request.rebalanceTimeoutMs = GroupCheckers.timeoutMs
-        request.protocolType = "simulation"
-        request.protocols = [(name: "any", metadata: [])]
-        request.takesIDFirst = true
-        request.freshSuffix = fresh
+    /// What it says when it leaves.
+    var farewell: GroupCall {
+        guard isNewProtocol else { return .leave }
+        var heartbeat = ConsumerGroupHeartbeatRequest()
+        heartbeat.memberEpoch = -1
+        return .consumerHeartbeat(heartbeat)
+    }
+
+    private var join: JoinGroupRequest {
+        var any = JoinGroupRequest.Protocols()
+        any.name = "any"
+        var request = JoinGroupRequest()
+        request.sessionTimeoutMs = Int32(GroupCheckers.timeoutMs)
+        request.rebalanceTimeoutMs = Int32(GroupCheckers.timeoutMs)
+        (request.protocolType, request.protocols) = ("simulation", [any])
         return request
     }
 
     /// The leader gives the partitions to all members in turn.
-    private func sync(after joined: JoinAnswer) -> SyncRequest {
-        var request = SyncRequest()
-        request.memberID = id
-        request.generation = epoch
-        guard joined.leaderID == id, !joined.members.isEmpty else { return request }
+    private func sync(after joined: JoinGroupResponse) -> SyncGroupRequest {
+        var request = SyncGroupRequest()
+        request.generationId = epoch
+        (request.protocolType, request.protocolName) = (joined.protocolType, joined.protocolName)
+        guard joined.leader == id else { return request }
         request.assignments = joined.members.enumerated().map { place, member in
-            let share = topic.partitions.filter { Int($0) % joined.members.count == place }
-            return (memberID: member.id, assignment: share.map { UInt8($0) })
+            let partitions = topic.partitions.filter { Int($0) % joined.members.count == place }
+            var share = SyncGroupRequest.Assignments()
+            (share.memberId, share.assignment) = (member.memberId, partitions.map { UInt8($0) })
+            return share
         }
         return request
     }
 
-    private var heartbeat: ConsumerHeartbeat {
-        var heartbeat = ConsumerHeartbeat()
-        heartbeat.memberID = id
-        heartbeat.epoch = epoch
+    private var heartbeat: ConsumerGroupHeartbeatRequest {
+        var heartbeat = ConsumerGroupHeartbeatRequest()
+        heartbeat.memberEpoch = epoch
         if mustReport || isUnsure {
-            let partitions = owned.isEmpty ? [] : [(topicID: topic.id, partitions: owned.sorted())]
-            heartbeat.owned = PartitionSet(partitions)
+            var share = ConsumerGroupHeartbeatRequest.TopicPartitions()
+            (share.topicId, share.partitions) = (topic.id, owned.sorted())
+            heartbeat.topicPartitions = owned.isEmpty ? [] : [share]
         }
         if epoch == 0 || isUnsure {
             // Kafka's default. A member cannot give partitions back while its answers wait for a follower.
             heartbeat.rebalanceTimeoutMs = 300_000
-            heartbeat.topicNames = [topic.name]
+            heartbeat.subscribedTopicNames = [topic.name]
         }
         return heartbeat
     }
@@ -106,15 +116,16 @@ struct GroupMember {
     /// - Returns: whether it must look for the coordinator.
     mutating func take(_ answer: GroupAnswer, to call: GroupCall) -> Bool {
         switch answer {
+        case .named(let fresh): id = fresh
         case .joined(let joined):
-            (id, epoch, phase) = (joined.memberID, joined.generation, .syncing(joined))
+            (id, epoch, phase) = (joined.memberId, joined.generationId, .syncing(joined))
         case .synced(let partitions): work(on: partitions)
         case .consumer(let answer):
-            epoch = answer.epoch
+            epoch = answer.memberEpoch
             (mustReport, isUnsure) = (false, false)
             phase = .working
             guard let assignment = answer.assignment else { return false }
-            let partitions = assignment[topic.id]
+            let partitions = Set(assignment.topicPartitions.flatMap(\.partitions))
             mustReport = partitions != owned
             work(on: partitions)
         case .offset(let offset):
@@ -138,14 +149,14 @@ struct GroupMember {
         if !isNewProtocol { mustReport = false }
     }
 
-    private mutating func take(_ error: GroupError) -> Bool {
+    private mutating func take(_ error: ErrorCode) -> Bool {
         switch error {
-        case .memberIDRequired(let fresh): id = fresh
-        case .notCoordinator, .loading, .notAvailable:
+        case .notCoordinator, .coordinatorLoadInProgress, .coordinatorNotAvailable,
+            .requestTimedOut, .unknownTopicOrPartition:
             isUnsure = true
             return true
         case .staleMemberEpoch: mustReport = true
-        case .unknownMember, .groupNotFound, .fencedMemberEpoch:
+        case .unknownMemberId, .groupIdNotFound, .fencedMemberEpoch:
             if !isNewProtocol { id = "" }
             joinAgain()
         default: joinAgain()

@@ -1,15 +1,26 @@
 internal import Bytes
+internal import Cluster
+internal import KafkaMessages
 internal import KafkaProtocol
+internal import LogEngine
 internal import Syscalls
 
 /// Records of an idempotent producer, which numbers them in each partition from 0 on.
 struct ProducedBatch: Sendable, Hashable {
+    /// There are fewer clients than this.
+    ///
+    /// A client that begins anew adds it to its producer id.
+    static let clients = 1_000
+
+    /// The producer id.
     let producer: Int
     /// The sequence numbers of the records.
     let numbers: Range<Int>
 
-    /// Each value is "producer:number".
-    func write(into buffer: inout ByteBuffer, now: Timestamp) -> RecordBatchHeader {
+    /// The Produce that carries it; each value is "producer:number".
+    func request(
+        to partition: Int32, of topic: SharedTopic, now: Timestamp
+    ) -> EncodedRequest<ProduceAnswer> {
         var builder = RecordBatchBuilder()
         builder.header.producerID = ProducerID(rawValue: Int64(producer))
         builder.header.producerEpoch = ProducerEpoch(rawValue: 0)
@@ -18,7 +29,9 @@ struct ProducedBatch: Sendable, Hashable {
             builder.append(
                 timestamp: now.rawValue, key: nil, value: Array("\(producer):\(number)".utf8))
         }
-        return builder.finish(into: &buffer)
+        let request = ProduceRequest(
+            builder.finish(), to: TopicPartition(topic.name, partition), topicID: topic.id)
+        return EncodedRequest(request) { ProduceAnswer($0.response) }
     }
 }
 

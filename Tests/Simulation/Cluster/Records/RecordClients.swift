@@ -11,8 +11,10 @@ struct RecordClients {
         of topic: SharedTopic, readers: Int, _ checkers: RecordCheckers, on stage: ClusterStage
     ) {
         self.topic = topic
-        producers = topic.producers.map {
-            SimulatedProducer($0, of: topic, checkers: checkers, on: stage)
+        producers = topic.producers.flatMap { number in
+            topic.partitions.map {
+                SimulatedProducer(number, of: topic, $0, checkers: checkers, on: stage)
+            }
         }
         self.readers = (0..<readers).map { number in
             SimulatedReader(number, of: topic, checkers: checkers, on: stage) {

@@ -1,11 +1,14 @@
 internal import Bytes
 internal import Cluster
 internal import KafkaProtocol
+internal import LogEngine
 
 /// The topic that the clients of a simulated cluster write and read.
 struct SharedTopic: Sendable {
     static let name = "records"
     static let copies: Int16 = 3
+    /// The partition whose offsets groups commit.
+    static let source = TopicPartition(name, 0)
 
     let name: String
     let id: Uuid
@@ -13,6 +16,8 @@ struct SharedTopic: Sendable {
     let minInsyncReplicas: Int
     /// The numbers of its idempotent producers, which no other topic has.
     let producers: Range<Int>
+    /// Asks who leads its partitions.
+    let metadataRequest: EncodedRequest<[Int32: PartitionRoute]>
 
     init(
         _ name: String, in image: MetadataImage, minInsyncReplicas: Int,
@@ -24,22 +29,8 @@ struct SharedTopic: Sendable {
         partitionCount = Int32(topic.partitions.count)
         self.minInsyncReplicas = minInsyncReplicas
         self.producers = producers
+        metadataRequest = PartitionRoute.request(for: topic.id)
     }
 
     var partitions: Range<Int32> { 0..<partitionCount }
-}
-
-/// Who leads a partition, as a client knows it.
-struct PartitionRoute: Sendable, Equatable {
-    let node: Int
-    let epoch: LeaderEpoch
-}
-
-extension ClusterLife {
-    /// What this broker answers to a client that looks for the leader of a partition.
-    func route(to partition: Int32, of topic: SharedTopic) -> PartitionRoute? {
-        guard let found = broker.image.topics[topic.id]?.partition(partition), found.hasLeader
-        else { return nil }
-        return PartitionRoute(node: Int(found.leader) - 1, epoch: found.leaderEpoch)
-    }
 }

@@ -3,24 +3,19 @@ internal import KafkaProtocol
 internal import Syscalls
 
 /// A consumer that commits ever larger offsets, and asks for them.
-final class SimulatedCommitter: Sendable {
+///
+/// All of it runs in the world's one thread.
+final class SimulatedCommitter: @unchecked Sendable {
     private let group: String
     /// The topic of the groups' coordinators, with one partition.
     private let topic: SharedTopic
     private let checkers: RecordCheckers
     private let stage: ClusterStage
-    private let state = Lock(State())
-
-    private struct State {
-        var route: PartitionRoute?
-        /// The number of the request that is under way; answers to earlier ones count nothing.
-        var request = 0
-        var offset: Int64 = 1
-        var isStopping = false
-    }
-
-    /// Longer than a message can take, so that no earlier commit arrives after a later one.
-    private static let patience: Int64 = 1_500_000
+    /// No earlier commit arrives after a later one.
+    private let slot: ConnectionSlot
+    private var route: PartitionRoute?
+    private var offset: Int64 = 1
+    private var isStopping = false
 
     init(
         _ number: Int, of topic: SharedTopic, checkers: RecordCheckers, on stage: ClusterStage
@@ -29,63 +24,56 @@ final class SimulatedCommitter: Sendable {
         self.topic = topic
         self.checkers = checkers
         self.stage = stage
+        slot = ConnectionSlot(deliversLate: false, on: stage)
     }
 
     func begin() { findCoordinator(after: 0) }
 
     /// Sends no more requests.
-    func stop() { state.withLock { $0.isStopping = true } }
+    func stop() { isStopping = true }
 
     private func findCoordinator(after pause: Int64) {
-        stage.findLeader(of: 0, of: topic, after: pause) { [self] route in
-            let isKnown = state.withLock { state in
-                if let route, route.epoch >= state.route?.epoch ?? .none { state.route = route }
-                return state.route != nil
-            }
-            isKnown ? ask() : findCoordinator(after: 50_000)
+        stage.findLeader(of: 0, of: topic, after: pause) { [self] found in
+            route.update(to: found)
+            ask()
         }
     }
 
     /// Commits, or asks for what is committed.
     private func ask() {
-        let commits = stage.state.withLock { $0.random.happens(0.6) }
-        let delay = stage.clientDelay()
-        let (route, request, offset, isStopping) = state.withLock { state in
-            state.request += 1
-            return (state.route, state.request, state.offset, state.isStopping)
-        }
-        guard let route, !isStopping else { return }
-        let isCurrent = { @Sendable [self] in state.withLock { $0.request == request } }
-        let fail = { @Sendable [self] in
-            if isCurrent() { findCoordinator(after: 50_000) }
-        }
-        stage.add(.atClient(fail), after: Self.patience)
-        guard let delay else { return }
-        let (stage, group, checkers) = (stage, group, checkers)
-        let known = checkers.committedOffset(of: group)
-        let arrival = ClusterStage.Event(node: route.node, life: nil) { [self] life in
-            guard commits else {
-                return life.committedOffset(of: group) { found in
-                    guard let found else { return stage.reply(fail) }
-                    checkers.found(found, of: group, since: known)
-                    stage.reply { if isCurrent() { self.rest() } }
-                }
-            }
-            life.commit(offset, by: group) { isCommitted in
-                guard isCommitted else { return stage.reply(fail) }
-                checkers.committed(offset, by: group)
-                stage.reply { if isCurrent() { self.rest() } }
-            }
-        } otherwise: {
-            stage.reply(fail)
-        }
-        stage.add(arrival, after: delay)
+        guard !isStopping else { return }
+        guard let route else { return findCoordinator(after: 50_000) }
+        let connection = slot.connection(to: route.address)
+        stage.draw({ $0.happens(0.6) }) ? commit(over: connection) : fetch(over: connection)
     }
 
-    private func rest() {
-        let pause = stage.state.withLock { state in Int64(state.random.number(in: 10_000..<400_000))
+    private func commit(over connection: SimulatedConnection) {
+        let (offset, group, checkers) = (offset, group, checkers)
+        connection.send(
+            .commit(offset, of: SharedTopic.source, by: group) { $0 == .none }, timeoutMs: 1_500,
+            witness: .init(answered: { (isCommitted: Bool, _) in
+                if isCommitted { checkers.committed(offset, by: group) }
+            })
+        ) { [self] result in proceed(hasSucceeded: result == .success(true)) }
+    }
+
+    private func fetch(over connection: SimulatedConnection) {
+        let (group, checkers) = (group, checkers)
+        let known = checkers.committedOffset(of: group)
+        let request = EncodedRequest<FetchedOffset?>.fetchOffset(of: SharedTopic.source, by: group)
+        {
+            found, _ in found
         }
-        state.withLock { $0.offset += 1 }
-        stage.add(.atClient { [self] in ask() }, after: pause)
+        connection.send(request, timeoutMs: 1_500) { [self] result in
+            guard case .success(let found?) = result else { return proceed(hasSucceeded: false) }
+            checkers.found(found, of: group, since: known)
+            proceed(hasSucceeded: true)
+        }
+    }
+
+    private func proceed(hasSucceeded: Bool) {
+        guard hasSucceeded else { return findCoordinator(after: 50_000) }
+        offset += 1
+        stage.later(within: 10_000..<400_000) { [self] in ask() }
     }
 }

@@ -1,196 +1,154 @@
 internal import Cluster
+internal import KafkaMessages
 internal import KafkaProtocol
-internal import LogEngine
 internal import Syscalls
 
-/// An idempotent producer, as clients are written (KIP-98).
+/// An idempotent producer of one partition, as librdkafka is written (KIP-98).
 ///
-/// It sends the batches of a partition in their order, and some before the first is acknowledged. When something
-/// goes wrong, it looks for the leader and sends all again that were not acknowledged.
-final class SimulatedProducer: Sendable {
-    private let number: Int
+/// It has up to five batches in flight, from its first batch on. When one is acknowledged, all before it count as
+/// delivered. After a refusal it waits for the other replies, looks for the leader, and sends all again that are not
+/// delivered. Now and then it begins anew with another producer id. All of it runs in the world's one thread.
+final class SimulatedProducer: @unchecked Sendable {
     private let topic: SharedTopic
+    private let partition: Int32
     private let checkers: RecordCheckers
     private let stage: ClusterStage
-    private let lines: Lock<[Line]>
+    private let slot: ConnectionSlot
+    /// How many microseconds it takes to read a reply.
+    ///
+    /// Meanwhile it sends further batches.
+    private let reactionTime: Int64
+    private var route: PartitionRoute?
+    /// Nil while it looks for the leader.
+    private var connection: SimulatedConnection?
+    /// The last batch that it has made.
+    private var newest: ProducedBatch
+    /// The batches that are not delivered, oldest first.
+    private var open: [ProducedBatch] = []
+    /// Those of them that are not sent over the connection.
+    private var unsent: [ProducedBatch] = []
+    private var inFlight = 0
+    private var hasFailed = false
+    private var isPausing = false
+    private var isStopping = false
+    private var isOver = false
 
-    /// What a producer knows of a partition.
-    private struct Line {
-        var route: PartitionRoute?
-        /// Rises when all are sent again, over a new connection.
-        var attempt = 0
-        /// When the last message of the connection arrives; no other overtakes it.
-        var lastArrival: Int64 = 0
-        var isBroken = false
-        /// What was sent and not acknowledged, oldest first.
-        var open: [ProducedBatch] = []
-        /// Those of them whose answer has come before that of an older one.
-        var early: [ProducedBatch] = []
-        var nextNumber = 0
-        var isStopping = false
-        /// It sends nothing more, whatever was not acknowledged.
-        var isOver = false
-        /// The leader knows the producer; before, it would take a later batch for the first.
-        var isKnown = false
-
-        /// The leader recognizes only the newest five batches, so none is sent that is further from the oldest.
-        mutating func acknowledge(_ batch: ProducedBatch) {
-            guard open.contains(batch) else { return }
-            isKnown = true
-            early.append(batch)
-            while let first = open.first, early.contains(first) {
-                open.removeFirst()
-                early.removeAll { $0 == first }
-            }
-        }
-    }
-
+    /// The leader recognizes only the newest five batches.
     private static let mostOpen = 5
-    private static let patience: Int64 = 1_500_000
 
     init(
-        _ number: Int, of topic: SharedTopic, checkers: RecordCheckers, on stage: ClusterStage
+        _ number: Int, of topic: SharedTopic, _ partition: Int32, checkers: RecordCheckers,
+        on stage: ClusterStage
     ) {
-        self.number = number
         self.topic = topic
+        self.partition = partition
         self.checkers = checkers
         self.stage = stage
-        lines = Lock(topic.partitions.map { _ in Line() })
+        slot = ConnectionSlot(on: stage)
+        reactionTime = stage.draw { $0.pick([0, 60_000, 60_000]) }
+        newest = ProducedBatch(producer: number, numbers: 0..<0)
     }
 
     /// Begins to write.
     func begin() {
-        for partition in topic.partitions {
-            findLeader(of: partition)
-            makeBatches(for: partition)
-        }
+        findLeader(after: 0)
+        makeBatches()
     }
 
     /// Makes no more batches.
-    func stop() {
-        lines.withLock { lines in
-            for index in lines.indices { lines[index].isStopping = true }
-        }
-    }
+    func stop() { isStopping = true }
 
-    /// Sends nothing more.
-    func end() {
-        lines.withLock { lines in
-            for index in lines.indices {
-                (lines[index].isStopping, lines[index].isOver) = (true, true)
-                lines[index].open = []
-            }
-        }
-    }
+    /// Sends nothing more, whatever is not delivered.
+    func end() { (isStopping, isOver, open, unsent) = (true, true, [], []) }
 
-    /// Whether all batches were acknowledged.
-    var isDone: Bool { lines.withLock { $0.allSatisfy(\.open.isEmpty) } }
+    /// Whether all batches are delivered.
+    var isDone: Bool { open.isEmpty }
 
-    private func makeBatches(for partition: Int32) {
-        let (count, pause) = stage.state.withLock { state in
-            (state.random.number(in: 1..<4), Int64(state.random.number(in: 5_000..<250_000)))
+    private func makeBatches() {
+        guard !isStopping else { return }
+        if open.isEmpty, inFlight == 0, stage.draw({ $0.happens(0.3) }) {
+            newest = ProducedBatch(
+                producer: newest.producer + ProducedBatch.clients, numbers: 0..<0)
         }
-        let batch = lines.withLock { lines -> ProducedBatch? in
-            let line = lines[Int(partition)]
-            guard !line.isStopping, line.open.count < (line.isKnown ? Self.mostOpen : 1) else {
-                return nil
-            }
-            let batch = ProducedBatch(
-                producer: number, numbers: line.nextNumber..<line.nextNumber + count)
-            lines[Int(partition)].nextNumber += count
-            lines[Int(partition)].open.append(batch)
-            return batch
+        for _ in 0..<stage.draw({ $0.pick([1, 1, 3]) }) where open.count < Self.mostOpen {
+            let first = newest.numbers.upperBound
+            let count = stage.draw { $0.number(in: 1..<4) }
+            newest = ProducedBatch(producer: newest.producer, numbers: first..<first + count)
+            open.append(newest)
+            unsent.append(newest)
         }
-        if let batch { send(batch, to: partition) }
-        guard !lines.withLock({ $0[Int(partition)].isStopping }) else { return }
-        stage.add(.atClient { [self] in makeBatches(for: partition) }, after: pause)
+        sendNext()
+        stage.later(within: 5_000..<450_000) { [self] in makeBatches() }
     }
 
     // MARK: Sending
 
-    private func send(_ batch: ProducedBatch, to partition: Int32) {
-        let delay = stage.clientDelay()
-        let now = stage.now
-        let sending = lines.withLock { lines -> (PartitionRoute, attempt: Int, delay: Int64?)? in
-            var line = lines[Int(partition)]
-            guard let route = line.route else { return nil }
-            // When a message is lost, so is all that follows on the connection.
-            line.isBroken = line.isBroken || delay == nil
-            line.lastArrival = max(line.lastArrival + 1, now + (delay ?? 0))
-            lines[Int(partition)] = line
-            return (route, line.attempt, line.isBroken ? nil : line.lastArrival - now)
+    private func sendNext() {
+        guard let connection, !hasFailed, !isPausing, !unsent.isEmpty else { return }
+        guard inFlight == 0 || open[0].numbers.lowerBound > 0 else { return }
+        let batch = unsent.removeFirst()
+        let sending = Sending(batch, to: partition, of: topic, checkers)
+        (inFlight, isPausing) = (inFlight + 1, true)
+        let request = batch.request(to: partition, of: topic, now: connection.brokerTime)
+        connection.send(request, timeoutMs: 1_500, witness: sending.witness) { [self] result in
+            stage.later(reactionTime) { [self] in take(try? result.get(), to: sending) }
         }
-        guard let (route, attempt, delay) = sending else { return }
-        stage.add(
-            .atClient { [self] in giveUp(batch, to: partition, attempt) }, after: Self.patience)
-        guard let delay else { return }
-        let (topic, stage) = (topic, stage)
-        let arrival = ClusterStage.Event(node: route.node, life: nil) { [self] life in
-            life.produce(batch, to: partition, of: topic) { outcome in
-                stage.reply { self.take(outcome, of: batch, to: partition, attempt) }
-            }
-        } otherwise: { [self] in
-            stage.reply { self.sendAgain(to: partition, after: attempt) }
+        stage.later(within: 0..<25_000) { [self] in
+            isPausing = false
+            sendNext()
         }
-        stage.add(arrival, after: delay)
     }
 
-    private func giveUp(_ batch: ProducedBatch, to partition: Int32, _ attempt: Int) {
-        let isAwaited = lines.withLock { lines in
-            let line = lines[Int(partition)]
-            return line.open.contains(batch) && !line.early.contains(batch)
+    private func take(_ answer: ProduceAnswer?, to sending: Sending) {
+        inFlight -= 1
+        let batch = sending.batch
+        switch answer?.error {
+        case .some(.none): open.removeAll { $0.numbers.upperBound <= batch.numbers.upperBound }
+        case .outOfOrderSequenceNumber where open.first == batch:
+            checkers.refused(batch, in: sending.epoch, by: partition, of: topic)
+            hasFailed = true
+        default: hasFailed = true
         }
-        guard isAwaited else { return }
-        sendAgain(to: partition, after: attempt)
+        guard hasFailed, inFlight == 0 else { return sendNext() }
+        (connection, hasFailed) = (nil, false)
+        findLeader(after: 50_000)
     }
 
-    private func take(
-        _ outcome: ClusterLife.ProduceOutcome, of batch: ProducedBatch, to partition: Int32,
-        _ attempt: Int
+    private func findLeader(after pause: Int64) {
+        guard !isOver else { return }
+        stage.findLeader(of: partition, of: topic, after: pause) { [self] found in
+            route.update(to: found)
+            guard let route else { return findLeader(after: 50_000) }
+            (connection, unsent) = (slot.connection(to: route.address), open)
+            sendNext()
+        }
+    }
+}
+
+/// A batch on its way, and what the checkers see of it at the broker.
+private final class Sending: @unchecked Sendable {
+    let batch: ProducedBatch
+    /// The leader epoch of the replica when the request began.
+    private(set) var epoch = LeaderEpoch.none
+    private let partition: Int32
+    private let topic: SharedTopic
+    private let checkers: RecordCheckers
+
+    init(
+        _ batch: ProducedBatch, to partition: Int32, of topic: SharedTopic,
+        _ checkers: RecordCheckers
     ) {
-        switch outcome {
-        case .acknowledged:
-            lines.withLock { $0[Int(partition)].acknowledge(batch) }
-        case .refused(.log(.producer(let error))):
-            let (line, isFirst) = lines.withLock { lines in
-                (lines[Int(partition)], lines[Int(partition)].open.first == batch)
-            }
-            // The leader has all that was acknowledged, so the next batch fits.
-            if isFirst, line.attempt == attempt {
-                checkers.report(
-                    "ID1", "\(batch) is refused by partition \(partition): \(error)")
-            }
-        case .refused, .timedOut: sendAgain(to: partition, after: attempt)
-        }
+        (self.batch, self.partition, self.topic) = (batch, partition, topic)
+        self.checkers = checkers
     }
 
-    private func sendAgain(to partition: Int32, after attempt: Int) {
-        let isNews = lines.withLock { lines in
-            guard lines[Int(partition)].attempt == attempt else { return false }
-            lines[Int(partition)].attempt += 1
-            // A new batch must not come before those that are sent again.
-            lines[Int(partition)].isBroken = true
-            return true
-        }
-        if isNews { findLeader(of: partition, after: 50_000) }
-    }
-
-    private func findLeader(of partition: Int32, after pause: Int64 = 0) {
-        guard !lines.withLock({ $0[Int(partition)].isOver }) else { return }
-        stage.findLeader(of: partition, of: topic, after: pause) { [self] route in
-            let open = lines.withLock { lines -> [ProducedBatch] in
-                // What an older leader says of itself is out of date.
-                if let route, route.epoch >= lines[Int(partition)].route?.epoch ?? .none {
-                    lines[Int(partition)].route = route
-                }
-                lines[Int(partition)].lastArrival = 0
-                lines[Int(partition)].isBroken = false
-                return lines[Int(partition)].open
-            }
-            guard lines.withLock({ $0[Int(partition)].route != nil }) else {
-                return findLeader(of: partition, after: 50_000)
-            }
-            for batch in open { send(batch, to: partition) }
-        }
+    var witness: SimulatedConnection.Witness<ProduceAnswer> {
+        .init(
+            begun: { [self] in epoch = checkers.produced(to: partition, of: topic, at: $0) },
+            answered: { [self] answer, _ in
+                guard answer.error == .none else { return }
+                checkers.acknowledged(
+                    batch, at: answer.baseOffset, in: epoch, by: partition, of: topic)
+            })
     }
 }

@@ -5,14 +5,17 @@ internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls
 
-/// A consumer that reads all partitions from the first record on.
-final class SimulatedReader: Sendable {
+/// A consumer that reads all partitions from the first record on; every other one uses fetch sessions (KIP-227).
+///
+/// All of it runs in the world's one thread.
+final class SimulatedReader: @unchecked Sendable {
     private let number: Int
     private let topic: SharedTopic
     private let isolation: ReadRequest.Isolation
     private let checkers: RecordCheckers
     private let stage: ClusterStage
-    private let lines: Lock<[Line]>
+    private var lines: [Line]
+    private var isOver = false
     private let show: Show
 
     /// Gets the records that the reader sees in a partition, and the offset before which they must be.
@@ -20,14 +23,12 @@ final class SimulatedReader: Sendable {
 
     /// What a reader knows of a partition.
     private struct Line {
+        let slot: ConnectionSlot
         var route: PartitionRoute?
         var reader = CommittedReader()
-        /// The number of the fetch that is under way; answers to earlier ones count nothing.
-        var fetch = 0
-        var isOver = false
+        /// The id of the fetch session, and the epoch of its next request.
+        var session: (id: Int32, epoch: Int32) = (0, 0)
     }
-
-    private static let patience: Int64 = 1_500_000
 
     init(
         _ number: Int, of topic: SharedTopic, isolation: ReadRequest.Isolation = .readUncommitted,
@@ -39,7 +40,7 @@ final class SimulatedReader: Sendable {
         self.show = show
         self.checkers = checkers
         self.stage = stage
-        lines = Lock(topic.partitions.map { _ in Line() })
+        lines = topic.partitions.map { _ in Line(slot: ConnectionSlot(on: stage)) }
     }
 
     func begin() {
@@ -47,71 +48,50 @@ final class SimulatedReader: Sendable {
     }
 
     /// Reads no more.
-    func end() {
-        lines.withLock { lines in
-            for index in lines.indices { lines[index].isOver = true }
-        }
-    }
+    func end() { isOver = true }
 
     /// How many records it has got.
-    var count: Int { lines.withLock { $0.reduce(0) { $0 + $1.reader.records.count } } }
+    var count: Int { lines.reduce(0) { $0 + $1.reader.records.count } }
 
     /// The records that it has got, by partition.
-    var records: [[SeenRecord]] { lines.withLock { $0.map(\.reader.records) } }
+    var records: [[SeenRecord]] { lines.map(\.reader.records) }
 
     /// Where it goes on in a partition.
-    func position(in partition: Int32) -> Offset {
-        lines.withLock { $0[Int(partition)].reader.position }
-    }
+    func position(in partition: Int32) -> Offset { lines[Int(partition)].reader.position }
 
     private func findLeader(of partition: Int32, after pause: Int64) {
-        guard !lines.withLock({ $0[Int(partition)].isOver }) else { return }
-        stage.findLeader(of: partition, of: topic, after: pause) { [self] route in
-            let isKnown = lines.withLock { lines in
-                if let route, route.epoch >= lines[Int(partition)].route?.epoch ?? .none {
-                    lines[Int(partition)].route = route
-                }
-                return lines[Int(partition)].route != nil
-            }
-            isKnown ? fetch(partition) : findLeader(of: partition, after: 50_000)
+        lines[Int(partition)].session = (0, number.isMultiple(of: 2) ? 0 : -1)
+        stage.findLeader(of: partition, of: topic, after: pause) { [self] found in
+            lines[Int(partition)].route.update(to: found)
+            fetch(partition)
         }
     }
 
     private func fetch(_ partition: Int32) {
-        let (route, position, number) = lines.withLock { lines in
-            lines[Int(partition)].fetch += 1
-            let line = lines[Int(partition)]
-            return (line.isOver ? nil : line.route, line.reader.position, line.fetch)
+        guard !isOver else { return }
+        guard let route = lines[Int(partition)].route else {
+            return findLeader(of: partition, after: 50_000)
         }
-        guard let route else { return }
-        let request = request(for: partition, at: position, in: route.epoch)
-        let fail = { @Sendable [self] in
-            guard lines.withLock({ $0[Int(partition)].fetch == number }) else { return }
-            findLeader(of: partition, after: 50_000)
-        }
-        stage.add(.atClient(fail), after: Self.patience)
-        guard let delay = stage.clientDelay() else { return }
-        let stage = stage
-        let arrival = ClusterStage.Event(node: route.node, life: nil) { [self] life in
-            life.answerFetch(request) { response in
-                stage.reply { self.take(response, to: number, of: partition) }
+        let request = EncodedRequest(request(for: partition, in: route.epoch)) { $0 }
+        let connection = lines[Int(partition)].slot.connection(to: route.address)
+        connection.send(request, timeoutMs: 1_500) { [self] result in
+            guard !isOver else { return }
+            guard case .success(let reply) = result, take(reply, of: partition) else {
+                return findLeader(of: partition, after: 50_000)
             }
-        } otherwise: {
-            stage.reply(fail)
+            fetch(partition)
         }
-        stage.add(arrival, after: delay)
     }
 
-    private func request(
-        for partition: Int32, at position: Offset, in epoch: LeaderEpoch
-    ) -> FetchRequest {
+    private func request(for partition: Int32, in epoch: LeaderEpoch) -> FetchRequest {
         var request = FetchRequest()
-        request.maxWaitMs = 500
+        (request.maxWaitMs, request.minBytes) = (500, 1)
+        (request.sessionId, request.sessionEpoch) = lines[Int(partition)].session
         request.isolationLevel = isolation.rawValue
         var asked = FetchRequest.Topics.Partitions()
         asked.partition = partition
         asked.currentLeaderEpoch = epoch.rawValue
-        asked.fetchOffset = position.rawValue
+        asked.fetchOffset = position(in: partition).rawValue
         asked.partitionMaxBytes = 1 << 20
         var topic = FetchRequest.Topics()
         topic.topicId = self.topic.id
@@ -120,37 +100,39 @@ final class SimulatedReader: Sendable {
         return request
     }
 
-    private func take(_ response: any ResponseMessage, to number: Int, of partition: Int32) {
-        guard lines.withLock({ $0[Int(partition)].fetch == number }),
-            let response = response as? FetchResponse,
-            let part = response.responses.first?.partitions.first
-        else { return }
+    /// - Returns: false if the reader must look for the leader.
+    private func take(_ reply: PeerReply<FetchResponse>, of partition: Int32) -> Bool {
+        let response = reply.response
+        guard response.errorCode == 0 else { return false }
+        if response.sessionId != 0 {
+            let epoch = lines[Int(partition)].session.epoch
+            lines[Int(partition)].session = (response.sessionId, epoch + 1)
+        }
+        guard let part = response.responses.first?.partitions.first else { return true }
         switch ErrorCode(rawValue: part.errorCode) {
         case .none: break
         case .offsetOutOfRange:
-            return checkers.report(
-                "R3", "partition \(partition) has lost records that reader \(self.number) has seen")
-        default: return findLeader(of: partition, after: 50_000)
+            checkers.report(
+                "R3", "partition \(partition) has lost records that reader \(number) has seen")
+            return false
+        default: return false
         }
         do {
-            try read(part, of: partition)
+            try read(Array(reply.bytes(of: part.records)), part, of: partition)
         } catch {
-            checkers.report("ST6", "reader \(self.number) of partition \(partition): \(error)")
+            checkers.report("ST6", "reader \(number) of partition \(partition): \(error)")
         }
-        fetch(partition)
+        return true
     }
 
     private func read(
-        _ part: FetchResponse.Responses.Partitions, of partition: Int32
+        _ bytes: [UInt8], _ part: FetchResponse.Responses.Partitions, of partition: Int32
     ) throws {
-        guard case .bytes(let bytes) = part.records, !bytes.isEmpty else { return }
-        let seen = try lines.withLock { lines in
-            let known = lines[Int(partition)].reader.records.count
-            try lines[Int(partition)].reader.take(bytes, leavingOut: part.aborted)
-            return lines[Int(partition)].reader.records[known...]
-        }
+        guard !bytes.isEmpty else { return }
+        let known = lines[Int(partition)].reader.records.count
+        try lines[Int(partition)].reader.take(bytes, leavingOut: part.aborted)
         show(
-            seen, partition,
+            lines[Int(partition)].reader.records[known...], partition,
             isolation == .readCommitted ? part.lastStableOffset : part.highWatermark)
     }
 }

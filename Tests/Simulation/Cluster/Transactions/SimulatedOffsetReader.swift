@@ -26,24 +26,22 @@ final class SimulatedOffsetReader: Sendable {
         let place = topics.offsetsPartition
         stage.findLeader(of: 0, of: topics[place.topic]) { [self] found in
             let route = newest.withLock { newest in
-                if let found, found.epoch >= newest?.epoch ?? .none { newest = found }
+                newest.update(to: found)
                 return newest
             }
             if let route { for group in groups { ask(route, about: group) } }
-            let pause = stage.state.withLock { Int64($0.random.number(in: 100_000..<900_000)) }
-            stage.add(.atClient { [self] in ask() }, after: pause)
+            stage.later(within: 100_000..<900_000) { [self] in ask() }
         }
     }
 
     private func ask(_ route: PartitionRoute, about group: String) {
-        guard let delay = stage.clientDelay() else { return }
         let known = checkers.offset(of: group)
-        let checkers = checkers
-        let arrival = ClusterStage.Event(node: route.node, life: nil) { life in
-            life.committedOffset(of: group) { found in
-                if let found { checkers.found(found, of: group, since: known) }
-            }
+        let request = EncodedRequest<FetchedOffset?>.fetchOffset(of: SharedTopic.source, by: group)
+        {
+            found, _ in found
         }
-        stage.add(arrival, after: delay)
+        stage.send(request, to: route.address, timeoutMs: 1_500) { [checkers] answer in
+            if case let found?? = answer { checkers.found(found, of: group, since: known) }
+        }
     }
 }

@@ -5,26 +5,21 @@ internal import Syscalls
 
 /// A producer with a transactional id that writes one transaction after the other.
 ///
-/// What it asks, and what it makes of answers, is ``TransactionClient``'s; this is its connections.
-final class SimulatedTransactor: Sendable {
+/// What it asks, and what it makes of answers, is ``TransactionClient``'s; this is its connections. All of it runs in
+/// the world's one thread.
+final class SimulatedTransactor: @unchecked Sendable {
     let transactionalID: String
     private let topics: TransactionTopics
     private let checkers: TransactionCheckers
     private let stage: ClusterStage
-    private let state: Lock<State>
-
-    private struct State {
-        var client: TransactionClient
-        var routes: [TopicPartition: PartitionRoute] = [:]
-        /// The number of the request that is under way; answers to earlier ones count nothing.
-        var attempt = 0
-        var isStopping = false
-
-        var hasEnded: Bool { client.isDead || isStopping && client.phase == .idle }
-    }
-
-    /// Longer than a message can take.
-    private static let patience: Int64 = 1_500_000
+    private var client: TransactionClient
+    private var routes: [TopicPartition: PartitionRoute] = [:]
+    private let slot: ConnectionSlot
+    /// For calls of which only one copy may be under way (docs/testing.md).
+    private let slotOfSingleCalls: ConnectionSlot
+    /// The answers to the requests of the call that is under way; nil for one that has failed.
+    private var answers: [TransactionAnswer?] = []
+    private var isStopping = false
 
     init(
         _ number: Int, _ transactionalID: String, _ random: inout SeededGenerator,
@@ -34,102 +29,82 @@ final class SimulatedTransactor: Sendable {
         self.topics = topics
         self.checkers = checkers
         self.stage = stage
-        state = Lock(
-            State(
-                client: TransactionClient(
-                    index: number, transactionalID: transactionalID,
-                    isNewProtocol: random.happens(0.6), timeoutMs: random.pick([5_000, 15_000]))))
+        client = TransactionClient(
+            index: number, transactionalID: transactionalID, isNewProtocol: random.happens(0.6),
+            timeoutMs: random.pick([5_000, 15_000]))
+        slot = ConnectionSlot(on: stage)
+        slotOfSingleCalls = ConnectionSlot(deliversLate: false, on: stage)
     }
 
     /// Another producer has taken over, or nobody knows this one.
-    var isDead: Bool { state.withLock { $0.client.isDead } }
+    var isDead: Bool { client.isDead }
 
     /// Whether it will ask nothing more.
-    var isDone: Bool { state.withLock { $0.hasEnded } }
+    var isDone: Bool { client.isDead || isStopping && client.phase == .idle }
 
     /// What it waits for, if it does.
-    var call: TransactionCall? { state.withLock { $0.hasEnded ? nil : $0.client.outstanding } }
+    var call: TransactionCall? { isDone ? nil : client.outstanding }
 
     /// Begins no more transactions.
-    func stop() { state.withLock { $0.isStopping = true } }
+    func stop() { isStopping = true }
 
     /// Asks the next thing, if there is one.
     func ask() {
-        let call = state.withLock { state -> TransactionCall? in
-            guard !state.hasEnded else { return nil }
-            return checkers.next(of: &state.client, in: topics, on: stage)
-        }
-        if let call { send(call) }
+        guard !isDone, let call = checkers.next(of: &client, in: topics, on: stage) else { return }
+        send(call)
     }
 
     // MARK: Sending
 
+    /// Sends the requests of a call one after the other, without waiting for replies.
     private func send(_ call: TransactionCall) {
-        let place = topics.place(of: call)
-        let (route, attempt) = state.withLock { state in
-            state.attempt += 1
-            return (state.routes[place], state.attempt)
+        guard let route = routes[topics.place(of: call)] else { return findLeader(for: call) }
+        let connection = (call.mayRepeat ? slot : slotOfSingleCalls).connection(to: route.address)
+        let requests = call.requests(source: SharedTopic.source, now: connection.brokerTime)
+        answers = []
+        send(requests[...], of: requests.count, call, over: connection)
+    }
+
+    private func send(
+        _ left: ArraySlice<TransactionCall.Encoded>, of count: Int, _ call: TransactionCall,
+        over connection: SimulatedConnection
+    ) {
+        guard let request = left.first else { return }
+        connection.send(request, timeoutMs: 1_500) { [self] result in
+            answers.append(try? result.get())
+            if answers.count == count { conclude(call) }
         }
-        guard let route else { return findLeader(for: call, attempt, after: 0) }
-        stage.add(.atClient { [self] in giveUp(call, attempt) }, after: Self.patience)
-        guard let delay = stage.clientDelay() else { return }
-        let stage = stage
-        // The older protocol has one copy of a request under way, as on one connection (docs/testing.md).
-        let isWanted = { @Sendable [self] in
-            call.mayRepeat || state.withLock { $0.attempt == attempt }
+        guard left.count > 1 else { return }
+        stage.later(within: 0..<25_000) { [self] in
+            send(left.dropFirst(), of: count, call, over: connection)
         }
-        let arrival = ClusterStage.Event(node: route.node, life: nil) { [self] life in
-            guard isWanted() else { return }
-            life.serve(call, isWanted: isWanted) { answer in
-                stage.reply { self.take(answer, to: call, attempt) }
-            }
-        } otherwise: { [self] in
-            stage.reply { self.take(.tryAgain, to: call, attempt) }
-        }
-        stage.add(arrival, after: delay)
     }
 
     /// Looks for the leader of the partition where a call goes, and sends it there.
-    private func findLeader(for call: TransactionCall, _ attempt: Int, after pause: Int64) {
+    private func findLeader(for call: TransactionCall) {
         let place = topics.place(of: call)
         let index = place.partition.rawValue
-        stage.findLeader(of: index, of: topics[place.topic], after: pause) { [self] route in
-            let isCurrent = state.withLock { state in
-                if let route, route.epoch >= state.routes[place]?.epoch ?? .none {
-                    state.routes[place] = route
-                }
-                return state.attempt == attempt
-            }
-            if isCurrent { send(call) }
+        stage.findLeader(of: index, of: topics[place.topic], after: 50_000) { [self] found in
+            routes[place].update(to: found)
+            send(call)
         }
     }
 
     // MARK: Answers
 
-    private func take(_ answer: TransactionAnswer, to call: TransactionCall, _ attempt: Int) {
-        let mustAskAgain = state.withLock { state -> Bool? in
-            guard state.attempt == attempt else { return nil }
-            state.attempt += 1
-            checkers.take(answer, to: call, by: &state.client)
-            defer { state.client.mustAskAgain = false }
-            return state.client.mustAskAgain
+    private func conclude(_ call: TransactionCall) {
+        guard !answers.contains(where: { $0 == nil }) else { return giveUp(call) }
+        checkers.take(TransactionAnswer(of: answers.compactMap { $0 }), to: call, by: &client)
+        guard client.mustAskAgain else {
+            return stage.later(within: 500..<100_000) { [self] in ask() }
         }
-        guard let mustAskAgain else { return }
-        guard !mustAskAgain else { return findLeader(for: call, attempt + 1, after: 50_000) }
-        let pause = stage.state.withLock { Int64($0.random.number(in: 500..<100_000)) }
-        stage.add(.atClient { [self] in ask() }, after: pause)
+        client.mustAskAgain = false
+        findLeader(for: call)
     }
 
     /// Sends a call again that was not answered, or aborts the transaction.
-    private func giveUp(_ call: TransactionCall, _ attempt: Int) {
-        let aborts = stage.state.withLock { $0.random.happens(0.3) }
-        let isWaiting = state.withLock { state -> Bool? in
-            guard state.attempt == attempt else { return nil }
-            state.attempt += 1
-            if aborts { state.client.giveUp() }
-            return state.client.outstanding != nil
-        }
-        guard let isWaiting else { return }
-        isWaiting ? findLeader(for: call, attempt + 1, after: 0) : ask()
+    private func giveUp(_ call: TransactionCall) {
+        if stage.draw({ $0.happens(0.2) }) { client.giveUp() }
+        client.outstanding == nil ? ask() : findLeader(for: call)
     }
 }

@@ -92,12 +92,12 @@ final class GroupCheckers: Sendable {
     /// A coordinator answers a member; it knows each member that lives.
     func answered(
         _ answer: GroupAnswer, to call: GroupCall, of name: String, sentAt: Int64,
-        by life: ClusterLife
+        by life: SimulatedProcess
     ) {
         let epoch = life.coordinatorEpoch
         check { state throws(Breach) in
             guard answer.confirmsMember(after: call) else {
-                guard case .refused(.unknownMember) = answer else { return }
+                guard case .refused(.unknownMemberId) = answer else { return }
                 return try hold(
                     "GR1", !state.isSafe(name, at: epoch, life.stage.now),
                     "node \(life.node + 1) has forgotten \(name), which lives")
@@ -141,7 +141,7 @@ final class GroupCheckers: Sendable {
 
     /// A coordinator acknowledges an offset, or tells a member of one.
     func check(
-        _ answer: GroupAnswer, to call: GroupCall, of group: String, by life: ClusterLife
+        _ answer: GroupAnswer, to call: GroupCall, of group: String, by life: SimulatedProcess
     ) {
         let epoch = life.coordinatorEpoch
         switch (call, answer) {
@@ -170,5 +170,12 @@ final class GroupCheckers: Sendable {
                 "the offset of \(source) was \(last.offset), and is \(offset)")
             if isCommit { state.offsets[source] = Committed(offset: offset, coordinator: epoch) }
         }
+    }
+}
+
+extension SimulatedProcess {
+    /// The leader epoch in which this broker coordinates groups, as far as it knows.
+    fileprivate var coordinatorEpoch: LeaderEpoch {
+        broker.image.topics[TopicName.consumerOffsets]?.partition(0)?.leaderEpoch ?? .none
     }
 }

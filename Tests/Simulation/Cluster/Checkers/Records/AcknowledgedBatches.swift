@@ -9,8 +9,15 @@ struct AcknowledgedBatches {
         let epoch: LeaderEpoch
     }
 
+    /// The newest epoch of each partition in which something was acknowledged.
+    private(set) var epochs: [Int32: LeaderEpoch] = [:]
+
+    /// How many records count as delivered: each acknowledged one, and all that its producer sent before.
     var recordCount: Int {
-        batches.values.reduce(0) { $0 + $1.values.reduce(0) { $0 + $1.batch.numbers.count } }
+        batches.values.reduce(0) { count, batches in
+            let ends = batches.values.map { ($0.batch.producer, $0.batch.numbers.upperBound) }
+            return Dictionary(ends, uniquingKeysWith: max).values.reduce(count, +)
+        }
     }
 
     mutating func add(
@@ -23,6 +30,7 @@ struct AcknowledgedBatches {
         )
         batches[partition, default: [:]][offset] = Acknowledged(
             batch: batch, epoch: epoch)
+        epochs[partition] = max(epochs[partition] ?? epoch, epoch)
     }
 
     /// Checks the log of a node that begins to lead.

@@ -5,6 +5,8 @@ internal import KafkaProtocol
 struct CopyStates {
     /// A node's copy of a partition.
     struct Copy: Equatable {
+        /// The broker that has it; a machine and its clone have the same id.
+        let nodeID: Int32
         let isLeader: Bool
         let epoch: LeaderEpoch
         let end: Offset
@@ -12,7 +14,8 @@ struct CopyStates {
         /// All before it is on the disk.
         var syncedEnd: Offset
 
-        init(_ status: Replica.Status) {
+        init(_ status: Replica.Status, of nodeID: Int32) {
+            self.nodeID = nodeID
             isLeader = status.isLeader
             epoch = status.leaderEpoch
             end = status.endOffset
@@ -43,22 +46,29 @@ struct CopyStates {
     private var copies: [Int32: [Int: Copy]] = [:]
     private var newest: (offset: Offset, topic: TopicImage?) = (.none, nil)
 
+    /// Where a node's copy ended after the last event there.
+    func end(of partition: Int32, at life: SimulatedProcess) -> Offset? {
+        copies[partition]?[life.node]?.end
+    }
+
     /// Notes what a node, with copies or without, knows of the topic.
     mutating func note(_ topic: SharedTopic, in image: MetadataImage) {
         if image.offset > newest.offset { newest = (image.offset, image.topics[topic.id]) }
     }
 
     /// Notes how far a copy was synced before its disk failed: the leader may have heard of it.
-    mutating func noteSync(_ status: Replica.Status, of partition: Int32, at life: ClusterLife) {
+    mutating func noteSync(_ status: Replica.Status, of partition: Int32, at life: SimulatedProcess)
+    {
         let end = max(status.syncedEnd, copies[partition]?[life.node]?.syncedEnd ?? .zero)
         copies[partition]?[life.node]?.syncedEnd = end
     }
 
     /// - Returns: nil if nothing has changed.
     mutating func note(
-        _ status: Replica.Status, of partition: Int32, at life: ClusterLife, _ topic: SharedTopic
+        _ status: Replica.Status, of partition: Int32, at life: SimulatedProcess,
+        _ topic: SharedTopic
     ) -> Change? {
-        let copy = Copy(status)
+        let copy = Copy(status, of: life.broker.nodeID)
         let before = copies[partition]?[life.node]
         guard status.isOnline else {
             noteSync(status, of: partition, at: life)

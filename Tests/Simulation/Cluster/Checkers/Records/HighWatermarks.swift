@@ -10,7 +10,8 @@ enum HighWatermarks {
             now.highWatermark > change.before?.highWatermark ?? .zero
         else { return }
         for member in image.isr {
-            let end = change.copies[Int(member) - 1]?.syncedEnd ?? .zero
+            let copies = change.copies.values.filter { $0.nodeID == member }
+            let end = copies.map(\.syncedEnd).max() ?? .zero
             try hold(
                 "R3", end >= now.highWatermark,
                 "\(change.name) has committed \(now.highWatermark), and node \(member), which is in sync, ends at \(end)"

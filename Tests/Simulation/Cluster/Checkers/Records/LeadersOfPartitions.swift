@@ -10,7 +10,7 @@ struct LeadersOfPartitions {
     private var lives: [Epoch: (node: Int, life: Int)] = [:]
 
     mutating func appended(
-        in epoch: LeaderEpoch, of partition: Int32, at life: ClusterLife
+        in epoch: LeaderEpoch, of partition: Int32, at life: SimulatedProcess
     ) throws(Breach) {
         let key = Epoch(partition: partition, epoch: epoch)
         let other = lives[key] ?? (life.node, life.number)

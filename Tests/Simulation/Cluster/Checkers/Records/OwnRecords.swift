@@ -8,7 +8,7 @@ enum OwnRecords {
         for header in log {
             let batch = ProducedBatch(header)
             try hold(
-                "RP6", topic.producers.contains(batch.producer),
+                "RP6", topic.producers.contains(batch.producer % ProducedBatch.clients),
                 "\(place) has \(batch) at \(header.baseOffset), which is of another topic")
         }
     }
@@ -18,7 +18,7 @@ enum OwnRecords {
     ) throws(Breach) {
         for record in records {
             try hold(
-                "RP6", topic.producers.contains(record.source),
+                "RP6", topic.producers.contains(record.source % ProducedBatch.clients),
                 "reader \(reader) sees \(record), which is of another topic")
         }
     }

@@ -52,25 +52,44 @@ final class RecordCheckers: Sendable {
 
     // MARK: Events
 
-    /// A broker has appended a batch of a producer.
-    func appended(
-        _ batch: AppendedBatch, to partition: Int32, of topic: SharedTopic, at life: ClusterLife
-    ) {
-        check(topic) { known throws(Breach) in
-            try known.leaders.appended(in: batch.leaderEpoch, of: partition, at: life)
+    /// A broker has begun a Produce.
+    ///
+    /// - Returns: the leader epoch of its replica.
+    func produced(
+        to partition: Int32, of topic: SharedTopic, at life: SimulatedProcess
+    ) -> LeaderEpoch {
+        guard let status = life.broker.replica(of: topic.id, partition)?.status else {
+            return .none
         }
+        check(topic) { known throws(Breach) in
+            guard let end = known.copies.end(of: partition, at: life), status.endOffset > end
+            else { return }
+            try known.leaders.appended(in: status.leaderEpoch, of: partition, at: life)
+        }
+        return status.leaderEpoch
     }
 
-    /// A broker acknowledges a batch.
+    /// The leader of an epoch acknowledges a batch.
     func acknowledged(
-        _ batch: ProducedBatch, _ appended: AppendedBatch, in partition: Int32,
+        _ batch: ProducedBatch, at offset: Offset, in epoch: LeaderEpoch, by partition: Int32,
         of topic: SharedTopic
     ) {
         check(topic) { known throws(Breach) in
-            try known.newest.check(
-                batch, at: appended.baseOffset, in: appended.leaderEpoch, of: partition)
-            try known.acknowledged.add(
-                batch, at: appended.baseOffset, in: appended.leaderEpoch, of: partition)
+            try known.newest.check(batch, at: offset, in: epoch, of: partition)
+            try known.acknowledged.add(batch, at: offset, in: epoch, of: partition)
+        }
+    }
+
+    /// The leader of an epoch says that a batch is out of order, although all before it are delivered.
+    ///
+    /// Only one that has been replaced may lack them.
+    func refused(
+        _ batch: ProducedBatch, in epoch: LeaderEpoch, by partition: Int32, of topic: SharedTopic
+    ) {
+        check(topic) { known throws(Breach) in
+            try hold(
+                "ID1", epoch < known.acknowledged.epochs[partition] ?? .none,
+                "\(batch) is out of order for partition \(partition) in epoch \(epoch)")
         }
     }
 
@@ -101,7 +120,7 @@ final class RecordCheckers: Sendable {
     }
 
     /// Notes what a node had on its disk when that failed.
-    func noteEnd(of life: ClusterLife, _ topic: SharedTopic) {
+    func noteEnd(of life: SimulatedProcess, _ topic: SharedTopic) {
         for partition in topic.partitions {
             guard let status = life.broker.replica(of: topic.id, partition)?.status else {
                 continue
@@ -111,7 +130,7 @@ final class RecordCheckers: Sendable {
     }
 
     /// Checks a node's copies after any event there.
-    func check(_ topic: SharedTopic, at life: ClusterLife, _ store: SimulatedStore?) {
+    func check(_ topic: SharedTopic, at life: SimulatedProcess, _ store: SimulatedStore?) {
         check(topic) { known in known.copies.note(topic, in: life.broker.image) }
         for partition in topic.partitions {
             guard let replica = life.broker.replica(of: topic.id, partition) else { continue }
