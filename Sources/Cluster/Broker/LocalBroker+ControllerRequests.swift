@@ -42,6 +42,12 @@ extension CreateTopicsRequest {
         entry.name = topic.name
         entry.numPartitions = topic.partitionCount
         entry.replicationFactor = topic.replicationFactor
+        entry.assignments = topic.assignments.map { partition, brokers in
+            var assignment = Topics.Assignments()
+            assignment.partitionIndex = partition
+            assignment.brokerIds = brokers
+            return assignment
+        }
         entry.configs = topic.configs.map { name, value in
             var config = Topics.Configs()
             config.name = name

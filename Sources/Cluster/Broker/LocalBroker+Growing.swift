@@ -69,6 +69,12 @@ extension LocalBroker {
         quorum.receive(next) { _ in }
     }
 
+    /// The voters, and the observers that fetch from this node.
+    package var quorumMembers: Set<Int32> {
+        let ids = quorum.state.withLock { $0.node.voters.ids + $0.node.liveFollowers.map(\.id) }
+        return Set(ids.map(\.rawValue))
+    }
+
     /// Sets whether the quorum grows by itself; nil for the default.
     func setGrowth(_ isEnabled: Bool?) {
         let name = QuorumConfiguration.growth

@@ -11,7 +11,11 @@ extension LocalBroker {
     package func createAutomatically(
         _ name: String, within allowance: MutationAllowance = .unbounded, now: Timestamp
     ) throws(ClusterError) -> Controller.Decision<Void> {
-        let topic = NewTopic.internalTopic(name, configuration, image) ?? NewTopic(name: name)
+        let view = quorum.view
+        let topic =
+            NewTopic.internalTopic(
+                name, configuration, image, onlyVoter: view.voterCount > 1 ? nil : view.leaderID)
+            ?? NewTopic(name: name)
         guard controller.isActive else {
             requestTopic(topic)
             return .init(value: (), offset: image.offset.advanced(by: 1), allowance: allowance)
@@ -65,29 +69,44 @@ extension NewTopic {
     /// A topic of the brokers' own, as their options say; nil for other names.
     ///
     /// It gets as many replicas as asked for, or as there are brokers, so that one broker alone
-    /// has coordinators too.
+    /// has coordinators too. If writes would need all of too few brokers (``InternalReplication``), it stays on
+    /// `onlyVoter`: the cluster needs that broker in any case.
     static func internalTopic(
-        _ name: String, _ configuration: BrokerConfiguration, _ image: MetadataImage
+        _ name: String, _ configuration: BrokerConfiguration, _ image: MetadataImage,
+        onlyVoter: Int32? = nil
     ) -> NewTopic? {
-        func topic(_ partitions: Int, _ factor: Int, _ configs: [(String, Int)]) -> NewTopic {
+        func topic(
+            _ partitions: Int, _ factor: Int, leastInSync: Int, _ configs: [(String, Int)]
+        ) -> NewTopic {
             var topic = NewTopic(
                 name: name, partitionCount: Int32(partitions),
                 replicationFactor: Int16(max(1, min(factor, image.brokers.count))),
                 configs: [(name: "cleanup.policy", value: "compact")]
                     + configs.map { (name: $0.0, value: String($0.1)) })
             topic.isOwn = true
+            let replication = InternalReplication(wanted: factor, leastInSync: leastInSync)
+            if let onlyVoter, image.brokers[onlyVoter] != nil, image.brokers.count > 1,
+                replication.factor(brokers: image.brokers.count) == nil
+            {
+                topic.assignments = (0..<topic.partitionCount).map { ($0, [onlyVoter]) }
+                (topic.partitionCount, topic.replicationFactor) = (-1, -1)
+            }
             return topic
         }
         switch name {
         case TopicName.consumerOffsets:
+            let settings = TopicConfigurations(
+                image, on: configuration.nodeID, given: configuration)
             return topic(
                 configuration.offsets.partitionCount,
                 configuration.offsets.replicationFactor,
+                leastInSync: settings.common.minInsyncReplicas,
                 [("segment.bytes", configuration.offsets.segmentBytes)])
         case TopicName.transactionState:
             return topic(
                 configuration.transactions.partitionCount,
                 configuration.transactions.replicationFactor,
+                leastInSync: configuration.transactions.minInsyncReplicas,
                 [
                     ("segment.bytes", configuration.transactions.segmentBytes),
                     ("min.insync.replicas", configuration.transactions.minInsyncReplicas),

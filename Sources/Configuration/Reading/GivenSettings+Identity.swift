@@ -15,6 +15,12 @@ extension GivenSettings {
         values[key] = values[key] ?? firstUsers
     }
 
+    /// Takes whether a new cluster begins with all feature levels, unless that was given.
+    package mutating func adopt(featureUpgrade: String) {
+        let key = MembershipConfiguration.featureUpgrade
+        values[key] = values[key] ?? featureUpgrade
+    }
+
     /// Adds addresses of nodes that know the quorum.
     package mutating func adopt(bootstrapServers: [String]) {
         let key = "controller.quorum.bootstrap.servers"

@@ -44,6 +44,10 @@ extension BrokerSettings {
             "If true, the metadata quorum grows to three voters by itself, unless controller.quorum.voters names the voters. The removal of a voter that runs sets it to false."
         ),
         Setting(
+            "strom.feature.upgrade.enable", .boolean, "true",
+            "If false, a single broker raises no feature level when it starts with a newer version, and a new cluster begins without strom.cluster.version. The previous version of Strom can then still open the data. strom cluster upgrade raises the levels."
+        ),
+        Setting(
             "strom.producer.id.first", .long, "0", in: .atLeast(0), update: .clusterWide,
             "Smallest producer ID that the cluster assigns. strom mirror finish sets it above the IDs in copied records."
         ),

@@ -2,8 +2,14 @@
 package struct MembershipConfiguration: Sendable, Equatable {
     /// After so long without a heartbeat a broker is fenced.
     package var sessionTimeoutMs: Int64
+    /// Whether the controller finalizes new feature levels without being asked.
+    package var upgradesFeatures: Bool
+
+    /// The name of the setting ``upgradesFeatures``.
+    package static let featureUpgrade = "strom.feature.upgrade.enable"
 
     init(_ values: SettingValues) {
         sessionTimeoutMs = values.number("broker.session.timeout.ms")
+        upgradesFeatures = values.flag(Self.featureUpgrade)
     }
 }

@@ -10,10 +10,7 @@ extension Controller {
     func bootstrap(now: Timestamp) throws(ClusterError) -> Decision<Void> {
         try decide(now: now) { draft in
             draft.addFirstRecords(formatted)
-            guard draft.image.features.isEmpty else { return }
-            for (name, level) in SupportedFeature.finalizedAtBirth {
-                draft.setLevel(of: name, to: level)
-            }
+            draft.finalizeFirstLevels()
         }
     }
 }
@@ -31,7 +28,20 @@ extension Draft {
                 setLevel(of: feature.name, to: feature.featureLevel)
             }
         }
+        // Kafka's tool chooses only the levels that it knows.
+        if !image.features.isEmpty, configuration.membership.upgradesFeatures {
+            setLevel(of: SupportedFeature.clusterVersion, to: 1)
+        }
         addFirstUsers()
+    }
+
+    /// Finalizes the levels of a new cluster, unless the cluster has levels.
+    mutating func finalizeFirstLevels() {
+        guard image.features.isEmpty else { return }
+        for (name, level) in SupportedFeature.finalizedAtBirth
+        where configuration.membership.upgradesFeatures || name != SupportedFeature.clusterVersion {
+            setLevel(of: name, to: level)
+        }
     }
 
     /// Adds the users of `strom.add.scram`.

@@ -146,6 +146,10 @@ extension Draft {
         for name in SupportedFeature.onlyOfKafka where image.features[name, default: 0] > 0 {
             setLevel(of: name, to: 0)
         }
+        finalizeFirstLevels()
+        guard configuration.membership.upgradesFeatures,
+            image.controllers.keys.allSatisfy({ $0 == broker })
+        else { return }
         let before = image.brokers[broker]?.features ?? []
         for (name, level) in SupportedFeature.finalizedAtBirth
         where image.features[name, default: 0] < level

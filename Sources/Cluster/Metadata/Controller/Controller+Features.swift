@@ -27,9 +27,13 @@ package struct FeatureUpdate: Sendable, Equatable {
 extension Controller {
     /// Finalizes features at other levels: all of them, or none where one is refused (KIP-1022).
     ///
+    /// The registration of a controller outlives it. So only the controllers in `members` must support a
+    /// level; nil stands for all.
+    ///
     /// - Returns: for each update, in order, why not, or nil.
     package func updateFeatures(
-        _ updates: [FeatureUpdate], validateOnly: Bool = false, now: Timestamp
+        _ updates: [FeatureUpdate], validateOnly: Bool = false, members: Set<Int32>? = nil,
+        now: Timestamp
     ) throws(ClusterError) -> Decision<[ClusterError?]> {
         try decide(now: now) { draft in
             var trial = draft
@@ -40,7 +44,7 @@ extension Controller {
                     guard seen.insert(update.feature).inserted else {
                         throw .invalidRequest("Each feature must appear at most once.")
                     }
-                    try trial.finalize(update)
+                    try trial.finalize(update, members)
                     results.append(nil)
                 } catch {
                     results.append(error)
@@ -54,9 +58,13 @@ extension Controller {
 
 extension Draft {
     /// Adds a record where the level is not what it was.
-    fileprivate mutating func finalize(_ update: FeatureUpdate) throws(ClusterError) {
+    fileprivate mutating func finalize(
+        _ update: FeatureUpdate, _ members: Set<Int32>?
+    ) throws(ClusterError) {
         let present = image.features[update.feature, default: 0]
-        if let complaint = unsupported(update) ?? complaint(about: update, at: present) {
+        if let complaint = unsupported(update, members: members)
+            ?? complaint(about: update, at: present)
+        {
             throw .invalidUpdateVersion(
                 "Invalid update version \(update.level) for feature \(update.feature). \(complaint)"
             )
@@ -79,6 +87,11 @@ extension Draft {
                 "Can't downgrade the version of this feature without setting the upgrade type to "
                 + "either safe or unsafe downgrade."
         }
+        guard update.feature != SupportedFeature.clusterVersion else {
+            return
+                "The metadata log has records of this level, which an older version of Strom "
+                + "could not read after a downgrade either."
+        }
         guard update.feature == SupportedFeature.metadataVersion else { return nil }
         return direction == .safeDowngrade
             ? "Refusing to perform the requested downgrade because it might delete metadata information."
@@ -86,11 +99,11 @@ extension Draft {
     }
 
     /// Which node cannot do the level: this one, or one that is registered, fenced or not.
-    func unsupported(_ update: FeatureUpdate) -> String? {
+    func unsupported(_ update: FeatureUpdate, members: Set<Int32>? = nil) -> String? {
         guard update.level >= 0 else { return "A feature version cannot be less than 0." }
         let brokers = image.brokers.values.sorted { $0.id < $1.id }
         let controllers = image.controllers.values.sorted { $0.id < $1.id }
-            .filter { $0.id != configuration.nodeID }
+            .filter { $0.id != configuration.nodeID && members?.contains($0.id) != false }
         let nodes =
             [("Local controller \(configuration.nodeID)", SupportedFeature.ofThisBuild)]
             + brokers.map { ("Broker \($0.id)", $0.features) }

@@ -4,7 +4,8 @@ import LogEngine
 import Syscalls
 
 extension Controller {
-    /// Gives the brokers' own topics the replicas that their options ask for, as soon as there are enough brokers.
+    /// Gives the brokers' own topics the replicas that their options ask for, as soon as there are enough brokers
+    /// (``InternalReplication``).
     ///
     /// - Returns: the topics that get more replicas.
     func replicateInternalTopics(now: Timestamp) throws(ClusterError) -> Decision<[String]> {
@@ -19,8 +20,12 @@ extension Draft {
     fileprivate mutating func replicate(_ name: String) -> Bool {
         guard let topic = image.topics[name] else { return false }
         let brokers = image.brokers.values.filter(\.isUsable)
-        let factor = min(internalReplicationFactor(of: name), brokers.count)
-        guard topic.partitions.contains(where: { $0.replicas.count < factor && !$0.isMoving }),
+        let settings = TopicConfigurations(image, on: configuration.nodeID, given: configuration)
+        let replication = InternalReplication(
+            wanted: internalReplicationFactor(of: name),
+            leastInSync: settings[topic].minInsyncReplicas)
+        guard let factor = replication.factor(brokers: brokers.count),
+            topic.partitions.contains(where: { $0.replicas.count < factor && !$0.isMoving }),
             topic.partitions.count <= room
         else { return false }
         var layout = ClusterLayout(

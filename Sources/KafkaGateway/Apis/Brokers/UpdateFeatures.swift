@@ -31,7 +31,8 @@ package enum UpdateFeatures: Api {
         }
         do throws(ClusterError) {
             let decision = try context.broker.controller.updateFeatures(
-                changes, validateOnly: request.validateOnly, now: context.loop.wallTime)
+                changes, validateOnly: request.validateOnly, members: context.broker.quorumMembers,
+                now: context.loop.wallTime)
             return AwaitedImage.outcome(
                 response((changes + kept).map(\.feature), decision.value + kept.map { _ in nil }),
                 at: decision.offset,

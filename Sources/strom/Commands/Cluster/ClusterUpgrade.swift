@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Cluster
 import KafkaClient
 
 /// `strom cluster upgrade`.
@@ -9,7 +10,9 @@ struct ClusterUpgrade: ParsableCommand {
         discussion: """
             Run it when all brokers run the new version. Without options it raises each
             feature to the highest level that the brokers support. All levels are
-            changed, or none. A single broker raises new features when it starts.
+            changed, or none. A single broker raises new features when it starts,
+            unless strom.feature.upgrade.enable is false. strom.cluster.version cannot
+            be lowered again, and older versions of Strom cannot run with it.
 
             EXAMPLES
               strom cluster upgrade --dry-run
@@ -34,10 +37,10 @@ struct ClusterUpgrade: ParsableCommand {
         guard options.feature.isEmpty else {
             return FeatureStep.steps(to: options.feature, from: features)
         }
-        // How voters are named is no matter of the version that the nodes run, and the first use of Strom's own
-        // features finalizes them.
+        // How voters are named is no matter of the version that the nodes run, and the first use of tiered
+        // storage finalizes its feature.
         let highest = features.filter {
-            $0.name != ClusterFeature.kraftVersion && !$0.name.hasPrefix("strom.")
+            $0.name != ClusterFeature.kraftVersion && $0.name != SupportedFeature.tierVersion
         }.map { FeatureLevel(name: $0.name, level: $0.highest) }
         let wanted = options.releaseVersion == nil ? highest : options.levels(among: features)
         return FeatureStep.steps(to: wanted, from: features).filter { $0.to > $0.from }

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Cluster
 import LogEngine
 import Server
 import Syscalls
@@ -71,7 +72,10 @@ struct StorageFormat: ParsableCommand {
                 "the data directory \(path) is already formatted",
                 advice: "--ignore-formatted leaves it as it is.")
         }
-        try FirstStart(clusterID: clusterID, users: addScram.joined(separator: ";")).write(to: path)
+        try FirstStart(
+            clusterID: clusterID, users: addScram.joined(separator: ";"),
+            holdsFeatures: feature.contains("\(SupportedFeature.clusterVersion)=0")
+        ).write(to: path)
         try Output.print(["Formatted \(path). The broker creates its files when it starts."])
     }
 }

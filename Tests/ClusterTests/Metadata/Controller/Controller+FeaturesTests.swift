@@ -37,6 +37,8 @@ import Testing
         (FeatureUpdate("metadata.version", to: 0, .safeDowngrade), "only supports versions 7-29."),
         (FeatureUpdate("metadata.version", to: 28, .safeDowngrade), "might delete metadata"),
         (FeatureUpdate("metadata.version", to: 28, .unsafeDowngrade), "Unsafe metadata downgrade"),
+        (FeatureUpdate("strom.cluster.version", to: 0, .safeDowngrade), "could not read"),
+        (FeatureUpdate("strom.cluster.version", to: 0, .unsafeDowngrade), "could not read"),
     ])
     func `what cannot be is refused with the level and the reason`(
         wanted: FeatureUpdate, reason: String
@@ -88,7 +90,7 @@ import Testing
         #expect(
             world.broker.image.features == [
                 "metadata.version": 29, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 1,
             ])
     }
 
@@ -98,7 +100,7 @@ import Testing
         #expect(
             try finalizedByStart(in: older(brokers: [1])) == [
                 "group.version": 1, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 1,
             ])
         #expect(try finalizedByStart(in: older(brokers: [1, 2])) == [:])
     }
@@ -111,26 +113,77 @@ import Testing
         #expect(sentence?.hasSuffix("Broker 1 does not support this feature.") == true)
     }
 
+    @Test func `a broker alone raises nothing beside a controller that may be older`() throws {
+        #expect(try finalizedByStart(in: older(brokers: [1], controllers: [1, 2])) == [:])
+    }
+
+    @Test func `a setting holds back the levels of a broker alone, and Strom's own of a new one`()
+        throws
+    {
+        #expect(try finalizedByStart(in: older(brokers: [1]), upgrades: false) == [:])
+        let world = try BrokerWorld { $0.membership.upgradesFeatures = false }
+        #expect(world.broker.image.features["metadata.version"] == 29)
+        #expect(world.broker.image.clusterVersion == 0)
+        #expect(try update(world, FeatureUpdate("strom.cluster.version", to: 1, .upgrade)) == [nil])
+        #expect(world.broker.image.clusterVersion == 1)
+    }
+
+    @Test(arguments: [true, false])
+    func `a cluster that Kafka's tool has formatted begins with Strom's level too`(upgrades: Bool)
+        throws
+    {
+        let quorum = FakeQuorum()
+        let level = FeatureLevelRecord(name: "metadata.version", level: 25)
+        _ = try controller(
+            quorum, MetadataImage(clusterID: ""), upgrades: upgrades,
+            formatted: [.featureLevel(level)]
+        ).bootstrap(now: Timestamp(rawValue: 0))
+        var image = MetadataImage(clusterID: "")
+        for record in quorum.records.withLock({ $0 }) { image.apply(record) }
+        #expect(image.features["metadata.version"] == 25)
+        #expect(image.clusterVersion == (upgrades ? 1 : 0))
+    }
+
+    @Test func `an older controller that has left does not keep the cluster from a level`() throws {
+        let controller = controller(FakeQuorum(), older(brokers: [], controllers: [2]))
+        func refusal(members: Set<Int32>) throws -> String? {
+            try controller.updateFeatures(
+                [FeatureUpdate("strom.cluster.version", to: 1, .upgrade)], members: members,
+                now: Timestamp(rawValue: 0)
+            ).value[0]?.message
+        }
+        #expect(try refusal(members: [1, 2])?.contains("Controller 2 does not support") == true)
+        #expect(try refusal(members: [1, 3]) == nil)
+    }
+
     /// The levels that broker 1 finalizes when it registers.
-    private func finalizedByStart(in image: MetadataImage) throws -> [String: Int16] {
+    private func finalizedByStart(
+        in image: MetadataImage, upgrades: Bool = true
+    ) throws -> [String: Int16] {
         let quorum = FakeQuorum()
         let broker = Registration(
             id: 1, incarnation: Uuid(high: 2, low: 2), endpoints: [], rack: nil, directories: [])
-        _ = try controller(quorum, image).register(broker, now: Timestamp(rawValue: 0))
+        _ = try controller(quorum, image, upgrades: upgrades)
+            .register(broker, now: Timestamp(rawValue: 0))
         var after = MetadataImage(clusterID: "")
         for record in quorum.records.withLock({ $0 }) { after.apply(record) }
         return after.features
     }
 
-    private func controller(_ quorum: FakeQuorum, _ image: MetadataImage) -> Controller {
-        Controller(
+    private func controller(
+        _ quorum: FakeQuorum, _ image: MetadataImage, upgrades: Bool = true,
+        formatted: [MetadataRecord] = []
+    ) -> Controller {
+        var configuration = BrokerConfiguration()
+        configuration.membership.upgradesFeatures = upgrades
+        return Controller(
             quorum: quorum, image: image, epoch: LeaderEpoch(rawValue: 1),
-            configuration: BrokerConfiguration(),
-            memory: MemoryLedger(ceiling: 64 << 20), random: SeededGenerator(seed: 1))
+            configuration: configuration, memory: MemoryLedger(ceiling: 64 << 20),
+            random: SeededGenerator(seed: 1), formatted: formatted)
     }
 
     /// A cluster whose brokers know neither groups of KIP-848 nor transactions.
-    private func older(brokers: [Int32]) -> MetadataImage {
+    private func older(brokers: [Int32], controllers: [Int32] = []) -> MetadataImage {
         var image = MetadataImage(clusterID: "")
         image.apply(.featureLevel(FeatureLevelRecord(name: "metadata.version", level: 29)))
         for id in brokers {
@@ -140,6 +193,12 @@ import Testing
                 features: [SupportedFeature(name: "metadata.version", versions: 7...29)],
                 isFenced: false, isInControlledShutdown: false)
             image.apply(.registerBroker(RegisterBrokerRecord(broker)))
+        }
+        for id in controllers {
+            let controller = ControllerImage(
+                id: id, incarnation: Uuid(high: 1, low: 1), endpoints: [],
+                features: [SupportedFeature(name: "metadata.version", versions: 7...29)])
+            image.apply(.registerController(RegisterControllerRecord(controller)))
         }
         return image
     }

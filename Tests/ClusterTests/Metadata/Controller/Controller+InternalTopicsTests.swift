@@ -1,9 +1,35 @@
+import Configuration
 import KafkaProtocol
 import Testing
 
 @testable import Cluster
 
 @Suite struct Controller_InternalTopicsTests {
+    @Test(arguments: [TopicName.consumerOffsets, TopicName.transactionState])
+    func `a topic that would need both of two brokers waits for the third`(name: String) throws {
+        let world = try MemberWorld()
+        var topic = NewTopic(name: name, assignments: [(0, [1])])
+        topic.configs = [("min.insync.replicas", "2")]
+        _ = try world.controller.createTopics([topic], now: world.now).value[0].result.get()
+        try world.join(2)
+        #expect(try world.controller.replicateInternalTopics(now: world.now).value == [])
+        try world.join(3)
+        #expect(try world.controller.replicateInternalTopics(now: world.now).value == [name])
+    }
+
+    @Test func `transactions that begin with two brokers are kept by the only voter`() throws {
+        let world = try MemberWorld(brokers: 1...2)
+        func topic(_ name: String, onlyVoter: Int32?) throws -> NewTopic {
+            try #require(
+                NewTopic.internalTopic(
+                    name, BrokerConfiguration(), world.image, onlyVoter: onlyVoter))
+        }
+        let kept = try topic(TopicName.transactionState, onlyVoter: 1)
+        #expect(!kept.assignments.isEmpty && kept.assignments.allSatisfy { $0.brokers == [1] })
+        #expect(try topic(TopicName.transactionState, onlyVoter: nil).replicationFactor == 2)
+        #expect(try topic(TopicName.consumerOffsets, onlyVoter: 1).replicationFactor == 2)
+    }
+
     @Test func `the brokers' own topics get replicas with the brokers, and others do not`() throws {
         let world = try MemberWorld()
         try world.create(TopicName.consumerOffsets, on: Array(repeating: [1], count: 9))

@@ -73,13 +73,15 @@ import Testing
         let groups = SupportedFeature(name: "group.version", versions: 0...1)
         let transactions = SupportedFeature(name: "transaction.version", versions: 0...2)
         let eligible = SupportedFeature(name: SupportedFeature.eligibleLeaders, versions: 0...1)
+        let own = SupportedFeature(name: SupportedFeature.clusterVersion, versions: 0...1)
         let later = SupportedFeature(name: "later.version", versions: 1...2)
         #expect(isInvalid { try world.register(world.registration(2, features: [groups])) })
         for features in [
-            [metadata, groups, eligible], [metadata, groups, transactions, eligible, later],
+            [metadata, groups, eligible, own], [metadata, groups, transactions, eligible],
+            [metadata, groups, transactions, eligible, own, later],
             [
                 SupportedFeature(name: "metadata.version", versions: 7...28), groups, transactions,
-                eligible,
+                eligible, own,
             ],
         ] {
             #expect(throws: ClusterError.self) {
@@ -87,7 +89,7 @@ import Testing
             }
         }
         try world.register(
-            world.registration(2, features: [metadata, groups, transactions, eligible]))
+            world.registration(2, features: [metadata, groups, transactions, eligible, own]))
     }
 
     @Test func `a new life takes no lead, and is eligible only where nobody is in sync`() throws {

@@ -8,6 +8,8 @@ struct ClusterUpgradeTests {
         ClusterFeature(name: "group.version", highest: 1, finalized: 0),
         ClusterFeature(name: "metadata.version", highest: 29, finalized: 25),
         ClusterFeature(name: "newer.than.the.broker", highest: 1, finalized: 2),
+        ClusterFeature(name: "strom.cluster.version", highest: 1, finalized: 0),
+        ClusterFeature(name: "strom.tier.version", highest: 1, finalized: 0),
     ]
 
     private func steps(_ arguments: String...) throws -> [FeatureStep] {
@@ -20,6 +22,7 @@ struct ClusterUpgradeTests {
             try steps() == [
                 FeatureStep("group.version", from: 0, to: 1),
                 FeatureStep("metadata.version", from: 25, to: 29),
+                FeatureStep("strom.cluster.version", from: 0, to: 1),
             ])
     }
 
