@@ -16,6 +16,8 @@ package final class BrokerConnection {
     let client: ClientIdentity
     /// The versions of each API that the broker offers, by the API's number.
     package private(set) var offered: [Int16: ClosedRange<Int16>] = [:]
+    /// Whether the node has said that it serves no clients; it closes the connection at their requests.
+    private var isWaiting = false
     private var lastCorrelationID: Int32 = 0
     /// Until when the broker reads nothing, because this client has exceeded a quota (KIP-219).
     private var quotaEnd = Instant.now()
@@ -125,6 +127,7 @@ package final class BrokerConnection {
             throw .refused(
                 ErrorCode(rawValue: response.errorCode), subject: address.description, message: nil)
         }
+        isWaiting = response.isWaiting
         for api in response.apiKeys where api.minVersion <= api.maxVersion {
             offered[api.apiKey] = api.minVersion...api.maxVersion
         }
@@ -276,7 +279,10 @@ package final class BrokerConnection {
             guard let received else { throw .timedOut(address: address.description, api: api) }
             guard received > 0 else {
                 throw .connectionLost(
-                    address: address.description, reason: "the broker closed it")
+                    address: address.description,
+                    reason: isWaiting
+                        ? "the node serves no clients while it waits for its cluster; its log says for whom"
+                        : "the broker closed it")
             }
         }
     }

@@ -48,7 +48,7 @@ extension ConnectionInfo {
         return clientSoftwareName == Peers.softwareName ? .peers : .clients
     }
 
-    fileprivate var isFromStrom: Bool {
+    var isFromStrom: Bool {
         clientSoftwareName == Peers.softwareName || clientSoftwareName == "strom"
     }
 }

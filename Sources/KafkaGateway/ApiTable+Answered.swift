@@ -95,6 +95,7 @@ extension ApiTable {
         Row(AddRaftVoter.self, needs: [.alter(.cluster)]),
         Row(RemoveRaftVoter.self, needs: [.alter(.cluster)]),
         Row(UpdateRaftVoter.self, needs: [.clusterAction]),
+        Row(LocateNodes.self, needs: [.clusterAction]),
         Row(DescribeNode.self, needs: [.describe(.cluster)]),
     ])
 
@@ -104,7 +105,7 @@ extension ApiTable {
         .beginQuorumEpoch, .endQuorumEpoch, .envelope,
         .describeQuorum, .addRaftVoter, .removeRaftVoter, .updateRaftVoter, .brokerRegistration,
         .brokerHeartbeat, .controllerRegistration, .allocateProducerIds, .describeCluster,
-        .alterPartition, .assignReplicasToDirs, .describeNode,
+        .alterPartition, .assignReplicasToDirs, .locateNodes, .describeNode,
     ]
 
     /// docs/PROTOCOL.md: the rows as a page.

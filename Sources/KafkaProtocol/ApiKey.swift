@@ -51,7 +51,7 @@ extension ApiKey: CustomStringConvertible {
 
     /// The names of Strom's own APIs.
     private static let ownNames: [(key: ApiKey, name: String)] = [
-        (.describeNode, "DescribeNode")
+        (.locateNodes, "LocateNodes"), (.describeNode, "DescribeNode"),
     ]
 
     /// The names, by number.
@@ -247,5 +247,6 @@ extension ApiKey {
     package static let alterShareGroupOffsets = ApiKey(rawValue: 91)
     package static let deleteShareGroupOffsets = ApiKey(rawValue: 92)
 
+    package static let locateNodes = ApiKey(rawValue: 10_040)
     package static let describeNode = ApiKey(rawValue: 10_060)
 }

@@ -241,7 +241,7 @@ extension Broker {
         }
     }
 
-    /// What others are told: what is advertised; for a listener that is not, its port and `host`.
+    /// What others are told: what is advertised, and where that says nothing, the listener's port and `host`.
     ///
     /// With an empty host each client is told the address by which it came.
     private static func endpoints(
@@ -254,8 +254,9 @@ extension Broker {
             let advertised = advertised?.first { $0.name == listener.name }
             let port = advertised?.port ?? 0
             let security = configured.first { $0.name == listener.name }?.security
+            let named = advertised.flatMap { $0.isWildcard ? nil : $0.host }
             return Endpoint(
-                name: listener.name, host: advertised?.host ?? host(listener),
+                name: listener.name, host: named ?? host(listener),
                 port: port == 0 ? listener.address.port : port,
                 securityProtocol: (security ?? .plaintext).number)
         }

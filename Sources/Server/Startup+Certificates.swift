@@ -30,10 +30,10 @@ extension Startup {
             guard let tls else { return nil }
             return try read(tls, for: .client)
         }
-        let brokers = configuration.interBrokerListenerName ?? configuration.listeners[0].name
         var security = PeerSecurity(
             quorum: try certificates(configuration.quorumListenerName),
-            brokers: try certificates(brokers))
+            brokers: configuration.roles.isBroker
+                ? try certificates(configuration.brokerListenerName) : nil)
         let next = Lock(Instant(nanoseconds: 0))
         security.failed = { node, reason in
             // Nodes try again and again.

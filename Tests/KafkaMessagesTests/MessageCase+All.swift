@@ -183,6 +183,8 @@ extension MessageCase {
         MessageCase(AlterShareGroupOffsetsResponse.self, "091_AlterShareGroupOffsets.txt", "response"),
         MessageCase(DeleteShareGroupOffsetsRequest.self, "092_DeleteShareGroupOffsets.txt", "request"),
         MessageCase(DeleteShareGroupOffsetsResponse.self, "092_DeleteShareGroupOffsets.txt", "response"),
+        MessageCase(LocateNodesRequest.self, "10040_LocateNodes.txt", "request"),
+        MessageCase(LocateNodesResponse.self, "10040_LocateNodes.txt", "response"),
         MessageCase(DescribeNodeRequest.self, "10060_DescribeNode.txt", "request"),
         MessageCase(DescribeNodeResponse.self, "10060_DescribeNode.txt", "response"),
         MessageCase(DefaultPrincipalData.self, "misc_data.txt", "DefaultPrincipalData"),

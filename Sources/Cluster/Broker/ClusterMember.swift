@@ -32,6 +32,7 @@ final class ClusterMember: Sendable {
 
     let peers: any PeerNetwork
     let identity: QuorumIdentity
+    let locator: NodeLocator
     /// What others are told of this broker.
     let registration: Registration
     let directoryEpochs: DirectoryEpochs
@@ -48,7 +49,7 @@ final class ClusterMember: Sendable {
         controller: ControllerImage?, identity: QuorumIdentity,
         heartbeatMs: Int64, sessionMs: Int64,
         clock: @escaping @Sendable () -> Instant, notices: Notices,
-        network: Premises.Network
+        network: Premises.Network, locator: (any PeerNetwork) -> NodeLocator
     ) {
         var registration = registration
         registration.storedEpochs = directoryEpochs.found
@@ -64,6 +65,7 @@ final class ClusterMember: Sendable {
         peers = network("strom-\(registration.id)") {
             target.withLock { $0.member }?.timeIsUp()
         }
+        self.locator = locator(peers)
         state = Monitor(State(life: BrokerLife(heartbeatMs: heartbeatMs)))
         target.withLock { $0.member = self }
     }
@@ -113,6 +115,9 @@ final class ClusterMember: Sendable {
 
     /// What the controller calls this life of the broker; -1 before it is registered.
     var epoch: Int64 { state.withLock { $0.life.epoch } }
+
+    /// How far the broker has come, and the last refusal of the controller.
+    var life: BrokerLife { state.withLock { $0.life } }
 
     /// Whether the broker was alone until now, and sends no heartbeats.
     var isResting: Bool { state.withLock { $0.life.stage == .resting } }

@@ -11,6 +11,9 @@ extension ClusterMember {
         _ premises: Premises, _ configuration: BrokerConfiguration, _ incarnation: Uuid,
         _ notices: Notices
     ) {
+        let identity = QuorumIdentity(
+            clusterID: premises.clusterID, node: NodeID(rawValue: configuration.nodeID),
+            listener: configuration.quorumListenerName)
         self.init(
             Registration(
                 id: configuration.nodeID, incarnation: incarnation,
@@ -22,12 +25,11 @@ extension ClusterMember {
                     id: configuration.nodeID, incarnation: incarnation,
                     endpoints: premises.quorumEndpoints,
                     features: SupportedFeature.ofThisBuild + [.kraftVersion]) : nil,
-            identity: QuorumIdentity(
-                clusterID: premises.clusterID, node: NodeID(rawValue: configuration.nodeID),
-                listener: configuration.quorumListenerName),
+            identity: identity,
             heartbeatMs: configuration.quorum.heartbeatIntervalMs,
             sessionMs: configuration.membership.sessionTimeoutMs, clock: premises.clock,
-            notices: notices, network: premises.network)
+            notices: notices, network: premises.network,
+            locator: { premises.locator(configuration, identity, over: $0) })
     }
 }
 
@@ -36,9 +38,7 @@ extension Premises {
     func quorum(
         _ configuration: BrokerConfiguration, _ member: ClusterMember, threads: Bool
     ) -> RaftQuorum.Surroundings {
-        let servers = configuration.quorum.bootstrapServers.map {
-            PeerAddress(host: $0.host, port: $0.port)
-        }
+        let servers = configuration.bootstrapAddresses
         let timeoutMs = configuration.quorum.requestTimeoutMs
         return RaftQuorum.Surroundings(
             clusterID: clusterID, local: voter(configuration),
@@ -47,10 +47,23 @@ extension Premises {
             isOfKafka: isOfKafka,
             clock: clock,
             transport: PeerTransport(
-                peers: member.peers, identity: member.identity, bootstrapServers: servers,
-                timeoutMs: timeoutMs),
+                peers: member.peers, identity: member.identity, locator: member.locator,
+                bootstrapServers: servers, timeoutMs: timeoutMs),
             wake: { deadline in member.wakeQuorum(at: deadline) }, threads: threads,
             later: later)
+    }
+
+    fileprivate func locator(
+        _ configuration: BrokerConfiguration, _ identity: QuorumIdentity,
+        over peers: any PeerNetwork
+    ) -> NodeLocator {
+        let endpoints = configuration.roles.isController ? voter(configuration).endpoints : []
+        let own = identity.onListener(endpoints).first
+        return NodeLocator(
+            peers: peers, identity: identity,
+            own: own.map { PeerAddress(host: $0.host, port: $0.port) },
+            servers: configuration.bootstrapAddresses,
+            timeoutMs: configuration.quorum.requestTimeoutMs, clock: clock, log: log)
     }
 
     func key(_ configuration: BrokerConfiguration) -> ReplicaKey {
@@ -92,6 +105,11 @@ extension Premises {
 }
 
 extension BrokerConfiguration {
+    /// `controller.quorum.bootstrap.servers`, with the addresses of `--join`.
+    var bootstrapAddresses: [PeerAddress] {
+        quorum.bootstrapServers.map { PeerAddress(host: $0.host, port: $0.port) }
+    }
+
     fileprivate func voter(
         _ key: ReplicaKey, at address: QuorumConfiguration.Address
     ) -> Voter {

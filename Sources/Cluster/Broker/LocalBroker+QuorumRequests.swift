@@ -91,6 +91,11 @@ extension LocalBroker {
         pass(request) { _, response in done(response) }
     }
 
+    /// Notes where another node is, and tells it where the voters are; this is known at once.
+    package func answer(_ request: LocateNodesRequest) -> LocateNodesResponse {
+        member.locator.answer(request)
+    }
+
     /// Answers a fetch of the metadata log; the records are in the slice.
     package func answer(
         _ request: FetchRequest, _ done: @escaping Done<(FetchResponse, FileSlice?)>

@@ -87,16 +87,18 @@ package struct Premises: Sendable {
         self.memory = memory
         self.replacements = replacements ?? Replacements(on: disk)
         self.log = log
-        network = Self.network(with: security)
+        network = Self.network(of: clusterID, with: security)
     }
 
     /// Has the broker connect to other nodes in this way.
     package mutating func connect(with security: PeerSecurity) {
-        network = Self.network(with: security)
+        network = Self.network(of: clusterID, with: security)
     }
 
-    private static func network(with security: PeerSecurity) -> Network {
-        { clientID, timer in Peers(clientID: clientID, security: security, timer: timer) }
+    private static func network(of clusterID: String, with security: PeerSecurity) -> Network {
+        { clientID, timer in
+            Peers(clientID: clientID, clusterID: clusterID, security: security, timer: timer)
+        }
     }
 }
 

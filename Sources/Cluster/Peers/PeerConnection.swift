@@ -24,7 +24,9 @@ final class PeerConnection {
 
     let addresses: [PeerAddress]
     private let loop: EventLoop
+    private let names: PeerNames
     private let clientID: String
+    private let check: PeerCheck
     private let security: PeerLineSecurity
     /// When the login is about to end (KIP-368).
     private var sessionEnd: Instant?
@@ -37,23 +39,28 @@ final class PeerConnection {
     private var sent: [Pending] = []
     private var lastCorrelationID: Int32 = 0
     private var idleTimer: Timers<() -> Void>.Token?
+    /// The name that has led to a node which did not confirm its id, and when that name is resolved again.
+    private var unconfirmed: (name: PeerAddress, address: SocketAddress, due: Instant)?
 
     /// A connection without requests is closed after this time, before Kafka's brokers would close it.
     private static let idleMs: Int64 = 4 * 60_000
+    private static let resolveAgainMs: Int64 = 2_000
 
     /// Prepares a connection; `closed` is called once.
     init(
-        to addresses: [PeerAddress], on loop: EventLoop, clientID: String,
-        security: PeerLineSecurity, closed: @escaping (PeerConnection) -> Void
+        to addresses: [PeerAddress], on loop: EventLoop, names: PeerNames, clientID: String,
+        check: PeerCheck, security: PeerLineSecurity, closed: @escaping (PeerConnection) -> Void
     ) {
         self.addresses = addresses
         self.loop = loop
+        self.names = names
         self.clientID = clientID
+        self.check = check
         self.security = security
         self.closed = closed
     }
 
-    func connect(_ names: PeerNames) {
+    func connect() {
         let dial = PeerDial(addresses, on: loop, names: names, security: security) {
             [weak self] result in
             switch result {
@@ -82,7 +89,6 @@ final class PeerConnection {
     // MARK: Versions
 
     private func begin(with socket: PeerSocket) {
-        dial = nil
         self.socket = socket
         socket.notify = { [weak self] event in
             switch event {
@@ -92,7 +98,7 @@ final class PeerConnection {
             case .malformed: self?.close(.malformed)
             }
         }
-        ask(.first)
+        ask(PeerVersions.Question(check))
     }
 
     private func ask(_ question: PeerVersions.Question) {
@@ -104,7 +110,16 @@ final class PeerConnection {
     private func negotiate(_ question: PeerVersions.Question, _ frame: PeerFrame) {
         guard frame.correlationID == lastCorrelationID else { return close(.malformed) }
         switch question.read(frame) {
-        case .versions(let versions):
+        case .versions(_, .wrong(let failure)):
+            socket?.close()
+            phase = .connecting
+            dial?.skip(failure)
+        case .versions(let versions, let verdict):
+            if verdict == .unknown, let (name, address) = dial?.resolution {
+                let due = loop.now.advanced(byMilliseconds: Self.resolveAgainMs)
+                unconfirmed = (name, address, due)
+            }
+            dial = nil
             if let login = security.login {
                 guard !login.password.isEmpty || login.mechanism != .oauthBearer else {
                     return failLogin("the identity provider has given no token")
@@ -122,6 +137,15 @@ final class PeerConnection {
         phase = .ready(versions)
         sendWaiting()
         restIfIdle()
+    }
+
+    /// Closes a connection to a node that did not confirm its id, if the name stands for other addresses now.
+    private func resolveAgainIfDue() {
+        guard let (name, address, due) = unconfirmed, due <= loop.now else { return }
+        unconfirmed?.due = loop.now.advanced(byMilliseconds: Self.resolveAgainMs)
+        names.resolve(name) { [weak self] found in
+            if !found.isEmpty, !found.contains(address) { self?.close(.disconnected) }
+        }
     }
 
     // MARK: Login
@@ -171,6 +195,7 @@ final class PeerConnection {
         waiting.append(Pending(request: request, deadline: deadline, timer: timer))
         sendWaiting()
         restIfIdle()
+        resolveAgainIfDue()
     }
 
     /// Ends the requests that were not sent yet.

@@ -13,6 +13,8 @@ final class PeerDial {
     /// The host whose addresses are tried.
     private var host: PeerAddress?
     private var addresses: ArraySlice<SocketAddress> = []
+    /// The address that was tried last.
+    private var address: SocketAddress?
     private var attempt: PeerSocket?
     private var timer: Timers<() -> Void>.Token?
     private var isCancelled = false
@@ -29,7 +31,7 @@ final class PeerDial {
         .noAddressFamily, .addressNotAvailable, Errno(rawValue: 101),
     ]
 
-    /// Prepares a connection; `done` is called once, after ``start()``.
+    /// Prepares a connection; `done` is called once after ``start()``, and once after each ``skip(_:)``.
     init(
         _ hosts: [PeerAddress], on loop: EventLoop, names: PeerNames, security: PeerLineSecurity,
         done: @escaping (Result<PeerSocket, PeerFailure>) -> Void
@@ -42,6 +44,18 @@ final class PeerDial {
     }
 
     func start() { tryNext() }
+
+    /// The host name and the address of the connection; nil for a literal address.
+    var resolution: (name: PeerAddress, address: SocketAddress)? {
+        guard let host, let address, IPAddress(host.host) == nil else { return nil }
+        return (host, address)
+    }
+
+    /// Goes on with the next address, because the connection leads to another node.
+    func skip(_ failure: PeerFailure) {
+        otherFailure = failure
+        tryNext()
+    }
 
     /// Gives up; `done` is not called any more.
     func cancel() {
@@ -56,7 +70,7 @@ final class PeerDial {
         self.host = host
         names.resolve(host) { [weak self] found in
             guard let self else { return }
-            if found.isEmpty { otherFailure = .disconnected }
+            if found.isEmpty { otherFailure = .unresolved }
             addresses = found[...]
             tryNext()
         }
@@ -68,6 +82,7 @@ final class PeerDial {
     }
 
     private func connect(to address: SocketAddress) {
+        self.address = address
         do throws(Errno) {
             let tls = security.tls?.renewed(now: loop.now)
             let socket = try PeerSocket(

@@ -3,39 +3,38 @@ import Syscalls
 
 /// What the thread of ``Peers`` does: it reads letters and serves connections.
 final class PeerLoop {
+    /// The arguments of ``Peers``.
+    struct Settings: Sendable {
+        let clientID: String
+        let clusterID: String
+        let security: PeerSecurity
+        let resolver: Peers.Resolver
+        let timer: @Sendable () -> Void
+    }
+
     private let inbox: PeerInbox
-    private let clientID: String
-    private let security: PeerSecurity
-    private let timer: @Sendable () -> Void
+    private let settings: Settings
     private let loop: EventLoop
     private let names: PeerNames
     private var connections: [PeerLine: PeerConnection] = [:]
     private var wakeTimer: (time: Instant, token: Timers<() -> Void>.Token)?
 
     /// Runs until the letter ``PeerLetter/stop``.
-    static func run(
-        _ inbox: PeerInbox, wokenBy bell: Bell, clientID: String, security: PeerSecurity,
-        timer: @escaping @Sendable () -> Void
-    ) {
+    static func run(_ inbox: PeerInbox, wokenBy bell: Bell, _ settings: Settings) {
         do throws(Errno) {
             let loop = try EventLoop(wokenBy: bell)
-            PeerLoop(inbox, loop, clientID: clientID, security: security, timer: timer).run()
+            PeerLoop(inbox, loop, settings).run()
         } catch {
             // The process has too many open files.
             for case .request(let request, _, _) in inbox.abandon() { request.fail(.disconnected) }
         }
     }
 
-    private init(
-        _ inbox: PeerInbox, _ loop: EventLoop, clientID: String, security: PeerSecurity,
-        timer: @escaping @Sendable () -> Void
-    ) {
+    private init(_ inbox: PeerInbox, _ loop: EventLoop, _ settings: Settings) {
         self.inbox = inbox
         self.loop = loop
-        self.clientID = clientID
-        self.security = security
-        self.timer = timer
-        names = PeerNames(inbox)
+        self.settings = settings
+        names = PeerNames(inbox, resolver: settings.resolver)
     }
 
     private func run() {
@@ -55,15 +54,16 @@ final class PeerLoop {
     private func send(_ request: PeerRequest, _ line: PeerLine, _ addresses: [PeerAddress]) {
         if let connection = usableConnection(line, addresses) { return connection.send(request) }
         let connection = PeerConnection(
-            to: addresses, on: loop, clientID: clientID,
-            security: PeerLineSecurity(security, for: line.purpose)
+            to: addresses, on: loop, names: names, clientID: settings.clientID,
+            check: PeerCheck(of: line.end, clusterID: settings.clusterID),
+            security: PeerLineSecurity(settings.security, for: line.purpose)
         ) { [weak self] closed in
             guard let self, connections[line] === closed else { return }
             connections[line] = nil
         }
         connections[line] = connection
         connection.send(request)
-        connection.connect(names)
+        connection.connect()
     }
 
     /// Returns the line's connection, ready for another request; nil if a new one is needed.
@@ -87,7 +87,7 @@ final class PeerLoop {
         }
         let token = loop.schedule(at: time) { [weak self] in
             self?.wakeTimer = nil
-            self?.timer()
+            self?.settings.timer()
         }
         wakeTimer = (time, token)
     }

@@ -6,10 +6,12 @@ import Syscalls
 /// for every connection, because a node may come back with another address.
 final class PeerNames {
     private let inbox: PeerInbox
+    private let resolver: Peers.Resolver
     private var waiting: [PeerAddress: [([SocketAddress]) -> Void]] = [:]
 
-    init(_ inbox: PeerInbox) {
+    init(_ inbox: PeerInbox, resolver: @escaping Peers.Resolver) {
         self.inbox = inbox
+        self.resolver = resolver
     }
 
     /// Finds the addresses of a host; `found` gets none if the name cannot be resolved.
@@ -22,9 +24,8 @@ final class PeerNames {
         waiting[address, default: []].append(found)
         guard waiting[address]?.count == 1 else { return }
         do throws(Errno) {
-            try Thread.start(name: "strom-resolver") { [inbox] in
-                let addresses = try? SocketAddress.resolve(address.host, port: address.port)
-                inbox.postIfRunning(.resolved(address, addresses ?? []))
+            try Thread.start(name: "strom-resolver") { [inbox, resolver] in
+                inbox.postIfRunning(.resolved(address, resolver(address)))
             }.detach()
         } catch {
             finish(address, [])

@@ -28,6 +28,12 @@ package enum PeerFailure: Error, Hashable, Sendable {
     /// There is no connection, or it was closed before the response came.
     case disconnected
     case timedOut
+    /// The host name has no address.
+    case unresolved
+    /// The node with this id answers at the address, and not the one that was meant.
+    case otherNode(Int32)
+    /// A node of another cluster answers at the address.
+    case otherCluster
     /// The node does not know the API in a version that this one can use.
     case unsupported
     /// The node sent bytes that are no response. The connection is closed.

@@ -20,20 +20,20 @@ struct PeerVersions: Sendable {
     /// A node that does not know version 3 answers in version 0 with an error. It is then asked
     /// again in version 0 (KIP-511).
     struct Question {
-        fileprivate let version: Int16
+        private var version: Int16 = 3
+        private let check: PeerCheck
 
-        static let first = Question(version: 3)
+        init(_ check: PeerCheck) { self.check = check }
 
         enum Outcome {
-            case versions(PeerVersions)
+            case versions(PeerVersions, PeerCheck.Verdict)
             case askAgain(Question)
             case failed(PeerFailure)
         }
 
         func frame(correlationID: Int32, clientID: String) -> ByteBuffer {
             PeerFrame.request(
-                ApiVersionsRequest.ofStrom, version: version, correlationID: correlationID,
-                clientID: clientID)
+                check.request, version: version, correlationID: correlationID, clientID: clientID)
         }
 
         func read(_ frame: PeerFrame) -> Outcome {
@@ -43,13 +43,15 @@ struct PeerVersions: Sendable {
             let code = ErrorCode(rawValue: reader.read(Int16.self))
             guard !reader.failed else { return .failed(.malformed) }
             if code == .unsupportedVersion, version > 0 {
-                return .askAgain(Question(version: 0))
+                var next = self
+                next.version = 0
+                return .askAgain(next)
             }
             guard code == .none else { return .failed(.disconnected) }
             guard let response: ApiVersionsResponse = try? frame.response(version: version) else {
                 return .failed(.malformed)
             }
-            return .versions(PeerVersions(response))
+            return .versions(PeerVersions(response), check.verdict(on: response))
         }
     }
 }

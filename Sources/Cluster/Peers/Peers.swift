@@ -7,6 +7,9 @@ package import Syscalls
 /// All connections belong to one thread, `strom-peers`. It starts with the first request or timer, so
 /// that a broker alone has neither the thread nor a socket.
 package final class Peers: Sendable {
+    /// Returns the addresses of a host name, or none; it may block.
+    package typealias Resolver = @Sendable (PeerAddress) -> [SocketAddress]
+
     private let inbox: PeerInbox
     private let run: @Sendable (Bell) -> Void
 
@@ -14,18 +17,24 @@ package final class Peers: Sendable {
     ///
     /// - Parameters:
     ///   - clientID: the client id of all requests.
+    ///   - clusterID: the cluster to which the nodes must belong (``PeerCheck``); empty for any.
+    ///   - resolver: asks the name server.
     ///   - security: how the connections are protected.
     ///   - timer: is called on the thread at the time last set with ``wake(at:)``. It must not block.
     package init(
-        clientID: String, security: PeerSecurity = PeerSecurity(),
+        clientID: String, clusterID: String = "",
+        resolver: @escaping Resolver = {
+            (try? SocketAddress.resolve($0.host, port: $0.port)) ?? []
+        },
+        security: PeerSecurity = PeerSecurity(),
         timer: @escaping @Sendable () -> Void = {}
     ) {
         let inbox = PeerInbox()
         self.inbox = inbox
-        run = { bell in
-            PeerLoop.run(
-                inbox, wokenBy: bell, clientID: clientID, security: security, timer: timer)
-        }
+        let settings = PeerLoop.Settings(
+            clientID: clientID, clusterID: clusterID, security: security, resolver: resolver,
+            timer: timer)
+        run = { bell in PeerLoop.run(inbox, wokenBy: bell, settings) }
     }
 
     /// Sends a request in the newest version that both nodes know.
@@ -35,7 +44,7 @@ package final class Peers: Sendable {
     /// - Parameters:
     ///   - request: the message; it has no records.
     ///   - line: the connection. It is made if there is none, or if it has other addresses.
-    ///   - addresses: are tried in their order.
+    ///   - addresses: are tried in their order, until the node of the line answers.
     ///   - timeoutMs: how long all of it may take, connecting included.
     ///   - minimumVersion: the oldest version that can express the request.
     ///   - completion: is called once, on the peers' thread, and must not block. Only if that thread

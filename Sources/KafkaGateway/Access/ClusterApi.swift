@@ -65,6 +65,7 @@ extension ListConfigResources: ClusterApi {}
 extension ListPartitionReassignments: ClusterApi {}
 extension RemoveRaftVoter: ClusterApi {}
 extension UnregisterBroker: ClusterApi {}
+extension LocateNodes: ClusterApi {}
 extension UpdateFeatures: ClusterApi {}
 extension UpdateRaftVoter: ClusterApi {}
 extension Vote: ClusterApi {}
@@ -92,6 +93,7 @@ extension ListConfigResourcesResponse: CodedResponse {}
 extension ListPartitionReassignmentsResponse: CodedResponse {}
 extension RemoveRaftVoterResponse: CodedResponse {}
 extension UnregisterBrokerResponse: CodedResponse {}
+extension LocateNodesResponse: CodedResponse {}
 extension UpdateFeaturesResponse: CodedResponse {}
 extension UpdateRaftVoterResponse: CodedResponse {}
 extension VoteResponse: CodedResponse {}

@@ -93,6 +93,7 @@ extension ApiFacts {
         ApiFacts(key: 90, name: "DescribeShareGroupOffsets", versions: 0...1, advertised: 0...1, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 91, name: "AlterShareGroupOffsets", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 92, name: "DeleteShareGroupOffsets", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
+        ApiFacts(key: 10040, name: "LocateNodes", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
         ApiFacts(key: 10060, name: "DescribeNode", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
     ]
 }

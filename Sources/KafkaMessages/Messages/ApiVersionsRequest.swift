@@ -13,6 +13,8 @@ package struct ApiVersionsRequest: RequestMessage {
     package var clientSoftwareName: String = ""
     /// In versions 3+.
     package var clientSoftwareVersion: String = ""
+    /// In versions 3+.
+    package var clusterId: String = ""
 
     package init() {}
 
@@ -22,7 +24,15 @@ package struct ApiVersionsRequest: RequestMessage {
             clientSoftwareName = reader.string(true)
             clientSoftwareVersion = reader.string(true)
         }
-        reader.skipTags(flexible)
+        if flexible {
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10040: clusterId = reader.string(true)
+                default: break
+                }
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -31,6 +41,13 @@ package struct ApiVersionsRequest: RequestMessage {
             writer.string(clientSoftwareName, true)
             writer.string(clientSoftwareVersion, true)
         }
-        writer.noTags(flexible)
+        if flexible {
+            var tags = writer.tags()
+            if !clusterId.isEmpty {
+                writer.begin(10040, &tags)
+                writer.string(clusterId, true)
+                writer.end(&tags)
+            }
+        }
     }
 }

@@ -20,6 +20,12 @@ package struct ApiVersionsResponse: ResponseMessage {
     package var finalizedFeatures: [FinalizedFeatures] = []
     /// In versions 3+.
     package var zkMigrationReady: Bool = false
+    /// In versions 3+.
+    package var nodeId: Int32 = -1
+    /// In versions 3+.
+    package var isOtherCluster: Bool = false
+    /// In versions 3+.
+    package var isWaiting: Bool = false
 
     package init() {}
 
@@ -38,6 +44,9 @@ package struct ApiVersionsResponse: ResponseMessage {
                 case 1: finalizedFeaturesEpoch = reader.int64()
                 case 2: finalizedFeatures = reader.structs(true, version)
                 case 3: zkMigrationReady = reader.bool()
+                case 10040: nodeId = reader.int32()
+                case 10041: isOtherCluster = reader.bool()
+                case 10042: isWaiting = reader.bool()
                 default: break
                 }
             }
@@ -71,6 +80,21 @@ package struct ApiVersionsResponse: ResponseMessage {
             if zkMigrationReady {
                 writer.begin(3, &tags)
                 writer.bool(zkMigrationReady)
+                writer.end(&tags)
+            }
+            if nodeId != -1 {
+                writer.begin(10040, &tags)
+                writer.int32(nodeId)
+                writer.end(&tags)
+            }
+            if isOtherCluster {
+                writer.begin(10041, &tags)
+                writer.bool(isOtherCluster)
+                writer.end(&tags)
+            }
+            if isWaiting {
+                writer.begin(10042, &tags)
+                writer.bool(isWaiting)
                 writer.end(&tags)
             }
         }

@@ -98,7 +98,7 @@ import Testing
         #expect(try ask(peers, [named]) == .success(5))
         // A label with more than 63 letters cannot be a name, so no name server is asked.
         let unnamed = PeerAddress(host: String(repeating: "x", count: 64), port: 1)
-        #expect(try ask(peers, [unnamed]) == .failure(.disconnected))
+        #expect(try ask(peers, [unnamed]) == .failure(.unresolved))
         #expect(try ask(peers, []) == .failure(.disconnected))
     }
 
@@ -245,7 +245,7 @@ import Testing
 
     @Test func `the timer is called at the earliest time that was set`() throws {
         let calls = try Mailbox<Instant>()
-        let peers = Peers(clientID: "test") { calls.post(.now()) }
+        let peers = Peers(clientID: "test", timer: { calls.post(.now()) })
         defer { peers.stop() }
         let soon = Instant.now().advanced(byMilliseconds: 20)
         peers.wake(at: .distantFuture)

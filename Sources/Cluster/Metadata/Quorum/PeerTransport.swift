@@ -7,6 +7,7 @@ import Syscalls
 struct PeerTransport: QuorumTransport {
     let peers: any PeerNetwork
     let identity: QuorumIdentity
+    let locator: NodeLocator
     /// The addresses of `controller.quorum.bootstrap.servers`.
     let bootstrapServers: [PeerAddress]
     /// How long a request may take; Raft does not wait longer either.
@@ -49,40 +50,45 @@ struct PeerTransport: QuorumTransport {
         }
     }
 
-    /// The timer of ``peers`` is called at that time.
-
     private func ask<Request: QuorumRequest>(
         _ message: Request, _ request: OutgoingRequest, minimumVersion: Int16 = 0,
         _ completion: @escaping @Sendable (QuorumAnswer) -> Void
     ) {
-        send(message, to: request, minimumVersion: minimumVersion) { [identity] result in
-            switch result {
-            case .success(let reply):
-                completion(Request.answer(reply, to: request.request, for: identity))
-            case .failure(let failure): completion(QuorumAnswer(failure, of: request.request))
-            }
+        send(message, to: request, minimumVersion: minimumVersion, completion) { [identity] reply in
+            Request.answer(reply, to: request.request, for: identity)
         }
     }
 
     private func askForVersions(
         _ request: OutgoingRequest, _ completion: @escaping @Sendable (QuorumAnswer) -> Void
     ) {
-        send(ApiVersionsRequest.ofStrom, to: request, minimumVersion: 0) { result in
-            switch result {
-            case .success(let reply): completion(QuorumAnswer(reply.response))
-            case .failure(let failure): completion(QuorumAnswer(failure, of: request.request))
-            }
+        send(ApiVersionsRequest.ofStrom, to: request, minimumVersion: 0, completion) {
+            QuorumAnswer($0.response)
         }
     }
 
     private func send<Request: RequestMessage>(
         _ message: Request, to request: OutgoingRequest, minimumVersion: Int16,
-        _ completion: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
+        _ completion: @escaping @Sendable (QuorumAnswer) -> Void,
+        reading read: @escaping @Sendable (PeerReply<Request.Response>) -> QuorumAnswer
     ) {
-        let (end, addresses) = destination(of: request)
+        let (end, recorded) = destination(of: request)
+        let attempt = locator.begin(to: end, at: recorded)
         peers.send(
-            message, over: PeerLine(to: end, for: .quorum), to: addresses, timeoutMs: timeoutMs,
-            minimumVersion: minimumVersion, completion)
+            message, over: PeerLine(to: end, for: .quorum), to: attempt.addresses,
+            timeoutMs: timeoutMs, minimumVersion: minimumVersion
+        ) { [locator, identity] result in
+            switch result {
+            case .success(let reply):
+                let answer = read(reply)
+                _ = locator.finish(attempt, .init(answer, reply.response, to: identity.node))
+                completion(answer)
+            case .failure(let failure):
+                // A node has not ended if it has only left this address.
+                let hasMoved = locator.finish(attempt, .failed(failure)) && failure == .refused
+                completion(QuorumAnswer(hasMoved ? .disconnected : failure, of: request.request))
+            }
+        }
     }
 
     private func destination(of request: OutgoingRequest) -> (PeerLine.End, [PeerAddress]) {
@@ -107,7 +113,9 @@ extension QuorumAnswer {
     init(_ failure: PeerFailure, of request: RaftRequest) {
         switch (failure, request) {
         case (.refused, _): self = .disconnected(isRefused: true)
-        case (.disconnected, _), (.timedOut, _): self = .disconnected(isRefused: false)
+        case (.disconnected, _), (.timedOut, _), (.unresolved, _), (.otherNode, _),
+            (.otherCluster, _):
+            self = .disconnected(isRefused: false)
         case (.unsupported, .vote(let vote)) where vote.isPreVote:
             self = .reply(RaftReply(.vote(isGranted: true), leadership: nil), payload: [])
         case (.unsupported, .updateVoter):
@@ -126,5 +134,22 @@ extension QuorumAnswer {
             return
         }
         self = .reply(RaftReply(.versions(minimum...maximum), leadership: nil), payload: [])
+    }
+}
+
+extension QuorumContact.Outcome {
+    /// What a response says about the contact with its sender.
+    fileprivate init(_ answer: QuorumAnswer, _ response: some ResponseMessage, to own: NodeID) {
+        self = .answered
+        guard case .reply(let reply, _) = answer, case .rejected(let error) = reply.content
+        else { return }
+        if reply.leadership?.leader == own, error != .otherReplica {
+            self = .namesOwnID
+        } else if ![.fencedEpoch, .unknownEpoch, .notLeader].contains(error) {
+            // Raft does not keep codes such as CLUSTER_AUTHORIZATION_FAILED.
+            let code =
+                (response as? FetchResponse)?.errorCode ?? (response as? VoteResponse)?.errorCode
+            self = .refused(code.flatMap { $0 == 0 ? nil : ErrorCode(rawValue: $0) } ?? error.code)
+        }
     }
 }

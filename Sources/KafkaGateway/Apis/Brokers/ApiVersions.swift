@@ -7,6 +7,8 @@ package import KafkaProtocol
 /// - v0: also the answer to an unknown version, so that a client can start over (C-4)
 /// - v3: who the client is; features; flexible versions, but not the reply's header (C-5)
 /// - v4: features whose lowest level is 0
+///
+/// In tags of Strom's own, its nodes and commands hear who answers, and whether that node serves clients.
 package enum ApiVersions: Api {
     package static let key = ApiKey.apiVersions
     package static let versions: ClosedRange<Int16> = 0...4
@@ -21,7 +23,14 @@ package enum ApiVersions: Api {
         }
         context.connection.clientSoftwareName = kept(request.clientSoftwareName)
         context.connection.clientSoftwareVersion = kept(request.clientSoftwareVersion)
-        return .reply(context.reply(response(to: context)))
+        var response = response(to: context)
+        if context.connection.isFromStrom {
+            response.nodeId = context.broker.nodeID
+            response.isOtherCluster =
+                !request.clusterId.isEmpty && request.clusterId != context.broker.clusterID
+            response.isWaiting = !context.loop.isServing
+        }
+        return .reply(context.reply(response))
     }
 
     /// What is kept of a name as long as its connection lasts: enough to tell clients apart.

@@ -1,6 +1,8 @@
 import EventLoop
 import KafkaMessages
 import KafkaProtocol
+import Syscalls
+import Telemetry
 import Testing
 
 @testable import Cluster
@@ -13,8 +15,11 @@ import Testing
     ) throws -> QuorumAnswer {
         let peers = Peers(clientID: "test")
         defer { peers.stop() }
+        let locator = NodeLocator(
+            peers: peers, identity: WireTrip.identity, own: nil, servers: [], timeoutMs: 60_000,
+            clock: { .now() }, log: Logs.silent)
         let transport = PeerTransport(
-            peers: peers, identity: WireTrip.identity, bootstrapServers: [peer],
+            peers: peers, identity: WireTrip.identity, locator: locator, bootstrapServers: [peer],
             timeoutMs: 60_000)
         let endpoint = VoterEndpoint(listener: "controller", host: peer.host, port: peer.port)
         let nobody = try ScriptedPeer.nobody()

@@ -1,0 +1,66 @@
+"""A broker that is joined by a second one, and the feature level of a cluster."""
+
+import subprocess
+
+from confluent_kafka import Consumer, Producer, TopicPartition
+from lib.cluster import Cluster, Node, until
+from lib.strom import binary
+from placement import OFFSETS, copied, strom
+from words import NAMES
+
+TRANSACTIONS, FEATURE = "__transaction_state", "strom.cluster.version"
+SETTINGS = ["offsets.topic.num.partitions=4", "transaction.state.log.num.partitions=4"]
+
+
+def transact(node: Node, topic: str) -> None:
+    """Commits a transaction with a record and an offset."""
+    consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": "g", "log_level": 0})
+    producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": next(NAMES), "log_level": 0})
+    producer.init_transactions(15)
+    producer.begin_transaction()
+    producer.produce(topic, b"x")
+    producer.send_offsets_to_transaction([TopicPartition(topic, 0, 1)], consumer.consumer_group_metadata(), 15)
+    producer.commit_transaction(15)
+    consumer.close()
+
+
+def visited(_: int) -> None:
+    """A second broker joins and stops; transactions, offsets and new topics go on. A third one brings replicas."""
+    for begins_alone in (True, False):
+        with Cluster.joined(1, SETTINGS) as cluster:
+            first, old, new = cluster.nodes[0], next(NAMES), next(NAMES)
+            strom(first, "topic", "create", old)
+            if begins_alone:
+                transact(first, old)
+            second = cluster.join(SETTINGS)
+            transact(second, old)
+            until(lambda: copied(first, OFFSETS, {1, 2}), f"two replicas of {OFFSETS}")  # noqa: B023
+            assert copied(first, TRANSACTIONS, {1})
+            second.end()
+            strom(first, "topic", "create", new)
+            transact(first, new)
+            if not begins_alone:
+                second.start()
+                cluster.join(SETTINGS)
+                until(lambda: copied(first, TRANSACTIONS, {1, 2, 3}), "three replicas")  # noqa: B023
+
+
+def held_back(_: int) -> None:
+    """A cluster begins without Strom's feature level if a setting says so. A command raises it, and none lowers it."""
+
+    def level(node: Node) -> int:
+        return next(each["level"] for each in strom(node, "cluster", "features") if each["feature"] == FEATURE)
+
+    with Cluster.joined(2, ["strom.feature.upgrade.enable=false"]) as cluster:
+        second = cluster.nodes[1]
+        assert level(second) == 0
+        assert strom(second, "cluster", "upgrade")["features"] == [{"feature": FEATURE, "from": 0, "to": 1}]
+        assert level(second) == 1
+        lower = [binary(), "cluster", "downgrade", "--feature", f"{FEATURE}=0", "--unsafe", "-b", second.bootstrap]
+        told = subprocess.run(lower, capture_output=True, text=True, check=False)
+        assert told.returncode == 1 and "could not read" in told.stderr, told
+    for options, expected in (([], 1), (["--feature", f"{FEATURE}=0"], 0)):
+        node = Node([])
+        subprocess.run([binary(), "storage", "format", "--data-dir", node.data, *options], check=True, capture_output=True)
+        with node:
+            assert level(node) == expected

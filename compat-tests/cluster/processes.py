@@ -1,0 +1,50 @@
+"""Nodes that may never become ready, and ports at which nobody listens."""
+
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+from collections.abc import Sequence
+from contextlib import ExitStack
+
+from lib.strom import binary
+
+
+def reserved_port(stack: ExitStack, port: int = 0) -> int:
+    """A port that refuses connections, and that the kernel gives nobody else. A node can still listen on it."""
+    holder = stack.enter_context(socket.socket())
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    holder.bind(("127.0.0.1", port))
+    return holder.getsockname()[1]
+
+
+def folder(stack: ExitStack) -> str:
+    path = tempfile.mkdtemp(prefix="strom-test-")
+    stack.callback(shutil.rmtree, path, ignore_errors=True)
+    return path
+
+
+class Process:
+    """`strom serve`, which is not waited for. It is killed when the stack ends."""
+
+    def __init__(self, stack: ExitStack, settings: Sequence[str], data: str = "", variables: dict | None = None):
+        home = folder(stack)
+        self.log_path = f"{home}/log"
+        command = [binary(), "serve", "--data-dir", data or f"{home}/data"]
+        command += [word for line in settings for word in ("--override", line)]
+        with open(self.log_path, "wb") as log:
+            self.process = subprocess.Popen(
+                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=os.environ | (variables or {})
+            )
+        stack.callback(self.process.wait)
+        stack.callback(self.process.kill)
+
+    @property
+    def log(self) -> str:
+        with open(self.log_path, encoding="utf-8", errors="replace") as log:
+            return log.read()
+
+    def says(self, *parts: str) -> bool:
+        """Whether one line of the log has all parts."""
+        return any(all(part in line for part in parts) for line in self.log.splitlines())
