@@ -219,7 +219,10 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
             "Security", "TLS", "Telemetry", "Server", "Syscalls", "Bytes",
         ], []
     ),
-    ("ServerTests", ["Server", "LogEngine", "Configuration", "Syscalls", "Bytes"], []),
+    (
+        "ServerTests", ["Server", "LogEngine", "Configuration", "Telemetry", "Syscalls", "Bytes"],
+        []
+    ),
     (
         "LogEngineTests",
         [

@@ -32,11 +32,17 @@ package struct Broker {
         for note in startup.notes { log.info(note) }
 
         Self.warnOfOpenListeners(startup.configuration, log)
+        let watch = StepWatch(waitingFor: "the disks to open the data directories", log)
+        defer { watch.end() }
         directories = try DataDirectories(startup, log)
+        watch.wait(for: "the nodes of --join to say who belongs to their cluster")
         if startup.isJoining { try Self.checkIdentity(directories, startup) }
+        watch.wait(for: "the name server to resolve the hosts of the listeners")
         listeners = try Self.bound(startup, log)
+        watch.wait(for: "the identity provider to send its keys")
         let tokens = try startup.tokenVerifiers(log)
         let adminListener = try Self.adminListener(startup, log)
+        watch.wait(for: "the disks to read and recover the logs")
         node = try Self.started(directories, startup, listeners, log)
         let broker = node.broker
         let gateway = try Self.gateway(broker, startup, listeners, tokens)
@@ -46,8 +52,11 @@ package struct Broker {
         admin = try adminListener.map { listener throws(Failure) in
             try Self.admin(on: listener, pages, AdminLogin(startup))
         }
+        watch.wait(for: "this node to answer at its advertised address")
         if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }
         while true {
+            // Each round is a step of its own; the node itself reports its waits for the cluster.
+            watch.wait(for: "the disks to open the logs, or other nodes to name their cluster")
             switch try node.join(now: .now()) {
             case .waiting: node.rest()
             case .serving: return
@@ -105,12 +114,17 @@ package struct Broker {
         log.info("stopping", why)
         Signals.endAtNext()
         while !node.leave() { node.rest() }
+        let watch = StepWatch(waitingFor: "the event loops to finish their requests", log)
+        defer { watch.end() }
         node.stop {
             admin?.stop()
             gateway.stop()
             gateway.join()
         } awaitingChores: {
+            watch.wait(for: "the disks to finish checkpoints, retention and compaction")
             chores.join()
+            let store = broker.configuration.tier == nil ? "" : "the object store to answer, and "
+            watch.wait(for: "\(store)the disks to sync and close the logs")
         }
     }
 }

@@ -9,15 +9,16 @@ package struct FirstStart {
     /// As `strom.add.scram` has them.
     let users: String
     /// Whether the cluster begins without `strom.cluster.version`.
-    var holdsFeatures = false
+    let holdsFeatures: Bool
 
     private static let fileName = "first-start.properties"
     private static let (clusterKey, usersKey) = ("cluster.id", "strom.add.scram")
     private static let upgradeKey = MembershipConfiguration.featureUpgrade
 
-    package init(clusterID: String?, users: String) {
+    package init(clusterID: String?, users: String, holdsFeatures: Bool = false) {
         self.clusterID = clusterID
         self.users = users
+        self.holdsFeatures = holdsFeatures
     }
 
     /// Writes the file, which only this user can read, because it can have passwords.

@@ -1,6 +1,7 @@
 package import Configuration
 import KafkaClient
 package import KafkaMessages
+import KafkaProtocol
 package import LogEngine
 import Syscalls
 package import Telemetry
@@ -25,8 +26,18 @@ package protocol NodeHost: Sendable {
         _ request: Request, at address: QuorumConfiguration.Address, _ access: NodeAccess
     ) -> Request.Response?
 
+    /// Why a node does not answer, in a sentence with its address.
+    func obstacle(at address: QuorumConfiguration.Address, _ access: NodeAccess) -> String
+
     /// Where the lines of the log go.
     func logs(level: String, format: LogFormat) -> Logs
+}
+
+extension NodeHost {
+    /// What is known without a look at the connection.
+    package func obstacle(at address: QuorumConfiguration.Address, _ access: NodeAccess) -> String {
+        "\(address) does not answer"
+    }
 }
 
 /// The machine of this process.
@@ -49,6 +60,17 @@ package struct PosixHost: NodeHost {
         _ request: Request, at address: QuorumConfiguration.Address, _ access: NodeAccess
     ) -> Request.Response? {
         try? QuorumPlace.connection(to: address, access)?.ask(request)
+    }
+
+    package func obstacle(at address: QuorumConfiguration.Address, _ access: NodeAccess) -> String {
+        do throws(ClientError) {
+            var request = DescribeClusterRequest()
+            request.endpointType = 2
+            let code = try QuorumPlace.connect(to: address, access).ask(request).errorCode
+            return "\(address) answers with \(ErrorCode(rawValue: code))"
+        } catch {
+            return error.message
+        }
     }
 
     package func logs(level: String, format: LogFormat) -> Logs {

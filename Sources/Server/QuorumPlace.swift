@@ -72,7 +72,14 @@ package struct QuorumPlace: Equatable {
     static func connection(
         to address: QuorumConfiguration.Address, _ access: NodeAccess
     ) -> BrokerConnection? {
-        try? BrokerConnection(
+        try? connect(to: address, access)
+    }
+
+    /// The same, with the reason of a failure.
+    static func connect(
+        to address: QuorumConfiguration.Address, _ access: NodeAccess
+    ) throws(ClientError) -> BrokerConnection {
+        try BrokerConnection(
             to: BootstrapAddress(host: address.host, port: address.port),
             as: .ofJoining(access.login),
             security: access.security, timeoutMs: 2_000)

@@ -29,8 +29,9 @@ package struct Startup {
     private let place: QuorumPlace
     /// Whether the data directory has no identity yet.
     private let isNew: Bool
-    /// Whether the log has said that the node waits for a controller.
-    private var isWaiting = false
+    /// How often ``findCluster()`` has got no answer, and after how many times the log says so again.
+    private var unansweredRounds = 0
+    private static let roundsPerNotice = 50
 
     package init(_ sources: SettingSources, on host: any NodeHost = PosixHost()) throws(Failure) {
         self.host = host
@@ -87,12 +88,16 @@ package struct Startup {
             if id != nil { return true }
         }
         if addresses.isEmpty || place.isServer { return true }
-        if !isWaiting {
+        if unansweredRounds.isMultiple(of: Self.roundsPerNotice) {
+            let reasons = addresses.map { host.obstacle(at: $0, configuration.quorumAccess) }
             logs.log("broker").info(
                 "waiting for a controller, to learn the cluster's id",
-                ["controllers": addresses.map(\.description).joined(separator: ",")])
+                [
+                    "controllers": addresses.map(\.description).joined(separator: ","),
+                    "reason": reasons.joined(separator: "; "),
+                ])
         }
-        isWaiting = true
+        unansweredRounds += 1
         return false
     }
 

@@ -128,7 +128,7 @@ def waiting(_: int) -> None:
         ])
         reasons = (f"node 2 at 127.0.0.1:{absent} refuses connections", "cannot be resolved", "another cluster")
         until(lambda: alone.says("waiting", *reasons), "the reasons of a voter")
-        until(lambda: stranger.says("waiting", f"127.0.0.1:{absent}", "refuse"), "the reason of a new broker")
+        until(lambda: stranger.says("waiting", f"127.0.0.1:{absent}", "refused"), "the reason of a new broker")
         until(lambda: twin.says("node.id"), "the id that is taken")
         asked = [binary(), "cluster", "status", "--bootstrap", f"127.0.0.1:{own}", "--timeout", "1"]
         told = subprocess.run(asked, capture_output=True, text=True, check=False)

@@ -16,10 +16,11 @@ package struct Joining {
     /// Whether the cluster has never had a broker with this id; a voter that the settings name may have replaced its disk.
     private let isStranger: Bool
     private var stage = Stage.seeking
-    /// When the log says next what the broker waits for.
-    private var nextNotice: Instant
+    private var waits: WaitLog
+    /// When the other nodes are asked next for the id of their cluster.
+    private var nextCheck: Instant
 
-    private static let noticeMs: Int64 = 10_000
+    private static let checkMs: Int64 = 10_000
 
     /// Begins to look for the other voters.
     ///
@@ -28,7 +29,8 @@ package struct Joining {
     package init(_ broker: LocalBroker, isNew: Bool) {
         self.broker = broker
         isStranger = isNew && broker.configuration.quorum.voters[broker.nodeID] == nil
-        nextNotice = broker.clock().advanced(byMilliseconds: Self.noticeMs)
+        waits = WaitLog(of: broker, firstMs: 2_000)
+        nextCheck = broker.clock().advanced(byMilliseconds: Self.checkMs)
         broker.quorum.tick(mayWait: true)
     }
 
@@ -60,14 +62,14 @@ package struct Joining {
 
     private mutating func seek(_ isElsewhere: () -> Bool) throws(ClusterError) {
         guard broker.quorum.isCaughtUp(within: 0) else {
-            guard takeNotice() else { return }
-            if isElsewhere(), broker.image.offset < .zero { throw .inconsistentClusterID }
-            return broker.notices.waits(for: "a majority of the voters of the metadata quorum")
+            if takeCheck(), isElsewhere(), broker.image.offset < .zero {
+                throw .inconsistentClusterID
+            }
+            return waits.note(.metadata)
         }
         broker.storeClusterNodes()
         try broker.takeUpLife(isStranger: isStranger)
         stage = .registering
-        nextNotice = broker.clock().advanced(byMilliseconds: Self.noticeMs)
     }
 
     private mutating func awaitRegistration(now: Timestamp) throws(ClusterError) {
@@ -75,18 +77,15 @@ package struct Joining {
             stage = .done
             return broker.serveClients(now: now)
         }
-        if broker.member.isDuplicate {
-            if isStranger { throw .duplicateBroker }
-        } else if takeNotice() {
-            broker.notices.waits(for: "the controller to register this broker")
-        }
+        if broker.member.isDuplicate, isStranger { throw .duplicateBroker }
+        waits.note(.registration)
     }
 
-    /// Whether a line of the log is due.
-    private mutating func takeNotice() -> Bool {
+    /// Whether it is time to ask the other nodes for the id of their cluster.
+    private mutating func takeCheck() -> Bool {
         let now = broker.clock()
-        guard now >= nextNotice else { return false }
-        nextNotice = now.advanced(byMilliseconds: Self.noticeMs)
+        guard now >= nextCheck else { return false }
+        nextCheck = now.advanced(byMilliseconds: Self.checkMs)
         return true
     }
 }

@@ -14,6 +14,7 @@ package struct Leaving {
 
     private let broker: LocalBroker
     private var stage = Stage.done
+    private var waits: WaitLog
 
     private static let longestLeaveMs: Int64 = 3_000
     private static let longestHandoverMs: Int64 = 500
@@ -21,6 +22,7 @@ package struct Leaving {
     /// Asks the controller for other leaders; the broker counts as serving no more.
     package init(_ broker: LocalBroker) {
         self.broker = broker
+        waits = WaitLog(of: broker, firstMs: 1_000)
         broker.serving.withLock { $0 = false }
         guard broker.isClustered else { return }
         broker.member.change { life, now in life.leave(at: now) }
@@ -37,11 +39,16 @@ package struct Leaving {
             now >= end || !quorum.canHaveMajority
                 || broker.member.wait(for: .ended, milliseconds: 0)
         {
+            if now >= end { waits.giveUp(.handover) }
             let needsSuccessor = quorum.retire()
             let end = broker.clock().advanced(byMilliseconds: Self.longestHandoverMs)
             stage = needsSuccessor ? .quorum(until: end) : .done
         }
-        if case .quorum(let end) = stage, now >= end || quorum.hasHandedOver { stage = .done }
+        if case .quorum(let end) = stage, now >= end || quorum.hasHandedOver {
+            if now >= end { waits.giveUp(.successor) }
+            stage = .done
+        }
+        if case .partitions = stage { waits.note(.handover) }
         return stage == .done
     }
 

@@ -153,11 +153,6 @@ struct Notices: Sendable {
             ["topic": topic, "error": "\(error)", "reason": reason ?? ""])
     }
 
-    /// Reports what a start waits for.
-    func waits(for what: String) {
-        log.info("waiting for the cluster", ["for": what])
-    }
-
     /// Reports once that the settings which were changed by requests do not fit those of the start.
     func cannotUseChangedSettings(because reason: String) {
         let isNews = reportedSettings.withLock { reported in
