@@ -46,6 +46,8 @@ package final class LocalBroker: Sendable {
     /// What makes the logs durable; whoever starts a broker without threads runs its rounds.
     package let syncs: SyncQueue
     let producerIDs = ProducerIDs()
+    /// What producers have to send again.
+    package let refusedBatches: Lock<RefusedBatches>
     let notices: Notices
     let upkeep: Monitor<Upkeep>
     let retentionClock: Lock<RetentionClock>
@@ -86,6 +88,9 @@ package final class LocalBroker: Sendable {
         syncs = parts.hosting.syncs
         notices = parts.hosting.notices
         retentionClock = Lock(parts.retentionClock)
+        refusedBatches = Lock(
+            RefusedBatches(
+                producerExpirationMs: parts.configuration.transactions.producerExpirationMs))
         upkeep = Monitor(Upkeep(parts.configuration))
         hosting.fetchers.surroundings.whenTruncating { [weak self] in self?.wakeUpkeep() }
     }

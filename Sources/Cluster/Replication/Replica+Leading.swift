@@ -49,22 +49,17 @@ extension Replica {
     package func appendUnsynced(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin = .client,
-        transaction: TransactionalAppend? = nil, mayHold: Bool = false
+        transaction: TransactionalAppend? = nil, mayHold: Bool = false, admitsUnknown: Bool = true
     ) throws(ReplicaError) -> AppendedBatch {
         let (appended, loops) = try state.withLock { state throws(ReplicaError) in
             let appended = try state.lead(
                 &frame, batchAt: range, header: header, requiredAcks: requiredAcks, now: now,
-                origin: origin, transaction: transaction, mayHold: mayHold)
+                origin: origin, transaction: transaction, mayHold: mayHold,
+                admitsUnknown: admitsUnknown)
             return (appended, state.advance())
         }
         tell(loops)
         return appended
-    }
-
-    /// Notes that a client's batch was refused before it came here, and will be sent again: see
-    /// ``LogEngine/PartitionLog/noteRefusal(of:now:)``.
-    package func noteRefusal(of header: RecordBatchHeader, now: Timestamp) {
-        state.withLock { $0.log?.noteRefusal(of: header, now: now) }
     }
 
     /// Writes what was appended and is in no file yet, has it synced, and tells who waits for it.
@@ -89,23 +84,19 @@ extension Replica.State {
     fileprivate mutating func lead(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin,
-        transaction: TransactionalAppend?, mayHold: Bool = false
+        transaction: TransactionalAppend?, mayHold: Bool = false, admitsUnknown: Bool = true
     ) throws(ReplicaError) -> AppendedBatch {
-        do throws(ReplicaError) {
-            try checkLeading()
-            if configuration.isMirror { return try leadMirror(origin) }
-            guard requiredAcks != -1 || inSync.members.count >= minInsyncReplicas else {
-                throw .notEnoughReplicas
-            }
-        } catch {
-            if origin == .client { log?.noteRefusal(of: header, now: now) }
-            throw error
+        try checkLeading()
+        if configuration.isMirror { return try leadMirror(origin) }
+        guard requiredAcks != -1 || inSync.members.count >= minInsyncReplicas else {
+            throw .notEnoughReplicas
         }
         guard let log else { throw .log(.outOfService) }
         do throws(LogError) {
             let appended = try log.append(
                 &frame, batchAt: range, header: header, leaderEpoch: leaderEpoch, now: now,
-                origin: origin, transaction: transaction, mayHold: mayHold)
+                origin: origin, transaction: transaction, mayHold: mayHold,
+                admitsUnknown: admitsUnknown)
             isFull = false
             self.appended.records += Int64(header.recordCount)
             self.appended.bytes += Int64(range.count)

@@ -19,34 +19,27 @@ extension PartitionLog {
     ///   - transaction: how a batch of a transaction is sent, or a marker; nil is the older way, with
     ///     the transaction open.
     ///   - mayHold: whether the caller calls ``writeHeld()`` before anybody is told of the batch.
+    ///   - admitsUnknown: whether a client may write whose producer the log does not know.
     /// - Returns: where the batch lies, or where it lay already.
     /// - Throws: ``LogError``. But for an error that ``LogError/isFinal`` the log is as it was.
     package func append(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         leaderEpoch: LeaderEpoch, now: Timestamp, origin: AppendOrigin = .client,
-        transaction: TransactionalAppend? = nil, mayHold: Bool = false
+        transaction: TransactionalAppend? = nil, mayHold: Bool = false,
+        admitsUnknown: Bool = true
     ) throws(LogError) -> Appended {
-        do throws(LogError) {
-            try checkInService()
-            if held.refusal != nil { try writeHeld() }
-            let marker =
-                header.isControl ? TransactionMarker(of: frame.bytes.extracting(range)) : nil
-            if let earlier = try earlier(header, marker, origin: origin, transaction) {
-                return earlier
-            }
-            var placed = try place(
-                header, in: range.count, leaderEpoch: leaderEpoch, now: now)
-            try makeRoom(for: placed, byteCount: range.count, now: now)
-            patch(&frame, batchAt: range.lowerBound, &placed)
-            try write(frame.bytes.extracting(range), mayHold: mayHold)
-            note(placed, marker, byteCount: range.count, now: now)
-            return Appended(
-                baseOffset: placed.baseOffset, end: endOffset,
-                logAppendTime: stamp(now))
-        } catch {
-            if origin == .client { noteRefusal(of: header, because: error, now: now) }
-            throw error
+        try checkInService()
+        if held.refusal != nil { try writeHeld() }
+        let marker = header.isControl ? TransactionMarker(of: frame.bytes.extracting(range)) : nil
+        if let earlier = try earlier(header, marker, origin: origin, transaction, admitsUnknown) {
+            return earlier
         }
+        var placed = try place(header, in: range.count, leaderEpoch: leaderEpoch, now: now)
+        try makeRoom(for: placed, byteCount: range.count, now: now)
+        patch(&frame, batchAt: range.lowerBound, &placed)
+        try write(frame.bytes.extracting(range), mayHold: mayHold)
+        note(placed, marker, byteCount: range.count, now: now)
+        return Appended(baseOffset: placed.baseOffset, end: endOffset, logAppendTime: stamp(now))
     }
 
     /// The time that records get where the topic stamps them itself.
@@ -65,24 +58,6 @@ extension PartitionLog {
             &frame, batchAt: start, header: &header, logAppendTime: header.maxTimestamp)
     }
 
-    // MARK: Refusals
-
-    /// Notes that a client's batch was refused, and will be sent again.
-    ///
-    /// Until that has happened, the later batches of its producer are refused as out of order: the client
-    /// would take the success of one of them for its success. ``append`` does this itself; its callers do
-    /// it for what they refuse.
-    package func noteRefusal(of header: RecordBatchHeader, now: Timestamp) {
-        if header.hasProducerID { refused.note(header, now: now) }
-    }
-
-    private func noteRefusal(
-        of header: RecordBatchHeader, because error: LogError, now: Timestamp
-    ) {
-        if case .producer = error { return }
-        noteRefusal(of: header, now: now)
-    }
-
     // MARK: Whether, and where
 
     /// Asks what is known of the producer.
@@ -90,7 +65,7 @@ extension PartitionLog {
     /// - Returns: the batch or the marker that this one repeats.
     private func earlier(
         _ header: RecordBatchHeader, _ marker: TransactionMarker?, origin: AppendOrigin,
-        _ transaction: TransactionalAppend?
+        _ transaction: TransactionalAppend?, _ admitsUnknown: Bool
     ) throws(LogError) -> Appended? {
         guard header.hasProducerID else { return nil }
         do throws(ProducerStateError) {
@@ -100,10 +75,8 @@ extension PartitionLog {
                 return isRepeated
                     ? Appended(baseOffset: endOffset, end: endOffset, isDuplicate: true) : nil
             }
-            guard case .duplicate(let batch) = try admit(header, origin, transaction) else {
-                return nil
-            }
-            refused.end(header.producerID)
+            let admission = try admit(header, origin, transaction, admitsUnknown: admitsUnknown)
+            guard case .duplicate(let batch) = admission else { return nil }
             return Appended(
                 baseOffset: batch.firstOffset, end: batch.lastOffset.advanced(by: 1),
                 logAppendTime: stamp(batch.timestamp), isDuplicate: true)

@@ -32,7 +32,6 @@ extension PartitionLog {
         epochsAreStored = false
         producers = other.producers
         verifications = other.verifications
-        refused = other.refused
         succeed(other)
     }
 

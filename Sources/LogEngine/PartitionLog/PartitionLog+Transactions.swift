@@ -50,10 +50,12 @@ extension PartitionLog {
     /// The first batch of a transaction needs the guard that was given for it, and the coordinator's
     /// own batches have no sequence.
     func admit(
-        _ header: RecordBatchHeader, _ origin: AppendOrigin, _ transaction: TransactionalAppend?
+        _ header: RecordBatchHeader, _ origin: AppendOrigin, _ transaction: TransactionalAppend?,
+        admitsUnknown: Bool
     ) throws(ProducerStateError) -> ProducerStates.Admission {
         guard header.isTransactional else {
-            return origin == .client ? try admitInOrder(header) : .new
+            guard origin == .client else { return .new }
+            return try producers.admit(header, admitsUnknown: admitsUnknown)
         }
         if origin == .client, let batch = producers.repeated(header) {
             return .duplicate(of: batch)
@@ -65,17 +67,7 @@ extension PartitionLog {
         else { throw .unverified(header.producerID) }
         guard origin == .client else { return .new }
         try checkFirstSequence(of: header, isNewProtocol: transaction?.usesNewProtocol ?? false)
-        return try admitInOrder(header)
-    }
-
-    /// Refuses a batch where the one before it is missing, also of a producer that is not known.
-    private func admitInOrder(
-        _ header: RecordBatchHeader
-    ) throws(ProducerStateError) -> ProducerStates.Admission {
-        if !refused.isEmpty, producers.producers[header.producerID] == nil {
-            try refused.check(header)
-        }
-        return try producers.admit(header)
+        return try producers.admit(header, admitsUnknown: admitsUnknown)
     }
 
     /// Of batches that wait for the coordinator together, the first comes first; and by the newer
@@ -96,7 +88,6 @@ extension PartitionLog {
     /// Notes what a batch that lies in the log now says of its producer.
     func noteProducer(of header: RecordBatchHeader, _ marker: TransactionMarker?, now: Timestamp) {
         if header.isTransactional { verifications.end(header.producerID) }
-        if header.hasProducerID { refused.end(header.producerID) }
         guard let aborted = producers.takeIn(header, marker, now: now) else { return }
         active?.aborted.append(aborted)
     }

@@ -63,7 +63,6 @@ package final class PartitionLog {
     var verifications = Verifications()
     /// Bytes appended since the log was opened.
     var appendedByteCount = 0
-    var refused = RefusedBatches()
     /// What ``appendedByteCount`` was when the last snapshot of the producers was written.
     var appendedAtSnapshot = 0
     /// What it was at the recovery point; negative where the log was opened with batches behind that.
@@ -206,7 +205,6 @@ package final class PartitionLog {
     package func expireProducers(after milliseconds: Int64, now: Timestamp) {
         producers.expire(after: milliseconds, now: now)
         verifications.expire(after: milliseconds, now: now)
-        refused.expire(after: milliseconds, now: now)
     }
 
     // MARK: Epochs

@@ -4,6 +4,8 @@ package import KafkaProtocol
 package enum ProducerStateError: Error, Equatable, Sendable {
     /// It does not follow the producer's last one (OUT_OF_ORDER_SEQUENCE_NUMBER).
     case outOfOrderSequence(ProducerID, expected: Int32, found: Int32)
+    /// The log does not know the producer, so it cannot tell whether a batch is missing: see ``RefusedBatches``.
+    case unknownProducer(ProducerID)
     /// A producer of the same id with a higher epoch was here before (INVALID_PRODUCER_EPOCH).
     case staleEpoch(ProducerID, current: ProducerEpoch, found: ProducerEpoch)
     /// A coordinator with a higher epoch was here before (TRANSACTION_COORDINATOR_FENCED).

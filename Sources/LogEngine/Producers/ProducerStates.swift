@@ -3,7 +3,7 @@ package import Syscalls
 
 /// What a log knows of the idempotent producers that write to it (Kafka's `ProducerStateManager`).
 ///
-/// Each batch is checked with ``admit(_:)`` before it is written and noted with
+/// Each batch is checked with ``admit(_:admitsUnknown:)`` before it is written and noted with
 /// ``appended(_:from:timestamp:now:)`` after. The states are rebuilt after a crash or a truncation
 /// from the newest snapshot and the batches behind it; all five batches of a producer are in the
 /// snapshot, so a duplicate is found across it as well (semantics.md I-1 … I-8).
@@ -38,8 +38,14 @@ package struct ProducerStates: Equatable, Sendable {
     // MARK: Appending
 
     /// Whether a client's batch may be written; one without a producer always may.
-    package func admit(_ header: RecordBatchHeader) throws(ProducerStateError) -> Admission {
-        guard header.hasProducerID, let state = producers[header.producerID] else {
+    ///
+    /// With `admitsUnknown` a producer that is not known may begin with any sequence (I-4).
+    package func admit(
+        _ header: RecordBatchHeader, admitsUnknown: Bool = true
+    ) throws(ProducerStateError) -> Admission {
+        guard header.hasProducerID else { return .new }
+        guard let state = producers[header.producerID] else {
+            guard admitsUnknown else { throw .unknownProducer(header.producerID) }
             return .new
         }
         try checkEpoch(of: header)

@@ -1,53 +1,133 @@
-internal import KafkaProtocol
-internal import Syscalls
+package import Bytes
+package import KafkaProtocol
+package import Syscalls
 
-/// The producers of which a batch was refused that they send again.
+/// The batches of idempotent producers that a broker has refused, for whatever reason.
 ///
-/// An idempotent producer sends up to five batches before it hears of the first. Clients count on this:
-/// once a batch is refused, the later ones are refused too. librdkafka takes the success of a later batch
-/// for a success of all before it. The states of the producers see to that for a producer that they know.
-/// These entries do it for one that they do not know, or forget before it tries again.
-struct RefusedBatches: Sendable {
-    private struct Batch {
-        let epoch: ProducerEpoch
-        let baseSequence: Int32
+/// A producer sends up to five batches before it hears of the first. Once one is refused, the later ones must be
+/// refused too: librdkafka takes the success of a batch for a success of all before it (I-10). A log sees to that for
+/// the producers that it knows. One that it does not know may begin with any sequence (I-4), so this type decides.
+///
+/// It relies on one fact: a client that sends batches again begins with the oldest. So a batch that may have
+/// overtaken another is refused, and admitted when it comes again.
+package struct RefusedBatches: Sendable {
+    /// The batches of a producer in one epoch for one partition, which need not exist.
+    package struct Stream: Hashable, Sendable {
+        private let topicName: String
+        private let topicID: Uuid
+        private let partition: Int32
+        private let producer: ProducerID
+        private let epoch: ProducerEpoch
 
-        /// Whether the other batch has a later sequence of the same epoch.
-        func comes(before header: RecordBatchHeader) -> Bool {
-            let distance = Sequence.retreat(header.baseSequence, by: baseSequence)
-            return header.producerEpoch == epoch && distance > 0 && distance <= Int32.max / 2
+        /// The topic is as the request names it: the name is empty, or the id is zero.
+        package init(
+            of header: RecordBatchHeader, topicName: String, topicID: Uuid, partition: Int32
+        ) {
+            // No topic has a longer name.
+            self.topicName = topicName.utf8.count < 256 ? topicName : ""
+            self.topicID = topicID
+            self.partition = partition
+            producer = header.producerID
+            epoch = header.producerEpoch
         }
     }
 
-    /// The first refused batch of each producer.
-    private var batches = RecentProducers<Batch>()
+    /// What becomes of the batch of a producer that the log does not know.
+    package enum Verdict: Equatable, Sendable {
+        case admitted
+        /// The batch before it was refused just now.
+        case outOfOrder
+        /// A batch before it may be missing.
+        case sendAgain
+    }
 
-    var isEmpty: Bool { batches.count == 0 }
+    /// Refused batches that follow each other.
+    private struct Run {
+        let firstSequence: Int32
+        /// The number of their records.
+        var length: Int32
+        /// When the first was refused.
+        let since: Instant
+        /// The topic that had the name then; nil if there was none.
+        let topic: Uuid?
+        /// Whether the first was refused only so that it comes again.
+        let wasDoubted: Bool
 
-    /// Notes that a batch was refused.
-    mutating func note(_ header: RecordBatchHeader, now: Timestamp) {
-        if let first = batches[header.producerID] {
-            guard header.producerEpoch >= first.epoch, !first.comes(before: header) else { return }
+        /// How many records after the first one a sequence is; 0 if it is not after it.
+        func distance(to sequence: Int32) -> Int32 {
+            let distance = Sequence.retreat(sequence, by: firstSequence)
+            return distance <= Int32.max / 2 ? distance : 0
         }
-        batches.remember(
-            Batch(epoch: header.producerEpoch, baseSequence: header.baseSequence),
-            of: header.producerID, now: now)
     }
 
-    /// Refuses a batch that comes after a refused one of the same epoch.
-    func check(_ header: RecordBatchHeader) throws(ProducerStateError) {
-        guard let first = batches[header.producerID], first.comes(before: header) else { return }
-        throw .outOfOrderSequence(
-            header.producerID, expected: first.baseSequence, found: header.baseSequence)
+    /// The largest number of streams.
+    static let limit = 10_000
+
+    private var runs: [Stream: Run] = [:]
+    /// Whether every refusal since the start is in ``runs``, unless its producer has got on since.
+    private var isComplete = true
+    private var sweptAt: Instant?
+    /// For so long a refused batch is expected to come again; after that another broker may have taken it.
+    private let patienceMs: Int64
+
+    /// Logs forget their producers after `producerExpirationMs`.
+    package init(producerExpirationMs: Int64) {
+        patienceMs = min(30_000, producerExpirationMs)
     }
 
-    /// Notes that a batch or a marker of the producer is in the log: from now on its state decides.
-    mutating func end(_ producerID: ProducerID) {
-        batches.forget(producerID)
+    /// Notes that a batch for `topic` was refused; `wasDoubted` if that was for ``Verdict/sendAgain``.
+    package mutating func note(
+        _ header: RecordBatchHeader, in stream: Stream, topic: Uuid?, wasDoubted: Bool = false,
+        now: Instant
+    ) {
+        let count = Sequence.advance(header.lastOffsetDelta, by: 1)
+        if let run = runs[stream], continues(run, header, topic: topic, now: now) {
+            let end = Sequence.advance(run.distance(to: header.baseSequence), by: count)
+            runs[stream]?.length = max(run.length, end)
+        } else if runs[stream] != nil || makeRoom(now: now) {
+            runs[stream] = Run(
+                firstSequence: header.baseSequence, length: count, since: now, topic: topic,
+                wasDoubted: wasDoubted)
+        }
     }
 
-    /// Forgets what was refused so long ago that nothing sent before it can still arrive.
-    mutating func expire(after milliseconds: Int64, now: Timestamp) {
-        batches.expire(after: milliseconds, now: now)
+    /// Decides about a batch of a producer that the log does not know; the caller notes a refusal.
+    ///
+    /// `hadOtherLeader` is whether another broker may have refused or lost an earlier batch.
+    package mutating func judge(
+        _ header: RecordBatchHeader, in stream: Stream, topic: Uuid?, hadOtherLeader: Bool,
+        now: Instant
+    ) -> Verdict {
+        guard let run = runs[stream] else {
+            let isFirst = header.baseSequence == 0 || isComplete && !hadOtherLeader
+            return isFirst ? .admitted : .sendAgain
+        }
+        guard run.distance(to: header.baseSequence) > 0 else {
+            runs[stream] = nil
+            return .admitted
+        }
+        // OUT_OF_ORDER_SEQUENCE_NUMBER has librdkafka abort a transaction, and give up if nothing is missing.
+        let isCertain = continues(run, header, topic: topic, now: now) && !run.wasDoubted
+        return isCertain && !header.isTransactional ? .outOfOrder : .sendAgain
+    }
+
+    private func continues(
+        _ run: Run, _ header: RecordBatchHeader, topic: Uuid?, now: Instant
+    ) -> Bool {
+        let distance = run.distance(to: header.baseSequence)
+        return distance > 0 && distance <= run.length && (run.topic == nil || run.topic == topic)
+            && now.milliseconds(since: run.since) < patienceMs
+    }
+
+    /// Forgets old refusals if there are too many; recent ones stay, so that their batches are admitted.
+    ///
+    /// - Returns: whether there is room for one more.
+    private mutating func makeRoom(now: Instant) -> Bool {
+        guard runs.count >= Self.limit else { return true }
+        isComplete = false
+        guard sweptAt.map({ now.milliseconds(since: $0) >= 1000 }) ?? true else { return false }
+        sweptAt = now
+        runs = runs.filter { now.milliseconds(since: $0.value.since) < patienceMs }
+        return runs.count < Self.limit
     }
 }

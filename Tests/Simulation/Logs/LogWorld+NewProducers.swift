@@ -1,3 +1,4 @@
+internal import Bytes
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls
@@ -33,16 +34,11 @@ extension LogWorld {
     private func send(_ batches: ArraySlice<(MadeBatch, MadeBatch.Producer)>) throws -> Int {
         var refused: Int?
         for (index, (batch, producer)) in zip(batches.indices, batches) {
-            if random.happens(0.05) {
-                note("refused before it comes to the log: \(producer.sequence)")
-                log.noteRefusal(of: batch.header, now: timestamp)
-                refused = refused ?? index
-                continue
-            }
-            do {
-                try append(batch, of: producer)
-            } catch let error as LogError where !error.isFinal {
-                try noteRefusal(error, isFirst: refused == nil)
+            let stream = RefusedBatches.Stream(
+                of: batch.header, topicName: "t", topicID: .zero, partition: 0)
+            guard try offer(batch, of: producer, in: stream, isFirst: refused == nil) else {
+                refusedBatches.note(
+                    batch.header, in: stream, topic: nil, now: .init(nanoseconds: 0))
                 refused = refused ?? index
                 continue
             }
@@ -51,6 +47,33 @@ extension LogWorld {
                 "the batch from \(producer.sequence) was taken, and one before it was refused")
         }
         return refused ?? batches.endIndex
+    }
+
+    /// - Returns: whether the batch was taken.
+    private func offer(
+        _ batch: MadeBatch, of producer: MadeBatch.Producer, in stream: RefusedBatches.Stream,
+        isFirst: Bool
+    ) throws -> Bool {
+        if random.happens(0.05) {
+            note("refused before it comes to the log: \(producer.sequence)")
+            return false
+        }
+        if log.producers.producers[batch.header.producerID] == nil {
+            let verdict = refusedBatches.judge(
+                batch.header, in: stream, topic: nil, hadOtherLeader: false,
+                now: .init(nanoseconds: 0))
+            guard verdict == .admitted else {
+                try hold("I-10", !isFirst, "the first batch of a new producer: \(verdict)")
+                return false
+            }
+        }
+        do {
+            try append(batch, of: producer)
+            return true
+        } catch let error as LogError where !error.isFinal {
+            try noteRefusal(error, isFirst: isFirst)
+            return false
+        }
     }
 
     private func noteRefusal(_ error: LogError, isFirst: Bool) throws {

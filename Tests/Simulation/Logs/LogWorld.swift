@@ -37,6 +37,7 @@ package final class LogWorld: LogCrashWorld {
     var hasJumped = false
     /// How many producers of ``appendInFlight()`` there were.
     var newProducers: Int64 = 0
+    var refusedBatches = RefusedBatches(producerExpirationMs: .max)
     /// Whether the disk may refuse calls at present.
     var isFaulty = false
     /// A sync that was begun and not ended.

@@ -98,7 +98,8 @@ extension MarkerDelivery {
         case .log(.producer(let reason)):
             switch reason {
             case .staleEpoch, .staleCoordinator: self = .refused(reason)
-            case .outOfOrderSequence, .outsideTransaction, .unverified: self = .later
+            case .outOfOrderSequence, .unknownProducer, .outsideTransaction, .unverified:
+                self = .later
             }
         case .deleted: self = .needless
         default: self = .later

@@ -44,6 +44,8 @@ extension ProducerStateError {
     var code: ErrorCode {
         switch self {
         case .outOfOrderSequence: .outOfOrderSequenceNumber
+        // Upon this code every client sends the batch again, to the same broker.
+        case .unknownProducer: .notEnoughReplicas
         case .staleEpoch: .invalidProducerEpoch
         case .staleCoordinator: .transactionCoordinatorFenced
         case .outsideTransaction, .unverified: .invalidTxnState

@@ -193,8 +193,11 @@ extension Produce.Pending {
             var entry = Entry()
             entry.index = partition.index
             do throws(ProduceRefusal) {
-                try append(partition, to: found, on: terms[count], frame: &frame, &entry)
+                try append(partition, of: asked, to: found, frame: &frame, &entry)
             } catch {
+                // Every refusal passes here.
+                SequencedBatch(partition, of: asked, found, in: frame.bytes)?
+                    .note(error, in: context.loop)
                 refuse(error, name, &entry)
             }
             count += 1
@@ -203,14 +206,18 @@ extension Produce.Pending {
     }
 
     private mutating func append(
-        _ asked: ProduceRequest.TopicData.PartitionData,
-        to found: Result<TopicImage, UnknownTopic>, on terms: Produce.BatchTerms,
-        frame: inout MutableRawSpan, _ entry: inout Entry
+        _ asked: ProduceRequest.TopicData.PartitionData, of named: ProduceRequest.TopicData,
+        to found: Result<TopicImage, UnknownTopic>, frame: inout MutableRawSpan,
+        _ entry: inout Entry
     ) throws(ProduceRefusal) {
+        let terms = terms[count]
         if case .refused(let refusal) = terms { throw refusal }
         let replica = try Produce.replica(of: found, asked.index, context)
         let batch = try ProducedBatch.append(
-            asked.records, in: &frame, to: replica, acks: acks, on: terms, context)
+            asked.records, in: &frame, to: replica, acks: acks, on: terms, context
+        ) { header in
+            SequencedBatch(header, of: named, found, partition: asked.index).judge(in: context.loop)
+        }
         context.loop.noteAppend(of: asked.records.byteCount, to: replica)
         entry.baseOffset = batch.baseOffset.rawValue
         entry.logAppendTimeMs = batch.logAppendTime?.rawValue ?? -1

@@ -1,5 +1,6 @@
 import Cluster
 import KafkaProtocol
+import LogEngine
 
 /// Why a partition did not take what was produced to it.
 struct ProduceRefusal: Error {
@@ -7,6 +8,8 @@ struct ProduceRefusal: Error {
     var message: String?
     /// The records to blame, where single ones are (KIP-467).
     var problems: [RecordProblem] = []
+    /// Whether the only reason is that the log does not know the producer.
+    var isOfUnknownProducer = false
 
     init(_ code: ErrorCode) {
         self.code = code
@@ -20,6 +23,10 @@ struct ProduceRefusal: Error {
 
     init(_ error: ReplicaError) {
         code = error.code
+        if case .log(.producer(.unknownProducer)) = error {
+            isOfUnknownProducer = true
+            message = "An earlier batch of the producer may be missing. Send the batches again."
+        }
         if error == .policyViolation {
             message =
                 "The topic is a mirror of another cluster. `strom mirror finish` opens it for producers."

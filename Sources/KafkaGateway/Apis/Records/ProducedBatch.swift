@@ -10,10 +10,12 @@ import Syscalls
 enum ProducedBatch {
     /// Checks the batch by the rules of its topic, and appends it; the caller notes the append.
     ///
-    /// It is appended from the frame in which it lies, unless its topic wants another codec.
+    /// It is appended from the frame in which it lies, unless its topic wants another codec. `judge` is asked if the
+    /// log does not know the producer.
     static func append(
         _ records: Records, in frame: inout MutableRawSpan, to replica: Replica, acks: Int16,
-        on terms: Produce.BatchTerms, _ context: RequestContext
+        on terms: Produce.BatchTerms, _ context: RequestContext,
+        judge: (RecordBatchHeader) -> RefusedBatches.Verdict
     ) throws(ProduceRefusal) -> AppendedBatch {
         guard case .inFrame(let range) = records else {
             throw ProduceRefusal(RecordBatchError.missing)
@@ -28,29 +30,33 @@ enum ProducedBatch {
                 &frame, at: range, by: rules, now: context.loop.wallTime.rawValue,
                 taking: { memory.expand(to: $0) }, rewriteInto: &rewritten)
         } catch {
-            // These are sent again, the larger one in parts.
-            if error.code == .corruptMessage || error.code == .messageTooLarge,
-                let header = RecordBatchHeader(frame.bytes, at: range.lowerBound)
-            {
-                replica.noteRefusal(of: header, now: context.loop.wallTime)
-            }
             throw ProduceRefusal(error)
         }
         var transaction: TransactionalAppend?
         if case .inTransaction(let append) = terms { transaction = append }
-        do throws(ReplicaError) {
-            guard rewritten.isEmpty else {
-                var bytes = rewritten.mutableBytes
+        var admitsUnknown = false
+        while true {
+            do throws(ReplicaError) {
+                guard rewritten.isEmpty else {
+                    var bytes = rewritten.mutableBytes
+                    return try replica.appendUnsynced(
+                        &bytes, batchAt: 0..<header.byteCount, header: header, requiredAcks: acks,
+                        now: context.loop.wallTime, transaction: transaction, mayHold: true,
+                        admitsUnknown: admitsUnknown)
+                }
                 return try replica.appendUnsynced(
-                    &bytes, batchAt: 0..<header.byteCount, header: header, requiredAcks: acks,
-                    now: context.loop.wallTime, transaction: transaction, mayHold: true)
+                    &frame, batchAt: range.lowerBound..<range.lowerBound + header.byteCount,
+                    header: header, requiredAcks: acks, now: context.loop.wallTime,
+                    transaction: transaction, mayHold: true, admitsUnknown: admitsUnknown)
+            } catch {
+                let refusal = ProduceRefusal(error)
+                guard refusal.isOfUnknownProducer else { throw refusal }
+                switch judge(header) {
+                case .admitted: admitsUnknown = true
+                case .outOfOrder: throw ProduceRefusal(.outOfOrderSequenceNumber)
+                case .sendAgain: throw refusal
+                }
             }
-            return try replica.appendUnsynced(
-                &frame, batchAt: range.lowerBound..<range.lowerBound + header.byteCount,
-                header: header, requiredAcks: acks, now: context.loop.wallTime,
-                transaction: transaction, mayHold: true)
-        } catch {
-            throw ProduceRefusal(error)
         }
     }
 }

@@ -1,0 +1,60 @@
+import Bytes
+import Cluster
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// A batch of an idempotent producer, which must not be stored while one before it is missing (I-10).
+///
+/// It is made only for a batch that is refused, or whose producer the log does not know. ``LogEngine/RefusedBatches``
+/// has the rules.
+struct SequencedBatch {
+    private let header: RecordBatchHeader
+    private let stream: RefusedBatches.Stream
+    private let topic: TopicImage?
+    private let partition: Int32
+
+    /// Nil if the records are of no such producer.
+    init?(
+        _ asked: ProduceRequest.TopicData.PartitionData, of named: ProduceRequest.TopicData,
+        _ found: Result<TopicImage, UnknownTopic>, in frame: RawSpan
+    ) {
+        guard case .inFrame(let range) = asked.records, range.count >= RecordBatchHeader.byteCount,
+            let header = RecordBatchHeader(frame, at: range.lowerBound), header.magic == 2,
+            header.hasProducerID, header.baseSequence >= 0
+        else { return nil }
+        self.init(header, of: named, found, partition: asked.index)
+    }
+
+    init(
+        _ header: RecordBatchHeader, of named: ProduceRequest.TopicData,
+        _ found: Result<TopicImage, UnknownTopic>, partition: Int32
+    ) {
+        self.header = header
+        self.partition = partition
+        stream = .init(
+            of: header, topicName: named.name, topicID: named.topicId, partition: partition)
+        topic = try? found.get()
+    }
+
+    /// Notes that the client is told of a refusal.
+    func note(_ refusal: ProduceRefusal, in loop: LoopContext) {
+        loop.broker.refusedBatches.withLock { refused in
+            refused.note(
+                header, in: stream, topic: topic?.id, wasDoubted: refusal.isOfUnknownProducer,
+                now: loop.now)
+        }
+    }
+
+    /// Decides whether it may be the first that its log knows of the producer.
+    func judge(in loop: LoopContext) -> RefusedBatches.Verdict {
+        // The replica learns of a new epoch before the loop does.
+        let epoch = topic.flatMap { loop.broker.replica(of: $0.id, partition) }?.leaderEpoch
+        let hadOtherLeader = loop.image.brokers.count > 1 && epoch?.rawValue != 0
+        return loop.broker.refusedBatches.withLock { refused in
+            refused.judge(
+                header, in: stream, topic: topic?.id, hadOtherLeader: hadOtherLeader, now: loop.now)
+        }
+    }
+}

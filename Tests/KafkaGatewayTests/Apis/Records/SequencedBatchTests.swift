@@ -1,0 +1,70 @@
+import Bytes
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import Testing
+
+@testable import Cluster
+@testable import KafkaGateway
+
+/// librdkafka takes the success of a batch for a success of all before it (I-10).
+@Suite struct SequencedBatchTests {
+    private func send(
+        _ world: ApiWorld, _ sequence: Int32, bytes: Int = 1, acks: Int16 = 1
+    ) throws -> ErrorCode {
+        let batch = world.batch([String(repeating: "x", count: bytes)]) { header in
+            header.producerID = ProducerID(rawValue: 7)
+            header.producerEpoch = ProducerEpoch(rawValue: 0)
+            header.baseSequence = sequence
+        }
+        return ErrorCode(rawValue: try world.produce(batch, to: "t", acks: acks).errorCode)
+    }
+
+    private func expectOrder(_ world: ApiWorld) throws {
+        #expect(try send(world, 1) == .outOfOrderSequenceNumber)
+        #expect(try send(world, 2) == .outOfOrderSequenceNumber)
+        for sequence in 0..<3 as Range<Int32> { #expect(try send(world, sequence) == .none) }
+    }
+
+    /// Has broker 2 take part, and creates the topic on these brokers.
+    private func create(on brokers: [Int32], in world: ApiWorld) throws -> Int64 {
+        let (controller, now) = (world.broker.controller, world.context.wallTime)
+        let endpoint = Endpoint(name: "PLAINTEXT", host: "b", port: 1, securityProtocol: 0)
+        let epoch = try controller.register(
+            Registration(
+                id: 2, incarnation: Uuid(high: 2, low: 2), endpoints: [endpoint], rack: nil,
+                directories: []), now: now
+        ).value
+        _ = try controller.unfence(2, epoch: epoch, now: now)
+        let topic = NewTopic(name: "t", assignments: [(partition: 0, brokers: brokers)])
+        _ = try controller.createTopics([topic], now: now).value[0].result.get()
+        world.settle()
+        return epoch
+    }
+
+    @Test func `a batch that came before its topic is not overtaken`() throws {
+        let world = try ApiWorld()
+        #expect(try send(world, 0) == .unknownTopicOrPartition)
+        try world.create("t")
+        try expectOrder(world)
+    }
+
+    @Test func `a batch that is too large, or has bad acks, is not overtaken`() throws {
+        let world = try ApiWorld()
+        try world.create("t")
+        #expect(try send(world, 0, bytes: 2 << 20) == .messageTooLarge)
+        #expect(try send(world, 0, acks: 2) == .invalidRequiredAcks)
+        try expectOrder(world)
+    }
+
+    @Test(arguments: [true, false])
+    func `a batch that came while another broker led is not overtaken`(cameHere: Bool) throws {
+        let world = try ApiWorld()
+        let epoch = try create(on: [2, 1], in: world)
+        if cameHere { #expect(try send(world, 0) == .notLeaderOrFollower) }
+        _ = try world.broker.controller.fence(2, epoch: epoch, now: world.context.wallTime)
+        world.settle()
+        #expect(try send(world, 1) == (cameHere ? .outOfOrderSequenceNumber : .notEnoughReplicas))
+        for sequence in 0..<2 as Range<Int32> { #expect(try send(world, sequence) == .none) }
+    }
+}
