@@ -35,7 +35,7 @@ enum MetadataPage {
         switch record {
         case .config(let config) where config.resourceType == ConfigResource.Kind.broker.rawValue:
             config.resourceName.isEmpty && BrokerSettings.row(config.name)?.isSensitive == false
-        case .config(let config): config.name != MetadataImage.tierNameKey
+        case .config(let config): config.resourceName != ConfigResource.cluster.name
         case .topic, .partition, .clientQuota, .accessControlEntry, .producerIDs: true
         default: false
         }

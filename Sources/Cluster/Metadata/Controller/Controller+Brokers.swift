@@ -116,6 +116,7 @@ extension Draft {
         endOpenTransaction()
         addFirstRecords(formatted)
         if broker.id == configuration.nodeID { finalizeFeatures(for: broker.id) }
+        followLeastInSync()
         let before = image.brokers[broker.id]
         let isRepeated = before?.incarnation == broker.incarnation
         let epoch = isRepeated ? before?.epoch : nil

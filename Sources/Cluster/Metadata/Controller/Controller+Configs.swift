@@ -80,6 +80,7 @@ extension Draft {
             add(.config(ConfigRecord(resource, name: name, value: value)))
             noteChange(of: name, for: resource)
         }
+        for (name, _) in values { noteAdministered(name, of: resource) }
     }
 
     /// The new values of what is changed; nil where it falls back.

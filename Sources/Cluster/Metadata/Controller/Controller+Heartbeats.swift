@@ -111,6 +111,7 @@ extension Controller {
     ) throws(ClusterError) -> Decision<Void> {
         let decision = try decide(now: now) { draft in
             draft.endOpenTransaction()
+            draft.followLeastInSync()
             return draft.image.brokers
         }
         sessions.withLock { sessions in

@@ -5,7 +5,7 @@ import KafkaMessages
 // `min.insync.replicas`. So it is set for the whole cluster while they are kept, and for no single broker.
 
 extension Draft {
-    private static let leastInSync = "min.insync.replicas"
+    private static let leastInSync = LeastInSync.name
 
     /// Whether the controller keeps the replicas that could lead without being in sync.
     var keepsEligibleLeaders: Bool {
@@ -16,14 +16,11 @@ extension Draft {
     mutating func setLevel(of feature: String, to level: Int16) {
         if feature == SupportedFeature.eligibleLeaders, level > 0 { unifyLeastInSync() }
         add(.featureLevel(FeatureLevelRecord(name: feature, level: level)))
+        if feature == SupportedFeature.clusterVersion, level > 0 { adoptLeastInSync() }
     }
 
     private mutating func unifyLeastInSync() {
-        if image.overrides(of: .allBrokers)[Self.leastInSync] == nil {
-            let given = BrokerLayers(given: configuration.layers.given)
-            let value = TopicConfiguration(overrides: [:], broker: given).minInsyncReplicas
-            add(.config(ConfigRecord(.allBrokers, name: Self.leastInSync, value: "\(value)")))
-        }
+        if LeastInSync(in: image) == nil { copyLeastInSync() }
         let single = image.configs.keys.filter { $0.kind == .broker && $0 != .allBrokers }.sorted()
         for broker in single where image.overrides(of: broker)[Self.leastInSync] != nil {
             add(.config(ConfigRecord(broker, name: Self.leastInSync, value: nil)))
