@@ -90,11 +90,15 @@ extension LocalBroker {
             return requests.waiting.values.sorted { $0.partition < $1.partition }
         }
         guard !waiting.isEmpty else { return }
-        let (eligible, now) = (Set(image.liveBrokers.filter(\.isUsable).map(\.id)), clock())
+        let (image, now) = (image, clock())
         let proposals = waiting.compactMap { replica in
-            replica.proposeInSync(
-                longestLagMs: configuration.replication.longestLagMs, now: now, eligible: eligible
-            ).map { (replica, $0) }
+            let key = PartitionKey(replica)
+            let partition = image.topics[key.topic]?.partition(key.partition)
+            return replica.proposeInSync(
+                longestLagMs: configuration.replication.longestLagMs, now: now
+            ) { member in
+                partition.map { image.canBeInSync(member, with: $0) } ?? false
+            }.map { (replica, $0) }
         }
         guard !proposals.isEmpty else { return endInSyncRequest() }
         member.ask(AlterPartitionRequest(proposals, by: nodeID, epoch: epoch), of: quorum) {

@@ -20,8 +20,12 @@ package struct InSyncChanges: Sendable {
         _ topics: Set<Uuid>, from old: MetadataImage, to new: MetadataImage, on node: Int32
     ) {
         for id in topics {
-            let pairs = zip(old.topics[id]?.partitions ?? [], new.topics[id]?.partitions ?? [])
-            for (before, after) in pairs where after.leader == node {
+            guard let old = old.topics[id]?.partitions, let new = new.topics[id]?.partitions else {
+                continue
+            }
+            for index in new.changed(since: old)
+            where index < old.count && new[index].leader == node {
+                let (before, after) = (old[index], new[index])
                 if !before.isr.allSatisfy(after.isr.contains) { shrinks += 1 }
                 if !after.isr.allSatisfy(before.isr.contains) { expansions += 1 }
             }

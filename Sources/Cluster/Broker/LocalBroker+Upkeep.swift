@@ -37,7 +37,7 @@ struct Upkeep {
 extension LocalBroker {
     /// In the order in which a round does it, as the other half.
     fileprivate static func fileChores(_ configuration: BrokerConfiguration) -> [Chore] {
-        truncationChores + moveChores + mendingChores + trustedTimeChores
+        truncationChores + moveChores + mendingChores + DamagedLogs.chores + trustedTimeChores
             + checkpointChores(configuration)
             + retentionChores(configuration) + removalChores + snapshotChores(configuration)
             + clusterNodesChores + directoryChores + tierChores(configuration)
@@ -48,7 +48,7 @@ extension LocalBroker {
         groupChores(configuration) + transactionChores(configuration)
             + sessionChores(configuration) + tokenChores(configuration) + growthChores
             + inSyncChores(configuration) + leaderChores(configuration) + assignmentChores
-            + electionChores
+            + electionChores + OverruledSettings.chores
     }
 
     /// Waits until there is something to do for a half of upkeep, or it is time to look.

@@ -27,6 +27,7 @@ final class ReplicaHosting: Sendable {
     private let interruptedMoves = Lock<[(TopicPartition, HostedDirectory)]>([])
     /// The replicas whose logs are to be opened again.
     let interrupted = Lock<[Replica]>([])
+    let damagedLogs = DamagedLogs()
     /// Why the broker cannot go on with the directories that are left.
     let failure = Lock<ClusterError?>(nil)
     let notices: Notices
@@ -37,6 +38,8 @@ final class ReplicaHosting: Sendable {
     /// What the images before have it lead belongs to an earlier life, which may have written and lost other records in
     /// the same epoch.
     let awaitedLife = Lock<Uuid?>(nil)
+    /// The topics of the last image that was followed while this broker could lead.
+    private let followed = Lock<TopicTable?>(nil)
     private let time: Lock<Timestamp>
     private let messages: MessageMemory
 
@@ -108,14 +111,17 @@ final class ReplicaHosting: Sendable {
     /// The replicas that this broker gives up with a new image: those of deleted topics, and those that were
     /// moved to other brokers.
     func departing(with changes: ImageChanges, to image: MetadataImage) -> [Replica] {
-        let moved = changes.topics.flatMap { id in
-            replicas.all(of: id).filter { replica in
-                let partition = image.topics[id]?.partition(replica.partition.partition.rawValue)
-                return partition?.replicas.contains(node) != true
-            }
+        let moved = changes.topics.compactMap { image.topics[$0] }.flatMap { topic in
+            changedPartitions(of: topic).filter { !topic.partitions[$0].replicas.contains(node) }
+                .compactMap { replicas.replica(of: topic.id, Int32($0)) }
         }
         let all = changes.removed.flatMap { replicas.all(of: $0.id) } + moved
         return all.sorted { $0.partition < $1.partition }
+    }
+
+    /// The partitions of a topic that have changed: a large one must not cost its size with each of its changes.
+    private func changedPartitions(of topic: TopicImage) -> [Int] {
+        topic.partitions.changed(since: followed.withLock { $0?[topic.id]?.partitions })
     }
 
     /// Brings the replicas, and the groups and transactions that go with them, to what a new image says.
@@ -131,10 +137,14 @@ final class ReplicaHosting: Sendable {
             guard let topic = image.topics[id] else { continue }
             let configuration = configurations[topic]
             messages.makeRoom(forMessagesOf: configuration.maxMessageBytes)
-            assume(topic, configuration, in: image)
+            let indices =
+                changes.configs.isEmpty
+                ? changedPartitions(of: topic) : Array(topic.partitions.indices)
+            assume(indices, of: topic, configuration, in: image)
         }
         fetchers.begin()
         guard mayLead else { return }
+        followed.withLock { $0 = image.topics }
         groups.follow(image, on: node, replicas)
         transactions.follow(image, on: node, replicas)
         groups.forget(
@@ -153,13 +163,14 @@ final class ReplicaHosting: Sendable {
     }
 
     private func assume(
-        _ topic: TopicImage, _ configuration: TopicConfiguration, in image: MetadataImage
+        _ indices: [Int], of topic: TopicImage, _ configuration: TopicConfiguration,
+        in image: MetadataImage
     ) {
-        for (index, partition) in topic.partitions.enumerated()
-        where partition.replicas.contains(node) {
+        for index in indices where topic.partitions[index].replicas.contains(node) {
+            let partition = topic.partitions[index]
             let known = replicas.replica(of: topic.id, Int32(index))
             let replica =
-                known.flatMap { mustBeginAnew($0, partition) ? nil : $0 }
+                known.flatMap { retireIfLost($0, partition) ? nil : $0 }
                 ?? openNew(topic, Int32(index), partition, configuration)
             assume(partition, by: replica, configuration, in: image)
         }
@@ -208,9 +219,24 @@ final class ReplicaHosting: Sendable {
         fetchers.begin()
     }
 
-    /// Whether a replica that is in no directory gets one: the controller knows that its records are gone.
-    private func mustBeginAnew(_ replica: Replica, _ partition: PartitionImage) -> Bool {
-        partition.directory(on: node) == .lostDirectory && directory(of: replica) == nil
+    /// Lets go of a replica once the controller knows that its records are gone: it is in no directory, or its log
+    /// is damaged.
+    ///
+    /// - Returns: whether it begins anew.
+    private func retireIfLost(_ replica: Replica, _ partition: PartitionImage) -> Bool {
+        guard partition.directory(on: node) == .lostDirectory else { return false }
+        if let directory = directory(of: replica) {
+            guard damagedLogs.isGivenUp(replica) else {
+                // It has begun anew, but the controller may have heard of the loss once more.
+                assignments.withLock { $0.note(directory.id, of: PartitionKey(replica)) }
+                return false
+            }
+            guard damagedLogs.setAside(replica, in: directory, notices.log) else { return false }
+        }
+        // No checkpoint writes to a log that is out of service.
+        _ = replica.endService()
+        retire(replica)
+        return true
     }
 
     /// Lets go of a replica, and moves its directory out of the way.

@@ -7,8 +7,8 @@ struct ReplicaMoves {
         let target: HostedDirectory
         var stage = Stage.waiting
         var isCancelled = false
-        /// Where the replica is to move instead, if the move is cancelled for that.
-        var next: HostedDirectory?
+        /// What is to move instead and where to, if the move is cancelled for that.
+        var next: (replica: Replica, target: HostedDirectory)?
     }
 
     enum Stage {
@@ -43,8 +43,10 @@ struct ReplicaMoves {
             moves[key] = next.map { Move(replica: replica, target: $0) }
             return
         }
-        moves[key]?.isCancelled = running.target !== target
-        moves[key]?.next = running.target === target ? nil : next
+        // The partition may have another replica by now.
+        let isSame = running.replica === replica && running.target === target
+        moves[key]?.isCancelled = !isSame
+        moves[key]?.next = isSame ? nil : next.map { (replica, $0) }
     }
 
     mutating func set(_ stage: Stage, of move: Move) {
@@ -59,6 +61,6 @@ struct ReplicaMoves {
     /// Forgets a move that has ended, and begins the one that was asked for instead.
     mutating func end(_ move: Move) {
         let key = PartitionKey(move.replica)
-        moves[key] = moves[key]?.next.map { Move(replica: move.replica, target: $0) }
+        moves[key] = moves[key]?.next.map { Move(replica: $0.replica, target: $0.target) }
     }
 }

@@ -105,7 +105,7 @@ final class RetiredDirectories: Sendable {
     ///
     /// Another may have that already, such as one before it that does not say whose it is either: then the
     /// next id is taken.
-    private func renameStray(
+    func renameStray(
         _ partition: TopicPartition, of topic: Uuid
     ) throws(Errno) -> String {
         let stray = RetiredName(partition: partition, topicID: topic, kind: .stray).description

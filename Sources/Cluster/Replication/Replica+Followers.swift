@@ -62,8 +62,6 @@ extension Replica {
     // MARK: The in-sync set
 
     /// Whether the in-sync set may have to change with time.
-    ///
-    /// A follower that was fenced while it stood still does not fetch an idle partition again by itself.
     var mayChangeInSync: Bool {
         state.withLock { !$0.inSync.followerIDs.isEmpty || $0.isRecovering }
     }
@@ -72,27 +70,30 @@ extension Replica {
     struct InSyncProposal: Sendable {
         let leaderEpoch: LeaderEpoch
         let partitionEpoch: Int32
-        let members: [(id: Int32, epoch: Int64)]
+        let members: [InSyncSet.Member]
         let recoveryState: Int8
     }
 
     /// Decides which change of the in-sync set is due; nil for none.
     ///
-    /// A follower leaves the set after it was behind for `longestLagMs`. One of the `eligible` brokers joins it
+    /// A follower leaves the set after it was behind for `longestLagMs`. One that is eligible joins it
     /// when it has caught up. A leader whose log is out of service leaves it to the other members (ST3).
     /// A proposal without an answer is made again. Each one says that an unclean election is over.
     func proposeInSync(
-        longestLagMs: Int64, now: Instant, eligible: Set<Int32>
+        longestLagMs: Int64, now: Instant, isEligible: @Sendable (InSyncSet.Member) -> Bool
     ) -> InSyncProposal? {
         state.withLock { state in
             guard state.isLeading, state.isOnline || state.successors != nil else { return nil }
-            let set =
-                state.inSync.proposal ?? state.successors
-                ?? state.dueInSyncSet(longestLagMs: longestLagMs, now: now, eligible)
-            guard let set else { return nil }
+            if state.inSync.proposal == nil,
+                let set = state.successors
+                    ?? state.dueInSyncSet(longestLagMs: longestLagMs, now: now, isEligible)
+            {
+                state.inSync.propose(set, highWatermark: state.highWatermark)
+            }
+            guard let members = state.inSync.proposal else { return nil }
             return InSyncProposal(
                 leaderEpoch: state.leaderEpoch, partitionEpoch: state.inSync.partitionEpoch,
-                members: state.inSync.propose(set), recoveryState: 0)
+                members: members, recoveryState: 0)
         }
     }
 
@@ -110,7 +111,7 @@ extension Replica {
 
     /// Takes the controller's answer to the proposal of an epoch.
     ///
-    /// - Returns: whether another follower may have caught up meanwhile: it does not fetch an idle partition again.
+    /// - Returns: whether another follower can join.
     func answer(_ answer: InSyncAnswer, to proposal: InSyncProposal) -> NextProposal? {
         let (next, loops) = state.withLock { state -> (NextProposal?, [LoopWatch]) in
             guard state.isLeading, state.leaderEpoch == proposal.leaderEpoch,
@@ -119,12 +120,12 @@ extension Replica {
             switch answer {
             case .confirmed(let members, let epoch):
                 state.inSync.confirm(members, partitionEpoch: epoch)
+                return (nil, state.advance() + state.takeFollowerWatchers())
             case .rejected:
                 state.inSync.withdrawProposal()
-                return (nil, state.advance())
+                return (state.canGrow ? .now : nil, state.advance())
             case .outdated: return (.withNextImage, state.advance())
             }
-            return (state.canGrow ? .now : nil, state.advance())
         }
         tell(loops)
         return next
@@ -172,13 +173,16 @@ extension Replica.State {
 
     /// The in-sync set as it should be; nil if it is so.
     fileprivate mutating func dueInSyncSet(
-        longestLagMs: Int64, now: Instant, _ eligible: Set<Int32>
+        longestLagMs: Int64, now: Instant, _ isEligible: (InSyncSet.Member) -> Bool
     ) -> [Int32]? {
         let laggards = inSync.laggards(leaderEnd: endOffset, longestMs: longestLagMs, at: now)
         // A follower that the controller refuses must not hold up the confirmation.
-        if mustConfirmInSync { return inSync.members.filter { !laggards.contains($0) } }
-        let joining = inSync.followerIDs.filter { canJoin($0) && eligible.contains($0) }
-        guard !laggards.isEmpty || !joining.isEmpty || isRecovering else { return nil }
-        return inSync.members.filter { !laggards.contains($0) } + joining
+        guard laggards.isEmpty, !mustConfirmInSync else {
+            return inSync.members.filter { !laggards.contains($0) }
+        }
+        let candidate = inSync.candidate(
+            highWatermark: highWatermark, epochStart: epochStart, at: now, isEligible: isEligible)
+        guard let candidate else { return isRecovering ? inSync.members : nil }
+        return inSync.members + [candidate]
     }
 }

@@ -124,7 +124,7 @@ extension Replica.State {
         }
         let end = min(leader.highWatermark, endOffset)
         guard end > highWatermark else { return [] }
-        highWatermark = end
+        raiseHighWatermark(to: end)
         log?.advanced(highWatermark: end)
         progress.noteChange()
         return takeAllWatchers()

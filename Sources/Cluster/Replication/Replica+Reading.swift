@@ -48,6 +48,8 @@ package struct ReadResult: Sendable {
     package var progress = 0
     /// Where the asker's log parts from ours (F-10); then there are no batches.
     package var divergingEpoch: EpochEnd?
+    /// What the asker is to the in-sync set, if it is a follower.
+    package var standing = FollowerStanding.member
     package var error: ReplicaError?
 
     package init() {}
@@ -73,7 +75,11 @@ extension Replica {
             var result = ReadResult()
             do throws(ReplicaError) {
                 let glance = try state.withLock { state throws(ReplicaError) in
-                    try state.glance(for: request, at: offset)
+                    var glance = try state.glance(for: request, at: offset)
+                    if request.replicaID >= 0 {
+                        glance.standing = state.inSync.standing(of: request.replicaID)
+                    }
+                    return glance
                 }
                 result = ReadResult(glance)
                 guard glance.divergingEpoch == nil else { return result }
@@ -131,6 +137,7 @@ extension Replica {
         var view: LogView?
         /// Where the offset is to be read, if it lies before the log.
         var tiered: TieredRange?
+        var standing = FollowerStanding.member
     }
 }
 
@@ -142,6 +149,7 @@ extension ReadResult {
         logStartOffset = glance.startOffset
         progress = glance.progress
         divergingEpoch = glance.divergingEpoch
+        standing = glance.standing
     }
 
     /// Takes the batches from `offset` on, as far as the asker may see them.

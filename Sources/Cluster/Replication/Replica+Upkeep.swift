@@ -24,6 +24,7 @@ extension Replica {
             state.unconfirmedEpoch = image.formerMembers.isEmpty ? nil : image.partitionEpoch
             state.uncleanEpoch = image.uncleanEpoch
             let isNewEpoch = image.leaderEpoch > state.leaderEpoch
+            let isChanged = image.partitionEpoch > state.inSync.partitionEpoch
             state.inSync.assume(
                 image.isr, partitionEpoch: image.partitionEpoch, replicas: image.replicas,
                 leader: broker, isNewEpoch: isNewEpoch)
@@ -31,7 +32,9 @@ extension Replica {
                 // A deletion may have waited for a follower that is not in sync any more.
                 let loops =
                     state.advance() + (state.durableStart > .zero ? state.takeAllWatchers() : [])
-                return EpochBeginning(loops: loops)
+                // Followers that are not in sync have to fetch again.
+                return EpochBeginning(
+                    loops: isChanged ? loops + state.takeFollowerWatchers() : loops)
             }
             return state.begin(image.leaderEpoch, under: image.leader, on: broker)
         }
@@ -84,6 +87,7 @@ extension Replica.State {
     mutating func begin(
         _ epoch: LeaderEpoch, under leader: Int32, on broker: Int32
     ) -> Replica.EpochBeginning {
+        precondition(epoch >= leaderEpoch, "the leader epoch of a replica goes back")
         let tierEnd = leader == broker ? missedTierEnd : nil
         guard leader != broker || tierEnd != nil else { return .init(loops: lead(in: epoch)) }
         role = .following(leader: leader, epoch: epoch)

@@ -293,7 +293,7 @@ extension Replica.State {
         guard unconfirmedEpoch == nil else { return [] }
         let end = inSync.replicatedEnd(own: acknowledgedEnd)
         guard end > highWatermark else { return [] }
-        highWatermark = end
+        raiseHighWatermark(to: end)
         let countsSyncs = configuration.durability == .sync && inSync.isAlone
         let written = countsSyncs ? nil : log?.writtenByteCount
         progress.commit(written: written)
@@ -301,6 +301,15 @@ extension Replica.State {
         news.note()
         return end > followerHighWatermark
             ? takeAdvanced() + takeFollowerWatchers() : takeAdvanced()
+    }
+
+    /// Raises the high watermark, which never passes the end of a log that is in service.
+    mutating func raiseHighWatermark(to end: Offset) {
+        precondition(end > highWatermark, "a high watermark goes back")
+        precondition(
+            !isOnline || end <= log?.endOffset ?? .zero,
+            "a high watermark passes the end of its log")
+        highWatermark = end
     }
 
     /// The loops that wait for the high watermark, and where it has reached the goal, those that

@@ -27,6 +27,10 @@ final class CopiedPartitions {
     private var unwatched: [Int] = []
     /// The partitions without records whose high watermark or start the follower was not told.
     private var untold: [Int] = []
+    /// The partitions without new records with which the follower is not in sync.
+    private var outside: Set<PartitionID> = []
+    /// When a request counts as a fetch of these again; nil for the next one.
+    private var countsAgainAt: Instant?
     private var producers: ProducerActivity
     /// When the partitions were read last.
     private var readAt: Instant?
@@ -66,6 +70,7 @@ final class CopiedPartitions {
             let id = PartitionID(topic: target.topic, partition: target.partition)
             let copied = Copied(target: target, replica: loop.replica(of: target))
             let change = copied.replica?.news ?? ChangeCount()
+            if !outside.isEmpty { outside.remove(id) }
             if let place = places[id] {
                 partitions[place] = copied
                 changes[place] = change
@@ -81,6 +86,7 @@ final class CopiedPartitions {
 
     private func remove(_ id: PartitionID) {
         guard let place = places.removeValue(forKey: id) else { return }
+        outside.remove(id)
         let last = partitions.removeLast()
         let (change, version) = (changes.removeLast(), seen.removeLast())
         // The last one takes the place that is free.
@@ -90,6 +96,16 @@ final class CopiedPartitions {
         seen[place] = version
         places[PartitionID(topic: last.target.topic, partition: last.target.partition)] = place
     }
+
+    /// The partitions that a request fetches without naming them, and whose in-sync sets wait for such a fetch.
+    func takeIdle(at now: Instant) -> [FetchTarget] {
+        guard !outside.isEmpty, countsAgainAt ?? now <= now else { return [] }
+        countsAgainAt = now.advanced(byMilliseconds: Self.idleIntervalMs)
+        return outside.compactMap { places[$0] }.sorted().map { partitions[$0].target }
+    }
+
+    /// A busy follower sends thousands of requests a second, and may have as many idle partitions.
+    private static let idleIntervalMs: Int64 = 100
 
     /// Notes that a request is answered.
     func endRequest() { epoch = epoch == .max ? 1 : epoch + 1 }
@@ -128,8 +144,12 @@ final class CopiedPartitions {
                 || part.result.logStartOffset > partitions[place].start
                     ?? part.result.logStartOffset
             partitions[place].start = part.result.logStartOffset
-            result.isUrgent = result.isUrgent || isNews
-            if part.byteCount > 0 || part.error != .none || part.result.divergingEpoch != nil {
+            let isTold =
+                part.byteCount > 0 || part.error != .none || part.result.divergingEpoch != nil
+            let isIdle = !isTold && !part.result.hasMore && !part.isPutOff
+            let mustFetch = note(isIdle ? part.result.standing : .member, of: target)
+            result.isUrgent = result.isUrgent || isNews || mustFetch
+            if isTold {
                 partitions[place].untold = nil
                 result.parts.append((target, part))
             } else {
@@ -138,6 +158,17 @@ final class CopiedPartitions {
             }
         }
         return result
+    }
+
+    /// Notes whether later requests count as fetches of a partition.
+    ///
+    /// - Returns: whether its in-sync set waits for the next one.
+    private func note(_ standing: FollowerStanding, of target: FetchTarget) -> Bool {
+        guard standing != .member || !outside.isEmpty else { return false }
+        let id = PartitionID(topic: target.topic, partition: target.partition)
+        if standing == .member { outside.remove(id) } else { outside.insert(id) }
+        if standing == .mustFetch { countsAgainAt = nil }
+        return standing == .mustFetch
     }
 
     /// What the follower may get of the partitions with which it is not in sync.

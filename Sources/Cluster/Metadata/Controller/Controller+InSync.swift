@@ -61,9 +61,10 @@ extension Draft {
         if let error = wanted.complaint(about: before, ledBy: leader) {
             return Answer(index, error)
         }
-        guard wanted.inSync.allSatisfy(canBeInSync) else {
-            return Answer(index, .ineligibleReplica)
+        let areEligible = wanted.inSync.allSatisfy {
+            image.canBeInSync(($0.brokerId, $0.brokerEpoch), with: before)
         }
+        guard areEligible else { return Answer(index, .ineligibleReplica) }
         var changed = before
         changed.isr = wanted.inSync.map(\.brokerId)
         changed.leaderRecoveryState = wanted.leaderRecoveryState
@@ -104,11 +105,17 @@ extension Draft {
         }
         return Answer(index, image.topics[topic.id]?.partition(index) ?? next)
     }
+}
 
+extension MetadataImage {
     /// Whether a replica's broker takes part, in the life that the leader has heard of if it names one.
-    private func canBeInSync(_ member: Wanted.NewIsrWithEpochs) -> Bool {
-        guard let broker = image.brokers[member.brokerId], broker.isUsable else { return false }
-        return member.brokerEpoch == -1 || member.brokerEpoch == broker.epoch
+    ///
+    /// One that joins the set also needs a data directory that works.
+    func canBeInSync(_ member: InSyncSet.Member, with partition: PartitionImage) -> Bool {
+        guard let broker = brokers[member.id], broker.isUsable,
+            member.epoch == -1 || member.epoch == broker.epoch
+        else { return false }
+        return partition.isr.contains(member.id) || hasDirectory(of: partition, on: member.id)
     }
 }
 

@@ -1,5 +1,6 @@
 import Bytes
 package import Configuration
+import KafkaMessages
 package import KafkaProtocol
 import Syscalls
 package import Telemetry
@@ -187,8 +188,20 @@ struct Draft {
 
     /// Adds a record, and replays it.
     mutating func add(_ record: MetadataRecord) {
+        let before = partition(changedBy: record)
         records.append(record)
         image.apply(record)
+        guard let before, let after = partition(changedBy: record), image.openTransaction == nil
+        else { return }
+        let violation = PartitionInvariants.violation(
+            from: before, to: after, keepsEligibleLeaders: keepsEligibleLeaders)
+        // Unlike a precondition, it prints its message in release builds.
+        if let violation { fatalError("\(violation): \(before) becomes \(after)") }
+    }
+
+    private func partition(changedBy record: MetadataRecord) -> PartitionImage? {
+        guard case .partitionChange(let change) = record else { return nil }
+        return image.topics[change.topicId]?.partition(change.partitionId)
     }
 
     /// An identifier that no topic has.

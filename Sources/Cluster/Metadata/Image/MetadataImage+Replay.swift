@@ -57,7 +57,7 @@ extension MetadataImage {
         case .unfenceBroker(let record): return setFenced(record.id, epoch: record.epoch, false)
         case .brokerRegistrationChange(let record): return change(record)
         case .topic(let record):
-            topics.set(TopicImage(name: record.name, id: record.topicId, partitions: []))
+            topics.set(TopicImage(name: record.name, id: record.topicId))
             return .topic(record.topicId)
         case .partition(let record): return add(record)
         case .partitionChange(let record): return change(record)

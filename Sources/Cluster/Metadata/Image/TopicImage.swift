@@ -7,7 +7,7 @@ package struct TopicImage: Sendable, Equatable {
     package let name: String
     package let id: Uuid
     /// By partition number.
-    package internal(set) var partitions: [PartitionImage]
+    package internal(set) var partitions: PartitionList = []
 
     /// Whether it holds state of the broker's own; clients do not write to it (M-13).
     package var isInternal: Bool { TopicName.isInternal(name) }

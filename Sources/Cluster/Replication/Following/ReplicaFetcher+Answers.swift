@@ -16,7 +16,7 @@ extension ReplicaFetcher {
         }
         guard isCurrent else { return }
         switch result {
-        case .success(let reply) where reply.response.errorCode == 0: read(reply)
+        case .success(let reply) where reply.response.errorCode == 0: read(reply, to: request)
         case .success, .failure: fail()
         }
         state.withLock { $0.isReading = false }
@@ -37,7 +37,7 @@ extension ReplicaFetcher {
         surroundings.network.wake(at: end)
     }
 
-    private func read(_ reply: PeerReply<FetchResponse>) {
+    private func read(_ reply: PeerReply<FetchResponse>, to request: Int) {
         state.withLock { state in
             state.failures = 0
             state.pausedUntil = nil
@@ -50,7 +50,7 @@ extension ReplicaFetcher {
                 let (followed, position) = state.withLock { state in
                     (state.partitions[key], state.session.position(of: key))
                 }
-                guard let followed, let position else { continue }
+                guard let followed, followed.afterRequest < request, let position else { continue }
                 if let end = take(partition, from: position, in: reply, of: key, followed) {
                     appended.append((key, followed.replica, end))
                 } else if surroundings.settings.prefersSameRack

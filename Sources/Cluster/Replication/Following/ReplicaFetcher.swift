@@ -46,6 +46,8 @@ final class ReplicaFetcher: Sendable {
         let epoch: LeaderEpoch
         /// When the epoch came to this broker.
         let since: Instant
+        /// The last request before that; its response is for another epoch or another replica.
+        let afterRequest: Int
     }
 
     init(leader: Int32, number: Int, _ surroundings: FetcherSurroundings) {
@@ -61,9 +63,10 @@ final class ReplicaFetcher: Sendable {
     /// ``interrupt()`` follows, once for all partitions of an image.
     func add(_ replica: Replica, as key: PartitionKey, in epoch: LeaderEpoch) {
         replica.tellAdvances(to: self)
-        let followed = Followed(replica: replica, epoch: epoch, since: surroundings.clock())
+        let now = surroundings.clock()
         state.withLock { state in
-            state.partitions[key] = followed
+            state.partitions[key] = Followed(
+                replica: replica, epoch: epoch, since: now, afterRequest: state.lastRequest)
             state.unstored[key] = nil
             state.paused[key] = nil
             state.session.set(nil, for: key)

@@ -15,8 +15,8 @@ final class ReplicaFetchers: Sendable {
 
     private struct State {
         var fetchers: [Place: ReplicaFetcher] = [:]
-        /// Which fetcher has a partition, and in which epoch.
-        var places: [PartitionKey: (place: Place, epoch: LeaderEpoch)] = [:]
+        /// Which fetcher has a partition, in which epoch, and for which replica.
+        var places: [PartitionKey: (place: Place, epoch: LeaderEpoch, replica: Replica)] = [:]
         /// Those that have got partitions since the last ``begin()``.
         var changed: Set<Place> = []
     }
@@ -58,10 +58,14 @@ final class ReplicaFetchers: Sendable {
         let known = state.withLock { $0.places[key] }
         guard follows else { return forget(key) }
         let place = Place(leader: image.leader, number: key.share(of: surroundings.fetcherCount))
-        guard known?.epoch != image.leaderEpoch || known?.place != place else { return }
+        if let known, known.replica === replica, known.epoch == image.leaderEpoch,
+            known.place == place
+        {
+            return
+        }
         forget(key)
         let fetcher = state.withLock { state in
-            state.places[key] = (place, image.leaderEpoch)
+            state.places[key] = (place, image.leaderEpoch, replica)
             state.changed.insert(place)
             if let fetcher = state.fetchers[place] { return fetcher }
             let new = ReplicaFetcher(leader: place.leader, number: place.number, surroundings)
@@ -92,6 +96,17 @@ final class ReplicaFetchers: Sendable {
             return (known?.epoch, known.flatMap { state.fetchers[$0.place] })
         }
         if let epoch { fetcher?.resume(key, in: epoch) }
+    }
+
+    /// Leaves a replica whose log is out of service out of its session, whose requests would count as its fetches.
+    func leaveOut(_ replica: Replica) {
+        let key = PartitionKey(replica)
+        let fetcher = state.withLock { state in
+            state.places[key].flatMap { state.fetchers[$0.place] }
+        }
+        fetcher?.state.withLock { state in
+            if state.partitions[key]?.replica === replica { state.session.set(nil, for: key) }
+        }
     }
 
     /// Fetches what was added since the last call.

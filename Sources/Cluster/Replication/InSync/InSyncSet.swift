@@ -5,16 +5,22 @@ import Syscalls
 ///
 /// The controller decides who belongs to the set (KIP-497). While it has not answered a proposal, a record must be
 /// on every broker of both sets, because nobody knows which of them is in force.
+///
+/// A follower joins only by a recent fetch that came after the last change of the partition. What it had before says
+/// nothing: it may have been taken out because its disk or its process has failed.
 struct InSyncSet: Sendable {
     /// The brokers that the controller has confirmed, this one included.
     private(set) var members: [Int32] = []
     /// The version of the partition's state that ``members`` belongs to.
     private(set) var partitionEpoch: Int32 = -1
     /// The set that the controller was asked for.
-    private(set) var proposal: [Int32]?
+    private(set) var proposal: [Member]?
     private var followers: [Follower] = []
     /// Brokers that fetch, but are followers only in a newer image than this broker has.
     private var strangers: [Follower] = []
+
+    /// A broker of a proposal, with the life in which it has fetched; -1 for the leader.
+    typealias Member = (id: Int32, epoch: Int64)
 
     /// What a leader knows of another broker that holds the partition.
     private struct Follower {
@@ -28,6 +34,8 @@ struct InSyncSet: Sendable {
         /// The end of the leader's log when the follower fetched last.
         var leaderEnd = Offset.zero
         var fetchedAt: Instant?
+        /// Whether it has fetched since the partition changed, and since the controller rejected it.
+        var hasFetched = false
         /// How often it has fetched from the same place, though there was more.
         var repeats = 0
         /// When it last had everything; nil until that is measured.
@@ -42,6 +50,7 @@ struct InSyncSet: Sendable {
         isNewEpoch: Bool
     ) {
         if isNewEpoch { (followers, strangers) = ([], []) }
+        confirm(members, partitionEpoch: partitionEpoch)
         let others = replicas.filter { $0 != leader }
         if followers.map(\.id) != others {
             followers = others.map { id in
@@ -49,7 +58,6 @@ struct InSyncSet: Sendable {
             }
             strangers = []
         }
-        confirm(members, partitionEpoch: partitionEpoch)
     }
 
     /// Takes the controller's answer to a proposal, or what it has decided meanwhile.
@@ -58,6 +66,7 @@ struct InSyncSet: Sendable {
         self.members = members
         self.partitionEpoch = partitionEpoch
         proposal = nil
+        for index in followers.indices { followers[index].hasFetched = false }
     }
 
     // MARK: What is replicated
@@ -74,7 +83,7 @@ struct InSyncSet: Sendable {
     }
 
     private func mustHave(_ broker: Int32) -> Bool {
-        members.contains(broker) || proposal?.contains(broker) == true
+        members.contains(broker) || proposal?.contains { $0.id == broker } == true
     }
 
     /// Notes that a follower has everything before `end`; false if it is none of this partition yet.
@@ -85,10 +94,12 @@ struct InSyncSet: Sendable {
             strangers.removeAll { $0.id == id }
             strangers.append(
                 Follower(
-                    id: id, brokerEpoch: brokerEpoch, end: end, leaderEnd: leaderEnd, fetchedAt: now
-                ))
+                    id: id, brokerEpoch: brokerEpoch, end: end, leaderEnd: leaderEnd,
+                    fetchedAt: now, hasFetched: true))
             return false
         }
+        // A new life may have another disk.
+        if followers[index].brokerEpoch != brokerEpoch { followers[index].start = .zero }
         if end >= leaderEnd {
             followers[index].caughtUpAt = now
         } else if end >= followers[index].leaderEnd, let earlier = followers[index].fetchedAt {
@@ -100,6 +111,7 @@ struct InSyncSet: Sendable {
         followers[index].end = end
         followers[index].leaderEnd = leaderEnd
         followers[index].fetchedAt = now
+        followers[index].hasFetched = true
         return true
     }
 
@@ -143,9 +155,33 @@ struct InSyncSet: Sendable {
     /// had when its epoch began (KIP-966 relies on it).
     func canJoin(_ id: Int32, highWatermark: Offset, epochStart: Offset) -> Bool {
         guard proposal == nil, !members.contains(id),
-            let end = followers.first(where: { $0.id == id })?.end
+            let follower = followers.first(where: { $0.id == id }), follower.hasFetched,
+            let end = follower.end
         else { return false }
         return end >= highWatermark && end >= epochStart
+    }
+
+    /// The follower to propose next: it can join, has fetched just now, and is eligible in the life of that fetch.
+    ///
+    /// They join one at a time, since the controller rejects a proposal as a whole.
+    func candidate(
+        highWatermark: Offset, epochStart: Offset, at now: Instant, isEligible: (Member) -> Bool
+    ) -> Int32? {
+        followers.first { follower in
+            guard let fetchedAt = follower.fetchedAt else { return false }
+            return canJoin(follower.id, highWatermark: highWatermark, epochStart: epochStart)
+                && now.milliseconds(since: fetchedAt) <= Self.longestEvidenceMs
+                && isEligible((follower.id, follower.brokerEpoch))
+        }?.id
+    }
+
+    /// For so long a fetch shows that its follower works.
+    private static let longestEvidenceMs: Int64 = 2000
+
+    /// What a broker that fetches is to the set.
+    func standing(of id: Int32) -> FollowerStanding {
+        guard !members.contains(id) else { return .member }
+        return followers.contains { $0.id == id && !$0.hasFetched } ? .mustFetch : .outside
     }
 
     /// The members that were behind for longer than the limit.
@@ -166,14 +202,30 @@ struct InSyncSet: Sendable {
         return laggards
     }
 
-    /// Notes what the controller is asked for.
-    ///
-    /// - Returns: each broker of the set with the life in which it has fetched; -1 for the leader.
-    mutating func propose(_ set: [Int32]) -> [(id: Int32, epoch: Int64)] {
-        proposal = set
-        return set.map { id in (id, followers.first { $0.id == id }?.brokerEpoch ?? -1) }
+    /// Notes what the controller is asked for; it stays the same until there is an answer, whoever restarts.
+    mutating func propose(_ set: [Int32], highWatermark: Offset) {
+        precondition(proposal == nil, "two proposals for one in-sync set")
+        precondition(
+            set.allSatisfy {
+                members.contains($0) || canJoin($0, highWatermark: highWatermark, epochStart: .zero)
+            }, "a broker is proposed for an in-sync set without the committed records")
+        proposal = set.map { id in (id, followers.first { $0.id == id }?.brokerEpoch ?? -1) }
     }
 
-    /// The controller has rejected the proposal, and keeps the set that it had.
-    mutating func withdrawProposal() { proposal = nil }
+    /// The controller has rejected the proposal, and keeps the set that it had; who was to join must fetch again.
+    mutating func withdrawProposal() {
+        for index in followers.indices where mustHave(followers[index].id) {
+            followers[index].hasFetched = false
+        }
+        proposal = nil
+    }
+}
+
+/// What a follower is to the in-sync set of a partition.
+package enum FollowerStanding: Sendable {
+    case member
+    /// It is no member.
+    case outside
+    /// It is no member, and cannot become one before its next fetch.
+    case mustFetch
 }

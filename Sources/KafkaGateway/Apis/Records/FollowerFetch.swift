@@ -54,6 +54,9 @@ struct FollowerFetch: Waiting {
         }
         copied.change(named, without: forgotten, in: context.loop)
         context.note(named, of: request, storedBy: follower)
+        for target in copied.takeIdle(at: context.loop.now) {
+            context.note(target, storedBy: follower)
+        }
         var fetch = FollowerFetch(request, by: follower, copied, in: context)
         return fetch.finish(in: context.loop).map(Outcome.reply) ?? .wait(fetch)
     }
@@ -103,15 +106,23 @@ extension RequestContext {
         _ targets: [FetchTarget], of request: FetchRequest, storedBy follower: Follower
     ) {
         for (target, asked) in zip(targets, request.topics.lazy.flatMap(\.partitions)) {
-            guard let replica = loop.replica(of: target) else { continue }
-            var read = ReadRequest()
-            read.currentLeaderEpoch = target.currentLeaderEpoch
-            read.lastFetchedEpoch = target.lastFetchedEpoch
-            broker.note(
-                fetchBy: follower.id, brokerEpoch: follower.brokerEpoch, of: replica,
-                at: target.offset, read, in: loop.image, now: loop.now)
-            guard asked.logStartOffset > 0 else { continue }
+            guard let replica = note(target, storedBy: follower), asked.logStartOffset > 0 else {
+                continue
+            }
             replica.note(start: Offset(rawValue: asked.logStartOffset), of: follower.id)
         }
+    }
+
+    /// - Returns: the replica, if this broker leads the partition.
+    @discardableResult
+    fileprivate func note(_ target: FetchTarget, storedBy follower: Follower) -> Replica? {
+        guard let replica = loop.replica(of: target) else { return nil }
+        var read = ReadRequest()
+        read.currentLeaderEpoch = target.currentLeaderEpoch
+        read.lastFetchedEpoch = target.lastFetchedEpoch
+        broker.note(
+            fetchBy: follower.id, brokerEpoch: follower.brokerEpoch, of: replica,
+            at: target.offset, read, in: loop.image, now: loop.now)
+        return replica
     }
 }

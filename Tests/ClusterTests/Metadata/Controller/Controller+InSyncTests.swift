@@ -54,6 +54,15 @@ import Testing
         #expect(world.recordCount == count)
     }
 
+    @Test func `a replica whose directory does not work does not join`() throws {
+        let world = try MemberWorld(brokers: 1...2)
+        try world.create("t", on: [[1, 2]])
+        try world.assign(["t"], to: .lostDirectory, on: 2)
+        #expect(code(try alter(world, inSync: [1, 2])) == .ineligibleReplica)
+        try world.assign(["t"], to: Uuid(high: 2, low: 2), on: 2)
+        #expect(try alter(world, inSync: [1, 2]).isr == [1, 2])
+    }
+
     @Test func `a change that rests on another state is refused by its reason`() throws {
         let world = try MemberWorld(brokers: 1...3)
         try world.create("t", on: [[1, 2, 3]])

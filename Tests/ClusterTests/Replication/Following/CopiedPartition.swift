@@ -189,6 +189,13 @@ extension CopiedPartition {
             replica = Self.open(disk, syncs, replica.configuration, history)
         }
 
+        /// Goes on with an empty replica.
+        func replaceDisk() throws {
+            _ = replica.endService()
+            try disk.removeTree("\(Self.partition)")
+            replica = Self.open(disk, syncs, replica.configuration, .none)
+        }
+
         fileprivate func truncate() {
             for each in fetchers.surroundings.takeTruncations() {
                 each.replica.prepareTruncation(at: each.divergence, from: each.position)

@@ -24,6 +24,18 @@ import Testing
         }
     }
 
+    @Test func `a replica that takes the place of another in the same epoch is copied`() throws {
+        let world = CopiedPartition()
+        world.elect(1, isr: [1])
+        try world.append("a", to: 1)
+        world.settle()
+        try world.append("b", to: 1)
+        try world[2].replaceDisk()
+        world.tell(2)
+        world.settle()
+        #expect(try world.values() == [["a", "b"], ["a", "b"]])
+    }
+
     @Test func `a record that a member of the in-sync set lacks is not committed`() throws {
         let world = CopiedPartition(copies: 3)
         world.elect(1)

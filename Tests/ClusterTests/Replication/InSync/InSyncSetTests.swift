@@ -51,14 +51,14 @@ import Testing
         note(&set, 2, end: 9, of: 9)
         note(&set, 3, end: 6, of: 9)
         #expect(set.replicatedEnd(own: Offset(rawValue: 9)) == Offset(rawValue: 9))
-        let proposed = set.propose([1, 2, 3])
-        #expect(proposed.map(\.epoch) == [-1, 12, 13])
+        set.propose([1, 2, 3], highWatermark: .zero)
+        #expect(set.proposal?.map(\.epoch) == [-1, 12, 13])
         #expect(set.replicatedEnd(own: Offset(rawValue: 9)) == Offset(rawValue: 6))
         set.withdrawProposal()
         #expect(set.replicatedEnd(own: Offset(rawValue: 9)) == Offset(rawValue: 9))
         // A follower that is to leave counts until the controller has confirmed it.
         note(&set, 2, end: 9, of: 20)
-        _ = set.propose([1])
+        set.propose([1], highWatermark: .zero)
         #expect(set.replicatedEnd(own: Offset(rawValue: 20)) == Offset(rawValue: 9))
         set.confirm([1], partitionEpoch: 2)
         #expect(set.replicatedEnd(own: Offset(rawValue: 20)) == Offset(rawValue: 20))
@@ -77,8 +77,20 @@ import Testing
         #expect(!canJoin(set))
         note(&set, 2, end: 8, of: 9)
         #expect(canJoin(set))
-        _ = set.propose([1, 2])
+        set.propose([1, 2], highWatermark: .zero)
         #expect(!canJoin(set))
+    }
+
+    @Test func `a follower that was taken out joins only with its next fetch`() {
+        var set = set(members: [1, 2])
+        let end = Offset(rawValue: 9)
+        note(&set, 2, end: 9, of: 9)
+        set.confirm([1], partitionEpoch: 2)
+        #expect(set.standing(of: 2) == .mustFetch)
+        #expect(!set.canJoin(2, highWatermark: end, epochStart: .zero))
+        note(&set, 2, end: 9, of: 9)
+        #expect(set.standing(of: 2) == .outside)
+        #expect(set.canJoin(2, highWatermark: end, epochStart: .zero))
     }
 
     @Test func `a member leaves after it was behind for too long`() {

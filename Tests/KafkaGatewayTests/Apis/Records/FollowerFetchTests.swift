@@ -94,6 +94,28 @@ import Testing
                 == false)
     }
 
+    @Test func `a follower that was taken out joins when a request of its session follows`() throws
+    {
+        let world = try World()
+        let (broker, now) = (world.api.broker, world.api.context.wallTime)
+        world.api.context.now = broker.clock()
+        let replica = try #require(broker.replica(of: world.topic, 0))
+        func isProposed() -> Bool {
+            let proposal = replica.proposeInSync(longestLagMs: 1, now: world.api.context.now) { _ in
+                true
+            }
+            return proposal?.members.contains { $0.id == 2 } == true
+        }
+        let held = try world.fetch([0: 0])
+        _ = try broker.controller.fence(2, epoch: world.epoch, now: now)
+        world.api.settle()
+        #expect(!isProposed())
+        try world.api.proceed(held)
+        #expect(world.told(held) != nil, "the follower need not wait to fetch again")
+        #expect(try world.fetch([:]).answer == nil)
+        #expect(isProposed())
+    }
+
     @Test func `a session that the connection does not know is rejected`() throws {
         let world = try World()
         let answer = try world.api.ask(Fetch.self, version: 18) { request in

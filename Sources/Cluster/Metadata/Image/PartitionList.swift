@@ -1,0 +1,44 @@
+/// The partitions of a topic, by number: a value that is cheap to change while copies of it exist.
+///
+/// Images are replaced whole, and a decision holds the topic that it changes. An array would be copied whole for each
+/// partition that changes; here a change copies the list of pages and one page.
+package struct PartitionList: RandomAccessCollection, MutableCollection, Sendable, Equatable {
+    /// All but the last are full.
+    private var pages: [[PartitionImage]] = []
+    package private(set) var endIndex = 0
+
+    private static var pageSize: Int { 64 }
+
+    package var startIndex: Int { 0 }
+
+    package subscript(index: Int) -> PartitionImage {
+        get { pages[index / Self.pageSize][index % Self.pageSize] }
+        set { pages[index / Self.pageSize][index % Self.pageSize] = newValue }
+    }
+
+    /// The numbers of the partitions that an earlier list lacks or has otherwise; all of them for nil.
+    ///
+    /// Pages that both lists share are not looked into.
+    func changed(since old: PartitionList?) -> [Int] {
+        guard let old else { return Array(indices) }
+        return pages.indices.flatMap { page -> [Int] in
+            guard page >= old.pages.count || pages[page] != old.pages[page] else { return [] }
+            let first = page * Self.pageSize
+            return (first..<first + pages[page].count).filter {
+                $0 >= old.count || self[$0] != old[$0]
+            }
+        }
+    }
+
+    mutating func append(_ partition: PartitionImage) {
+        if endIndex % Self.pageSize == 0 { pages.append([]) }
+        pages[pages.count - 1].append(partition)
+        endIndex += 1
+    }
+}
+
+extension PartitionList: ExpressibleByArrayLiteral {
+    package init(arrayLiteral partitions: PartitionImage...) {
+        for partition in partitions { append(partition) }
+    }
+}

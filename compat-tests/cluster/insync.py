@@ -1,0 +1,105 @@
+"""Who is in sync, and what producers are told meanwhile."""
+
+import os
+import shutil
+import signal
+from pathlib import Path
+
+from conformance.lib import wire
+from conformance.lib.broker import connect
+from conformance.lib.cluster import configure, producer_id
+from copies import SETTINGS, copied, log_of, state
+from lib.cluster import Cluster, Node, until
+from words import NAMES, UNKNOWN_TOPIC, await_voters
+
+NOT_LEADER, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER = 6, 19, 45
+
+
+def records(node: Node, name: str) -> bytes:
+    """The batches of a replica; behind them lies room for more."""
+    return log_of(node, name).read_bytes().rstrip(b"\0")
+
+
+def await_state(node: Node, name: str, leader: Node, in_sync: list[Node]) -> None:
+    wanted = (leader.node, sorted(each.node for each in in_sync))
+    until(lambda: state(node, name) == wanted, f"{name} has the leader and the in-sync set {wanted}", 15)
+
+
+def emptied(_: int) -> None:
+    """A broker that returns with an empty data directory copies its partitions without another restart."""
+    with Cluster.configured(3, SETTINGS) as cluster:
+        name, (first, _second, last) = next(NAMES), cluster.nodes
+        with connect(to=first.bootstrap) as connection:
+            copied(connection, [node.node for node in cluster.nodes], name)
+            until(lambda: connection.produce(name, [b"a"])["ErrorCode"] == 0, "a write")
+        last.end()
+        await_state(first, name, first, cluster.others(last.node))
+        shutil.rmtree(last.data)
+        last.start()
+        await_state(first, name, first, cluster.nodes)
+        assert records(last, name) == records(first, name)
+
+
+def damaged_follower(_: int) -> None:
+    """A follower with a damaged log keeps no other out of the in-sync set, and copies the log anew."""
+    with Cluster.joined(3, SETTINGS) as cluster:
+        await_voters(cluster)
+        (cut, removed), (first, second, third) = (next(NAMES), next(NAMES)), cluster.nodes
+        with connect(to=first.bootstrap) as connection:
+            for name in (cut, removed):
+                copied(connection, [node.node for node in cluster.nodes], name, {"min.insync.replicas": "2"})
+                # With the later writes the followers learn the high watermark.
+                for _write in range(3):
+                    assert connection.produce(name, [b"a" * 100])["ErrorCode"] == 0
+        third.end()
+        os.truncate(log_of(third, cut), 50)
+        shutil.rmtree(Path(third.data, f"{removed}-0"))
+        third.start()
+        second.restart()
+        for name in (cut, removed):
+            await_state(first, name, first, cluster.nodes)
+            assert records(third, name) == records(first, name)
+        assert [path.stat().st_size for path in Path(third.data).glob(f"{cut}-0.*-stray/*.log")] == [50]
+        third.restart(signal.SIGKILL)
+        for name in (cut, removed):
+            await_state(first, name, first, cluster.nodes)
+        assert len(list(Path(third.data).glob("*-stray"))) == 1
+
+
+def overtaken(_: int) -> None:
+    """No batch of an idempotent producer is stored before one that this broker or the last leader has refused."""
+    with Cluster.joined(3, SETTINGS) as cluster:
+        await_voters(cluster)
+        name, (first, second, _third) = next(NAMES), cluster.nodes
+        with connect(to=first.bootstrap) as connection:
+            early, misled, moved = (producer_id(connection) for _ in range(3))
+
+            def send(producer: int, sequence: int) -> int:
+                batch = wire.batch([b"x"], producer_id=producer, epoch=0, sequence=sequence)
+                return connection.produce(name, batch)["ErrorCode"]
+
+            assert send(early, 0) == UNKNOWN_TOPIC
+            copied(connection, [second.node, first.node], name)
+            assert send(misled, 0) == NOT_LEADER
+            second.end()
+            await_state(first, name, first, [first])
+            producers = (early, misled, moved)
+            assert [send(each, 1) for each in producers] == [OUT_OF_ORDER, OUT_OF_ORDER, NOT_ENOUGH_REPLICAS]
+            assert [send(each, sequence) for each in producers for sequence in (0, 1)] == [0] * 6
+
+
+def least_in_sync(_: int) -> None:
+    """min.insync.replicas follows the settings after the first start, until an administrator sets it."""
+    with Cluster.joined(1, SETTINGS) as cluster:
+        name, first = next(NAMES), cluster.nodes[0]
+        first.settings.append("min.insync.replicas=2")
+        first.restart()
+        second = cluster.join(SETTINGS)
+        with connect(to=first.bootstrap) as connection:
+            copied(connection, [first.node, second.node], name)
+            second.end()
+            await_state(first, name, first, [first])
+            assert connection.produce(name, [b"a"])["ErrorCode"] == NOT_ENOUGH_REPLICAS
+            configure(connection, "min.insync.replicas", "1")
+            assert connection.produce(name, [b"a"])["ErrorCode"] == 0
+        assert first.says("strom config set --broker all min.insync.replicas=2")
