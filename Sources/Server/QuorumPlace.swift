@@ -27,8 +27,7 @@ package struct QuorumPlace: Equatable {
 
     /// The nodes that a new node asks for the id of its cluster.
     func informants(_ configuration: BrokerConfiguration) -> [QuorumConfiguration.Address] {
-        let voters = configuration.quorum.voters
-        guard voters[configuration.nodeID] == nil else { return [] }
+        let voters = configuration.quorum.voters.filter { $0.key != configuration.nodeID }
         return voters.sorted { $0.key < $1.key }.map(\.value) + others
     }
 

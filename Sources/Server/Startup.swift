@@ -84,10 +84,12 @@ package struct Startup {
         let addresses = place.informants(configuration)
         for address in addresses {
             let id = QuorumPlace.clusterID(at: address, configuration.quorumAccess, host)
-            configuration.clusterID = id
-            if id != nil { return true }
+            configuration.clusterID = id ?? configuration.clusterID
+            // A node with the id that new nodes choose may be as new as this one, and have guessed it.
+            if id != nil, id != newClusterID { return true }
         }
-        if addresses.isEmpty || place.isServer { return true }
+        let mayFound = place.isServer || configuration.quorum.voters[configuration.nodeID] != nil
+        if configuration.clusterID != nil || addresses.isEmpty || mayFound { return true }
         if unansweredRounds.isMultiple(of: Self.roundsPerNotice) {
             let reasons = addresses.map { host.obstacle(at: $0, configuration.quorumAccess) }
             logs.log("broker").info(

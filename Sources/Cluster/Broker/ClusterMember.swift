@@ -297,7 +297,8 @@ extension RaftQuorum {
     /// The active controller and its addresses; nil if they are not known.
     func leaderAddresses(_ identity: QuorumIdentity) -> (Int32, [PeerAddress])? {
         let leadership = state.withLock { $0.node.leadership }
-        guard let leader = leadership.leader else { return nil }
+        guard let leader = leadership.leader, !admission.refusals.isForeign(to: leader.rawValue)
+        else { return nil }
         let addresses = identity.onListener(leadership.endpoints).map {
             PeerAddress(host: $0.host, port: $0.port)
         }

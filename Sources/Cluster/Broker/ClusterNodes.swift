@@ -38,9 +38,10 @@ extension LocalBroker {
         [Chore { broker, _ in broker.storeClusterNodes() }]
     }
 
-    /// Writes the file if it is out of date.
+    /// Writes the file if it is out of date, and the cluster's mark once it is known.
     func storeClusterNodes() {
         guard isClustered else { return }
+        quorum.admission.history.storeBirth()
         let nodes = ClusterNodes(addresses: otherControllers, isOnlyVoter: !quorum.hasOtherVoters)
         let stored = storedNodes.withLock { $0 }
         // An observer that has lost its leader may know of nobody.

@@ -16,6 +16,8 @@ package struct Joining {
     /// Whether the cluster has never had a broker with this id; a voter that the settings name may have replaced its disk.
     private let isStranger: Bool
     private var stage = Stage.seeking
+    /// Whether a refusal has made the broker ask for the id of the others' cluster.
+    private var hasComparedIDs = false
     private var waits: WaitLog
     /// When the other nodes are asked next for the id of their cluster.
     private var nextCheck: Instant
@@ -62,6 +64,7 @@ package struct Joining {
 
     private mutating func seek(_ isElsewhere: () -> Bool) throws(ClusterError) {
         guard broker.quorum.isCaughtUp(within: 0) else {
+            try heedRefusals(isElsewhere)
             if takeCheck(), isElsewhere(), broker.image.offset < .zero {
                 throw .inconsistentClusterID
             }
@@ -70,6 +73,17 @@ package struct Joining {
         broker.storeClusterNodes()
         try broker.takeUpLife(isStranger: isStranger)
         stage = .registering
+    }
+
+    /// Ends the wait of a new node whose ids the others refuse.
+    private mutating func heedRefusals(_ isElsewhere: () -> Bool) throws(ClusterError) {
+        let refusals = broker.quorum.admission.refusals
+        if isStranger, refusals.duplicateMs != nil { throw .duplicateBroker }
+        guard !hasComparedIDs, refusals.hasMetOtherCluster, broker.image.offset < .zero else {
+            return
+        }
+        hasComparedIDs = true
+        if isElsewhere() { throw .inconsistentClusterID }
     }
 
     private mutating func awaitRegistration(now: Timestamp) throws(ClusterError) {

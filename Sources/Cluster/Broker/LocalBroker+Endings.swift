@@ -1,4 +1,4 @@
-import KafkaMessages
+import Bytes
 import KafkaProtocol
 import Raft
 import Syscalls
@@ -28,34 +28,32 @@ extension LocalBroker {
         }
     }
 
-    /// Connects to a broker, and fences it if nobody listens there.
+    /// Connects to a broker, and fences it if nobody listens there, or another process.
     private func checkLife(of id: Int32, epoch: Int64, attempts: Int = 5) {
         guard let broker = image.brokers[id], broker.epoch == epoch,
             let endpoint = nodeEndpoint(of: broker)
         else { return }
-        member.peers.send(
-            ApiVersionsRequest.ofStrom, over: PeerLine(to: .node(id), for: .life),
-            to: [PeerAddress(host: endpoint.host, port: endpoint.port)], timeoutMs: 1_000,
-            minimumVersion: 0
-        ) { [weak self] result in
+        let address = PeerAddress(host: endpoint.host, port: endpoint.port)
+        member.peers.probe(id, at: [address], for: .life) { [weak self] answer in
             guard let self else { return }
-            switch result {
-            case .failure(.refused):
+            switch answer {
+            case .runs(broker.incarnation): break
+            case .absent, .runs:
                 quorum.decisions.add(mayWait: false) { [weak self] in
-                    self?.processEnded(ofBroker: id, epoch: epoch)
+                    self?.processEnded(ofBroker: id, epoch: epoch, hasSuccessor: answer != .absent)
                 }
-            case .failure(.disconnected) where attempts > 1:
+            case .disconnected where attempts > 1:
                 // The connection was an old one, or the process is about to end.
                 member.later { [weak self] in
                     self?.checkLife(of: id, epoch: epoch, attempts: attempts - 1)
                 }
-            case .success, .failure: break
+            case .disconnected, .silent, .unnamed: break
             }
         }
     }
 
-    private func processEnded(ofBroker id: Int32, epoch: Int64) {
-        quorum.step(.ended(NodeID(rawValue: id)), mayWait: true)
+    private func processEnded(ofBroker id: Int32, epoch: Int64, hasSuccessor: Bool) {
+        if !hasSuccessor { quorum.step(.ended(NodeID(rawValue: id)), mayWait: true) }
         // If that is refused, another node decides, or the session will end.
         guard (try? controller.fenceEnded(id, epoch: epoch, now: quorum.wallTime)) == true else {
             return

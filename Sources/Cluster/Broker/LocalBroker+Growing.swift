@@ -21,7 +21,7 @@ extension LocalBroker {
     package func admit(
         _ other: Registration, at instant: Instant, now: Timestamp
     ) throws(ClusterError) -> Controller.Decision<Int64> {
-        let decision = try controller.register(other, at: instant, now: now)
+        let decision = try register(other, at: instant, now: now)
         try registerHosts(now: now)
         return decision
     }

@@ -9,6 +9,8 @@ extension LocalBroker {
     /// A stranger needs the cluster's object store: it could never catch up with a tiered partition otherwise.
     func takeUpLife(isStranger: Bool) throws(ClusterError) {
         try publisher.begin(threads: configuration.logs.recoveryThreads)
+        noteHistory()
+        quorum.admission.history.storeBirth()
         member.note(metadataOffset: image.offset)
         guard configuration.roles.isBroker else { return }
         if isStranger, hosting.tier == nil, !image.someTieredPartitions(atMost: 1).isEmpty {

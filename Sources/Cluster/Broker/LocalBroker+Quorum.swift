@@ -36,7 +36,8 @@ extension ClusterMember {
 extension Premises {
     /// What the metadata quorum needs to know.
     func quorum(
-        _ configuration: BrokerConfiguration, _ member: ClusterMember, threads: Bool
+        _ configuration: BrokerConfiguration, _ member: ClusterMember, _ admission: Admission,
+        threads: Bool
     ) -> RaftQuorum.Surroundings {
         let servers = configuration.bootstrapAddresses
         let timeoutMs = configuration.quorum.requestTimeoutMs
@@ -48,7 +49,9 @@ extension Premises {
             clock: clock,
             transport: PeerTransport(
                 peers: member.peers, identity: member.identity, locator: member.locator,
-                bootstrapServers: servers, timeoutMs: timeoutMs),
+                bootstrapServers: servers, timeoutMs: timeoutMs, sender: { admission.sender },
+                answered: { admission.refusals.noteAnswer(of: $0, to: $1, $2) }),
+            admission: admission,
             wake: { deadline in member.wakeQuorum(at: deadline) }, threads: threads,
             later: later)
     }
@@ -162,6 +165,7 @@ extension LocalBroker: QuorumObserver {
 
     func quorumAdvanced() {
         publisher.publish()
+        noteHistory()
         member.note(metadataOffset: image.offset)
         admitFollowers()
         answerController()
@@ -173,7 +177,9 @@ extension LocalBroker: QuorumObserver {
             ["reason": reason])
     }
 
-    func quorumConflicts(at position: String) { notices.conflict(at: position) }
+    func quorumConflicts(at position: String) {
+        quorum.admission.refusals.noteConflict(at: position)
+    }
 
     /// The epoch of the record on which a decision of this node's controller rests; nil if the node does not
     /// lead any more.

@@ -183,10 +183,16 @@ extension LocalBroker {
         let identity = member.identity
         do throws(QuorumRefusal<Request.Response>) {
             let raftRequest = try request.raftRequest(for: identity)
-            quorum.receive(raftRequest) { reply in
-                done(reply, Request.response(reply, from: identity))
+            check(request.quorumSender, of: raftRequest) { [quorum] refusal in
+                if let refusal { return done(nil, Request.refusal(refusal)) }
+                quorum.receive(raftRequest) { reply in
+                    done(reply, Request.response(reply, from: identity))
+                }
             }
         } catch {
+            if error.response.errorCode == ErrorCode.inconsistentClusterId.rawValue {
+                noteOtherCluster(request.withoutClusterID(for: identity), request.quorumSender)
+            }
             done(nil, error.response)
         }
     }

@@ -8,6 +8,7 @@ extension LocalBroker {
         let interval = max(1, configuration.membership.sessionTimeoutMs / 8)
         return [
             Chore { broker, round in _ = broker.pulse.beat(at: round.now) },
+            Chore { broker, round in broker.reviewRefusals(at: round.now) },
             Chore { broker, _ in broker.checkLives(in: broker.image) },
             Chore(everyMs: interval) { broker, round in
                 guard broker.image.brokers.keys.contains(where: { $0 != broker.nodeID }) else {

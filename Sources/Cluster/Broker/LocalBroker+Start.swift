@@ -139,9 +139,11 @@ extension LocalBroker {
         }
         try premises.recallOthers(&configuration, after: files.election)
         let member = ClusterMember(premises, configuration, incarnation, hosting.notices)
+        let admission = try Admission(
+            member, files.log, premises, configuration, notices: hosting.notices)
         let opened = try RaftQuorum.open(
-            premises.quorum(configuration, member, threads: threads), files, seed: random.next(),
-            adding: &replacements, now: now)
+            premises.quorum(configuration, member, admission, threads: threads), files,
+            seed: random.next(), adding: &replacements, now: now)
         if !premises.isNew, opened.image.features.isEmpty {
             // The first start has ended before a controller has appended them.
             formatted = try KafkaBootstrap.records(on: premises.disk)
@@ -170,6 +172,7 @@ extension LocalBroker {
                 hosting: hosting, retentionClock: try retentionClock(from: premises.disk)))
         opened.quorum.tell(broker)
         member.serve(opened.quorum)
+        broker.noteHistory()
         if isAlone {
             try broker.register(premises, incarnation, now: now)
             broker.assignReplicas(now: now)

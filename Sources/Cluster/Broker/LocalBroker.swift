@@ -150,7 +150,7 @@ package final class LocalBroker: Sendable {
 
     /// Why metadata can be changed no more, if so: then the broker must be started anew.
     package var failure: ClusterError? {
-        publisher.failure ?? hosting.failure.withLock { $0 }
+        publisher.failure ?? hosting.failure.withLock { $0 } ?? displacement
             ?? quorum.log.failure.map { error in
                 ClusterError.storage("The metadata log is out of service: \(error)")
             }

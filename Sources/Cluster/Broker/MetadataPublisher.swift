@@ -147,6 +147,7 @@ final class MetadataPublisher: Sendable {
                 image.offset = offset
                 image.epoch = epoch
             }
+            try hosting.checkIncarnation(in: image, after: old)
         } catch {
             let isReplaced = quorum.log.startOffset != logStart
             return state.withLock { state in

@@ -195,14 +195,6 @@ struct Notices: Sendable {
             ["node": "\(node)"])
     }
 
-    /// Reports that this node knows committed records that the leader lacks.
-    func conflict(at position: String) {
-        log.error(
-            "the leader of the metadata quorum lacks committed records that this node has; "
-                + "this node takes no part until it is restarted",
-            ["position": position])
-    }
-
     // MARK: Directories
 
     /// Reports that the directory of a partition belongs to no topic and was renamed.

@@ -42,6 +42,8 @@ package struct PeerLine: Hashable, Sendable {
         case enrollment
         /// Asks whether the process runs.
         case life
+        /// Asks which process runs at the address that the quorum knows.
+        case incarnation
         /// Copies of damaged batches.
         case copies
         /// Fetches of partitions that this broker follows: one at a time, as for ``quorum``.
@@ -51,7 +53,8 @@ package struct PeerLine: Hashable, Sendable {
         package var isExclusive: Bool {
             switch self {
             case .quorum, .replication: true
-            case .controller, .forwarding, .markers, .enrollment, .life, .copies: false
+            case .controller, .forwarding, .markers, .enrollment, .life, .incarnation, .copies:
+                false
             }
         }
     }

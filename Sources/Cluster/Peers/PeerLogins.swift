@@ -24,7 +24,8 @@ package struct PeerLogins: Sendable {
 
     func login(for purpose: PeerLine.Purpose) -> ClientLogin? {
         switch purpose {
-        case .quorum, .controller, .forwarding, .life: withToken(controllers, controllerToken)
+        case .quorum, .controller, .forwarding, .life, .incarnation:
+            withToken(controllers, controllerToken)
         case .markers, .enrollment, .replication, .copies: withToken(brokers, brokerToken)
         }
     }

@@ -30,7 +30,7 @@ struct PeerLineSecurity {
     init(_ security: PeerSecurity, for purpose: PeerLine.Purpose) {
         tls =
             switch purpose {
-            case .quorum, .controller, .forwarding, .life: security.quorum
+            case .quorum, .controller, .forwarding, .life, .incarnation: security.quorum
             case .markers, .enrollment, .replication, .copies: security.brokers
             }
         failed = security.failed

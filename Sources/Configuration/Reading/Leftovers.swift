@@ -12,6 +12,10 @@ extension BrokerSettings {
         "port": "Kafka 3.0 removed it. Use listeners",
         "broker.id.generation.enable": "Strom does not use ZooKeeper",
         "reserved.broker.max.id": "Strom does not use ZooKeeper",
+        "zookeeper.connect":
+            "Strom does not use ZooKeeper, and each broker is a cluster of its own unless "
+            + "controller.quorum.bootstrap.servers (KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS), "
+            + "controller.quorum.voters or --join names the others",
         "control.plane.listener.name": "Strom does not use ZooKeeper",
         "inter.broker.protocol.version": "Kafka 4.0 removed it",
         "log.message.format.version": "Kafka 4.0 removed it. All records have format 2",

@@ -81,7 +81,8 @@ package final class LoopContext {
     package func beginTurn(at now: Instant, _ wallTime: Timestamp) {
         self.now = now
         self.wallTime = wallTime
-        isStale = !broker.pulse.beat(at: now) && image.brokers.count > 1
+        isStale =
+            !broker.pulse.beat(at: now) && (image.brokers.count > 1 || broker.pulse.isWithdrawn)
     }
 
     /// Whether a request that waits until then must be answered now, with what there is.

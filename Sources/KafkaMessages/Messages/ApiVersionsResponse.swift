@@ -21,6 +21,8 @@ package struct ApiVersionsResponse: ResponseMessage {
     /// In versions 3+.
     package var zkMigrationReady: Bool = false
     /// In versions 3+.
+    package var incarnation: Uuid = .zero
+    /// In versions 3+.
     package var nodeId: Int32 = -1
     /// In versions 3+.
     package var isOtherCluster: Bool = false
@@ -44,6 +46,7 @@ package struct ApiVersionsResponse: ResponseMessage {
                 case 1: finalizedFeaturesEpoch = reader.int64()
                 case 2: finalizedFeatures = reader.structs(true, version)
                 case 3: zkMigrationReady = reader.bool()
+                case 10030: incarnation = reader.uuid()
                 case 10040: nodeId = reader.int32()
                 case 10041: isOtherCluster = reader.bool()
                 case 10042: isWaiting = reader.bool()
@@ -80,6 +83,11 @@ package struct ApiVersionsResponse: ResponseMessage {
             if zkMigrationReady {
                 writer.begin(3, &tags)
                 writer.bool(zkMigrationReady)
+                writer.end(&tags)
+            }
+            if !incarnation.isZero {
+                writer.begin(10030, &tags)
+                writer.uuid(incarnation)
                 writer.end(&tags)
             }
             if nodeId != -1 {

@@ -13,6 +13,8 @@ package struct EndQuorumEpochRequest: RequestMessage {
     package var topics: [Topics] = []
     /// In versions 1+.
     package var leaderEndpoints: [LeaderEndpoints] = []
+    /// In versions 1+.
+    package var sender: Sender = Sender()
 
     package init() {}
 
@@ -23,7 +25,15 @@ package struct EndQuorumEpochRequest: RequestMessage {
         if version >= 1 {
             leaderEndpoints = reader.structs(true, version)
         }
-        reader.skipTags(flexible)
+        if flexible {
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10030: sender = Sender(fieldsFrom: &reader, version: version)
+                default: break
+                }
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -33,7 +43,14 @@ package struct EndQuorumEpochRequest: RequestMessage {
         if version >= 1 {
             writer.structs(leaderEndpoints, true, version)
         }
-        writer.noTags(flexible)
+        if flexible {
+            var tags = writer.tags()
+            if !sender.holdsDefaults {
+                writer.begin(10030, &tags)
+                sender.encode(to: &writer, version: version)
+                writer.end(&tags)
+            }
+        }
     }
 
     /// What one of `topics` holds.
@@ -140,5 +157,42 @@ package struct EndQuorumEpochRequest: RequestMessage {
             writer.uint16(port)
             writer.noTags(true)
         }
+    }
+
+    /// What `sender` holds.
+    package struct Sender: Fields {
+        package var nodeId: Int32 = 0
+        package var incarnation: Uuid = .zero
+        package var birthId: Uuid = .zero
+        package var birthOffset: Int64 = 0
+        package var committedEnd: Int64 = 0
+        package var committedEpoch: Int32 = -1
+        package var committedChecksum: Int32 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            nodeId = reader.int32()
+            incarnation = reader.uuid()
+            birthId = reader.uuid()
+            birthOffset = reader.int64()
+            committedEnd = reader.int64()
+            committedEpoch = reader.int32()
+            committedChecksum = reader.int32()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(nodeId)
+            writer.uuid(incarnation)
+            writer.uuid(birthId)
+            writer.int64(birthOffset)
+            writer.int64(committedEnd)
+            writer.int32(committedEpoch)
+            writer.int32(committedChecksum)
+            writer.noTags(true)
+        }
+
+        var holdsDefaults: Bool { !(nodeId != 0 || !incarnation.isZero || !birthId.isZero || birthOffset != 0 || committedEnd != 0 || committedEpoch != -1 || committedChecksum != 0) }
     }
 }

@@ -28,6 +28,8 @@ package struct FetchRequest: RequestMessage {
     package var forgottenTopicsData: [ForgottenTopicsData] = []
     /// In versions 11+.
     package var rackId: String = ""
+    /// In versions 12+.
+    package var sender: Sender = Sender()
 
     package init() {}
 
@@ -57,6 +59,7 @@ package struct FetchRequest: RequestMessage {
                 switch tag {
                 case 0: clusterId = reader.optionalString(true, nullable: true)
                 case 1 where version >= 15: replicaState = ReplicaState(fieldsFrom: &reader, version: version)
+                case 10030: sender = Sender(fieldsFrom: &reader, version: version)
                 default: break
                 }
             }
@@ -93,6 +96,11 @@ package struct FetchRequest: RequestMessage {
             if version >= 15, !replicaState.holdsDefaults {
                 writer.begin(1, &tags)
                 replicaState.encode(to: &writer, version: version)
+                writer.end(&tags)
+            }
+            if !sender.holdsDefaults {
+                writer.begin(10030, &tags)
+                sender.encode(to: &writer, version: version)
                 writer.end(&tags)
             }
         }
@@ -262,5 +270,42 @@ package struct FetchRequest: RequestMessage {
             writer.int32s(partitions, flexible)
             writer.noTags(flexible)
         }
+    }
+
+    /// What `sender` holds.
+    package struct Sender: Fields {
+        package var nodeId: Int32 = 0
+        package var incarnation: Uuid = .zero
+        package var birthId: Uuid = .zero
+        package var birthOffset: Int64 = 0
+        package var committedEnd: Int64 = 0
+        package var committedEpoch: Int32 = -1
+        package var committedChecksum: Int32 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            nodeId = reader.int32()
+            incarnation = reader.uuid()
+            birthId = reader.uuid()
+            birthOffset = reader.int64()
+            committedEnd = reader.int64()
+            committedEpoch = reader.int32()
+            committedChecksum = reader.int32()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(nodeId)
+            writer.uuid(incarnation)
+            writer.uuid(birthId)
+            writer.int64(birthOffset)
+            writer.int64(committedEnd)
+            writer.int32(committedEpoch)
+            writer.int32(committedChecksum)
+            writer.noTags(true)
+        }
+
+        var holdsDefaults: Bool { !(nodeId != 0 || !incarnation.isZero || !birthId.isZero || birthOffset != 0 || committedEnd != 0 || committedEpoch != -1 || committedChecksum != 0) }
     }
 }

@@ -13,6 +13,7 @@ package struct FetchSnapshotRequest: RequestMessage {
     package var replicaId: Int32 = -1
     package var maxBytes: Int32 = 2147483647
     package var topics: [Topics] = []
+    package var sender: Sender = Sender()
 
     package init() {}
 
@@ -24,6 +25,7 @@ package struct FetchSnapshotRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: clusterId = reader.optionalString(true, nullable: true)
+            case 10030: sender = Sender(fieldsFrom: &reader, version: version)
             default: break
             }
         }
@@ -37,6 +39,11 @@ package struct FetchSnapshotRequest: RequestMessage {
         if clusterId != nil {
             writer.begin(0, &tags)
             writer.optionalString(clusterId, true, nullable: true)
+            writer.end(&tags)
+        }
+        if !sender.holdsDefaults {
+            writer.begin(10030, &tags)
+            sender.encode(to: &writer, version: version)
             writer.end(&tags)
         }
     }
@@ -118,5 +125,42 @@ package struct FetchSnapshotRequest: RequestMessage {
                 }
             }
         }
+    }
+
+    /// What `sender` holds.
+    package struct Sender: Fields {
+        package var nodeId: Int32 = 0
+        package var incarnation: Uuid = .zero
+        package var birthId: Uuid = .zero
+        package var birthOffset: Int64 = 0
+        package var committedEnd: Int64 = 0
+        package var committedEpoch: Int32 = -1
+        package var committedChecksum: Int32 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            nodeId = reader.int32()
+            incarnation = reader.uuid()
+            birthId = reader.uuid()
+            birthOffset = reader.int64()
+            committedEnd = reader.int64()
+            committedEpoch = reader.int32()
+            committedChecksum = reader.int32()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(nodeId)
+            writer.uuid(incarnation)
+            writer.uuid(birthId)
+            writer.int64(birthOffset)
+            writer.int64(committedEnd)
+            writer.int32(committedEpoch)
+            writer.int32(committedChecksum)
+            writer.noTags(true)
+        }
+
+        var holdsDefaults: Bool { !(nodeId != 0 || !incarnation.isZero || !birthId.isZero || birthOffset != 0 || committedEnd != 0 || committedEpoch != -1 || committedChecksum != 0) }
     }
 }

@@ -15,6 +15,7 @@ package struct UpdateRaftVoterRequest: RequestMessage {
     package var voterDirectoryId: Uuid = .zero
     package var listeners: [Listeners] = []
     package var kRaftVersionFeature: KRaftVersionFeature = KRaftVersionFeature()
+    package var sender: Sender = Sender()
 
     package init() {}
 
@@ -25,7 +26,13 @@ package struct UpdateRaftVoterRequest: RequestMessage {
         voterDirectoryId = reader.uuid()
         listeners = reader.structs(true, version)
         kRaftVersionFeature = KRaftVersionFeature(fieldsFrom: &reader, version: version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10030: sender = Sender(fieldsFrom: &reader, version: version)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -35,7 +42,12 @@ package struct UpdateRaftVoterRequest: RequestMessage {
         writer.uuid(voterDirectoryId)
         writer.structs(listeners, true, version)
         kRaftVersionFeature.encode(to: &writer, version: version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !sender.holdsDefaults {
+            writer.begin(10030, &tags)
+            sender.encode(to: &writer, version: version)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `listeners` holds.
@@ -79,5 +91,42 @@ package struct UpdateRaftVoterRequest: RequestMessage {
             writer.int16(maxSupportedVersion)
             writer.noTags(true)
         }
+    }
+
+    /// What `sender` holds.
+    package struct Sender: Fields {
+        package var nodeId: Int32 = 0
+        package var incarnation: Uuid = .zero
+        package var birthId: Uuid = .zero
+        package var birthOffset: Int64 = 0
+        package var committedEnd: Int64 = 0
+        package var committedEpoch: Int32 = -1
+        package var committedChecksum: Int32 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            nodeId = reader.int32()
+            incarnation = reader.uuid()
+            birthId = reader.uuid()
+            birthOffset = reader.int64()
+            committedEnd = reader.int64()
+            committedEpoch = reader.int32()
+            committedChecksum = reader.int32()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(nodeId)
+            writer.uuid(incarnation)
+            writer.uuid(birthId)
+            writer.int64(birthOffset)
+            writer.int64(committedEnd)
+            writer.int32(committedEpoch)
+            writer.int32(committedChecksum)
+            writer.noTags(true)
+        }
+
+        var holdsDefaults: Bool { !(nodeId != 0 || !incarnation.isZero || !birthId.isZero || birthOffset != 0 || committedEnd != 0 || committedEpoch != -1 || committedChecksum != 0) }
     }
 }

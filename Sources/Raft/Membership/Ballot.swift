@@ -21,6 +21,9 @@ package struct Ballot: Equatable, Sendable {
         voters.contains(voter) && !granted.contains(voter) && !rejected.contains(voter)
     }
 
+    /// Whether all voters have voted.
+    package var isComplete: Bool { granted.count + rejected.count == voters.count }
+
     package var isWon: Bool { granted.count >= Majority.size(of: voters.count) }
 
     /// Whether the pending votes are too few to win.

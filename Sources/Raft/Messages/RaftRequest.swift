@@ -92,8 +92,28 @@ package enum RaftRequest: Equatable, Sendable {
 }
 
 extension RaftRequest {
+    /// The sender's epoch; nil if the message does not include it.
+    package var epoch: Epoch? {
+        switch self {
+        case .vote(let vote): vote.epoch
+        case .beginEpoch(let notice), .endEpoch(let notice, _): notice.epoch
+        case .fetch(let fetch): fetch.epoch
+        case .fetchSnapshot(_, _, _, let epoch), .updateVoter(_, let epoch): epoch
+        case .addVoter, .removeVoter, .upgrade, .versions: nil
+        }
+    }
+
+    /// The voter for which the request is meant; nil if the message does not include it.
+    package var voter: NodeID? {
+        switch self {
+        case .vote(let vote): vote.voter.id
+        case .beginEpoch(let notice): notice.voter?.id
+        default: nil
+        }
+    }
+
     /// The sender; nil if the message does not include it.
-    var sender: NodeID? {
+    package var sender: NodeID? {
         switch self {
         case .vote(let vote): vote.candidate.id
         case .beginEpoch(let notice), .endEpoch(let notice, _): notice.leader

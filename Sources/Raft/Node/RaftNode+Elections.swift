@@ -56,7 +56,8 @@ extension RaftNode {
         switch role {
         case .prospective(let candidate):
             if candidate.ballot.isWon {
-                startElection()
+                // A voter that has not answered yet may have the records of an older quorum.
+                if !isBlank || candidate.ballot.isComplete { startElection() }
             } else if candidate.ballot.isLost {
                 endCampaign()
             }
@@ -69,6 +70,13 @@ extension RaftNode {
         }
     }
 
+    /// Ends a pre-vote whose time is up.
+    ///
+    /// A blank voter with a majority has waited for the others. Those that are silent do not hold up a new quorum.
+    mutating func expirePreVote(_ candidate: CandidateState) {
+        if candidate.ballot.isWon, mayCampaign { startElection() } else { endCampaign() }
+    }
+
     /// Returns to the last known leader, or waits for the next election.
     mutating func endCampaign() {
         if let leader = election.leader {
@@ -79,7 +87,7 @@ extension RaftNode {
     }
 
     mutating func askForVotes(_ candidate: CandidateState, isPreVote: Bool) {
-        guard !candidate.ballot.isWon, !candidate.ballot.isLost else { return }
+        guard isPreVote || !candidate.ballot.isWon, !candidate.ballot.isLost else { return }
         for voter in voters.voters where candidate.ballot.isPending(voter.key.id) {
             let vote = RaftRequest.Vote(
                 epoch: election.epoch, candidate: local.key, log: log.tip, isPreVote: isPreVote,

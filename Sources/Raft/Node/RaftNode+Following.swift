@@ -87,7 +87,7 @@ extension RaftNode {
     /// Truncates the records that the leader does not have.
     private mutating func truncate(for diverging: LogPosition) {
         let offset = log.truncationOffset(for: diverging)
-        guard offset >= highWatermark else { return reportConflict(at: diverging) }
+        guard offset >= keptEnd else { return reportConflict(at: diverging) }
         if offset < log.end {
             startTask(.truncate(to: offset))
         } else if let leader = election.leader {
@@ -95,6 +95,9 @@ extension RaftNode {
             backOff(from: .node(leader))
         }
     }
+
+    /// No leader may take the records before this offset from the node.
+    var keptEnd: LogOffset { max(highWatermark, committedBefore) }
 
     mutating func reportConflict(at position: LogPosition) {
         ready.conflict = position

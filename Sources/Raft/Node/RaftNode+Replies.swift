@@ -64,7 +64,11 @@ extension RaftNode {
     ) {
         switch (request.request, request.receiver, content) {
         case (.vote, .node(let voter), .vote(let isGranted)):
-            if !isGranted { announceAddress(to: voter) }
+            if !isGranted {
+                announceAddress(to: voter)
+                // In a new quorum nobody has a reason to deny a pre-vote.
+                noteOlderQuorum()
+            }
             count(voter, isGranted: isGranted)
         case (.fetch(let fetch), _, _):
             // Records that were appended after the request are unknown to the leader.
@@ -81,7 +85,9 @@ extension RaftNode {
     private mutating func handle(_ error: RaftError, of request: PendingRequests.Request) {
         backOff(from: request.receiver)
         switch (request.request, request.receiver) {
-        case (.vote, .node(let voter)): count(voter, isGranted: false)
+        case (.vote, .node(let voter)):
+            // A blank voter asks again: an error does not say whether the quorum is new.
+            if !isBlank { count(voter, isGranted: false) }
         case (.endEpoch, .node(let voter)): acknowledgeResignation(by: voter)
         case (.fetch, _), (.fetchSnapshot, _):
             if error == .snapshotNotFound { setDownload(nil) }

@@ -1,7 +1,7 @@
 /// The download of a snapshot (KIP-630).
 extension RaftNode {
     mutating func startDownload(of snapshot: LogPosition) {
-        guard snapshot.offset >= highWatermark else { return reportConflict(at: snapshot) }
+        guard snapshot.offset >= keptEnd else { return reportConflict(at: snapshot) }
         setDownload(.init(snapshot: snapshot))
     }
 

@@ -12,7 +12,7 @@ extension RaftNode {
         guard let roleDeadline, roleDeadline <= now else { return }
         switch role {
         case .unattached: startPreVote()
-        case .prospective: endCampaign()
+        case .prospective(let candidate): expirePreVote(candidate)
         case .candidate: if mayCampaign { startPreVote() } else { endCampaign() }
         case .leader(let leader): expire(leader)
         case .resigned:

@@ -35,6 +35,8 @@ package struct RaftNode: Sendable {
     package internal(set) var memberships: MembershipHistory
     /// All records before this offset are committed, and this node has them.
     package internal(set) var highWatermark: LogOffset
+    /// The high watermark before the start; see ``RaftStart/committed``.
+    let committedBefore: LogOffset
     /// The current change of the log.
     var task: LogTask?
     var leaderEndpoints: [VoterEndpoint] = []
@@ -76,6 +78,7 @@ package struct RaftNode: Sendable {
         log = start.log
         memberships = start.memberships
         highWatermark = start.log.start.offset
+        committedBefore = start.committed
         election = ElectionState(epoch: .zero)
         saved = election
         role = .unattached(until: now)

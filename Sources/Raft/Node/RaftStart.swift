@@ -25,6 +25,8 @@ package struct RaftStart: Sendable {
     package var formsQuorum = false
     /// Whether a new data directory may have taken the place of a lost one: the settings name the voters.
     package var mayReplaceVoter = false
+    /// The node knew before this start that all records before this offset are committed.
+    package var committed = LogOffset.zero
     /// The seed for random timeouts.
     ///
     /// It must differ between nodes.

@@ -28,4 +28,40 @@ import Testing
         try quorum.pass(10_000)
         #expect(quorum.leaders == [1] && quorum[2].log.end > committed)
     }
+
+    @Test func `two voters with new disks do not found a quorum beside the third`() throws {
+        let quorum = try ManualQuorum.running(voters: 3, version: 0)
+        try quorum.append(at: 1)
+        let end = quorum[3].log.end
+        for node in [1, 2] {
+            try quorum.stop(node, isPowerLoss: true)
+            quorum[node].loseDisk(isNoticed: false)
+        }
+        for node in [1, 2] { try quorum.start(node) }
+        for _ in 1...5 {
+            for node in [1, 2] { try quorum.pass(2_000, at: node) }
+        }
+        #expect(quorum.leaders == [] && quorum[3].log.end == end)
+    }
+
+    @Test func `a restarted follower keeps what it knew to be committed`() throws {
+        let voters = QuorumMember.members(
+            voters: 3, observers: 0, version: 0, settings: RaftSettings())
+        let (epoch, end) = (Epoch(rawValue: 1), LogOffset(rawValue: 10))
+        let short = LogPosition(epoch: epoch, offset: LogOffset(rawValue: 5))
+        for answer in [RaftReply.Content.diverging(short), .snapshot(short)] {
+            var start = RaftStart(
+                local: voters[2].voter, settings: RaftSettings(),
+                log: LogOutline(epochs: [.init(epoch: epoch, offset: .zero)], end: end),
+                memberships: MembershipHistory(initial: voters[2].configured),
+                memory: .kept(ElectionState(epoch: epoch.next, leader: voters[0].id)), seed: 1)
+            start.committed = end
+            let now = Moment(rawValue: 0)
+            var node = RaftNode(start, at: now)
+            let requests = node.step(.tick, at: now).requests
+            let fetch = try #require(requests.first)
+            let ready = node.step(.reply(RaftReply(answer, leadership: nil), fetch.id), at: now)
+            #expect(ready.conflict == short && ready.task == nil && ready.requests.isEmpty)
+        }
+    }
 }

@@ -74,6 +74,26 @@ package struct BrokerSessions: Sendable {
         return now <= session.lastHeartbeat.advanced(byMilliseconds: timeoutMs)
     }
 
+    /// What a session says about the process of a broker.
+    enum State {
+        /// The connection of its heartbeats is open.
+        case connected
+        /// It has no such connection, and counts as alive until its time is over.
+        case disconnected
+        case ended
+    }
+
+    /// The session of a registered broker; one that takes part and is not watched yet has all of its time left.
+    func state(of broker: BrokerImage, at now: Instant, timeoutMs: Int64) -> State {
+        guard let session = sessions[broker.id], session.epoch == broker.epoch else {
+            return broker.isFenced ? .ended : .disconnected
+        }
+        guard isAlive(broker.id, epoch: broker.epoch, at: now, timeoutMs: timeoutMs) else {
+            return .ended
+        }
+        return session.isConnected ? .connected : .disconnected
+    }
+
     /// Whether the controller would notice the end of the broker's process: it has a connection with heartbeats.
     package func isConnected(_ broker: Int32) -> Bool { sessions[broker]?.isConnected ?? false }
 

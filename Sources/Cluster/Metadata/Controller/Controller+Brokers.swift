@@ -23,29 +23,31 @@ extension Controller {
     /// Registers a broker that has started, if it may take part.
     ///
     /// A broker that asks again, because it did not hear the answer, gets the same epoch. The
-    /// sessions say whether an earlier life of it is still there.
+    /// sessions say whether an earlier incarnation may be alive. Its data directories do not: they can be copied.
+    ///
+    /// With `isSuccessor` the address of the earlier incarnation has shown that it has ended.
     ///
     /// - Returns: the broker's epoch.
     /// - Throws: ``ClusterError/duplicateBroker``, ``ClusterError/invalidRegistration(_:)``, or
     ///   ``ClusterError/unsupported(_:)`` for a finalized feature that the broker cannot do.
     package func register(
-        _ broker: Registration, at instant: Instant, now: Timestamp
+        _ broker: Registration, isSuccessor: Bool = false, at instant: Instant, now: Timestamp
     ) throws(ClusterError) -> Decision<Int64> {
         let known = sessions.withLock { $0 }
-        return try register(broker, now: now) { draft in
-            // One process at a time has a data directory. So a life with a directory of the one before
-            // proves that this has ended, and need not wait for the session, as it does in Kafka.
-            if let earlier = draft.image.brokers[broker.id],
-                earlier.incarnation != broker.incarnation,
-                !broker.directories.contains(where: earlier.directories.contains),
-                known.isAlive(
-                    broker.id, epoch: earlier.epoch, at: instant,
-                    timeoutMs: draft.configuration.membership.sessionTimeoutMs)
-            {
-                return .duplicateBroker
-            }
-            return broker.complaint(in: draft.image)
+        let decision = try register(broker, now: now) { draft in
+            guard let earlier = draft.image.brokers[broker.id],
+                earlier.incarnation != broker.incarnation
+            else { return broker.complaint(in: draft.image) }
+            let session = known.state(
+                of: earlier, at: instant,
+                timeoutMs: draft.configuration.membership.sessionTimeoutMs)
+            let hasEnded =
+                session == .ended
+                || session == .disconnected && (isSuccessor || broker.hasPlace(of: earlier))
+            return hasEnded ? broker.complaint(in: draft.image) : .duplicateBroker
         }
+        sessions.withLock { $0.begin(broker.id, epoch: decision.value, at: instant) }
+        return decision
     }
 
     private func register(

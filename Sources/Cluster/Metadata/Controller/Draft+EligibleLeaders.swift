@@ -15,7 +15,8 @@ extension Draft {
     /// Finalizes a feature at another level.
     mutating func setLevel(of feature: String, to level: Int16) {
         if feature == SupportedFeature.eligibleLeaders, level > 0 { unifyLeastInSync() }
-        add(.featureLevel(FeatureLevelRecord(name: feature, level: level)))
+        let birth = feature == SupportedFeature.clusterVersion && level > 0 ? drawBirth() : nil
+        add(.featureLevel(FeatureLevelRecord(name: feature, level: level, birth: birth)))
         if feature == SupportedFeature.clusterVersion, level > 0 { adoptLeastInSync() }
     }
 

@@ -27,6 +27,15 @@ package struct Registration: Sendable {
 }
 
 extension Registration {
+    /// Whether a broker that cannot tell a probe its incarnation has the addresses and a directory of an earlier one.
+    ///
+    /// Such are Apache Kafka and older builds. One process at a time listens at an address.
+    func hasPlace(of earlier: BrokerImage) -> Bool {
+        features.versions(of: SupportedFeature.clusterVersion).upperBound == 0
+            && endpoints == earlier.endpoints
+            && directories.contains(where: earlier.directories.contains)
+    }
+
     /// What is wrong with it in a cluster whose brokers and finalized features are those of `image`, in
     /// Kafka's words; nil for nothing.
     func complaint(in image: MetadataImage) -> ClusterError? {

@@ -11,7 +11,7 @@ extension MetadataImage {
         _ body: (MetadataRecord) throws(Failure) -> Void
     ) throws(Failure) {
         for (name, level) in features.sorted(by: { $0.key < $1.key }) {
-            try body(.featureLevel(.init(name: name, level: level)))
+            try body(.featureLevel(.init(name: name, level: level, birth: birth)))
         }
         for broker in brokers.values.sorted(by: { $0.id < $1.id }) {
             try body(.registerBroker(withLastService(RegisterBrokerRecord(broker))))

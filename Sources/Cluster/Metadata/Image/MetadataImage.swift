@@ -35,6 +35,8 @@ package struct MetadataImage: Sendable {
     package internal(set) var acls = AclTable()
     /// The finalized level of each feature.
     package internal(set) var features: [String: Int16] = [:]
+    /// The mark of the cluster's founding; nil below level 1 of ``SupportedFeature/clusterVersion``.
+    var birth: ClusterBirth?
     /// The first producer id that was given to no broker.
     package internal(set) var nextProducerID: Int64 = 0
     /// What is only kept, so that others find it.

@@ -12,6 +12,10 @@ struct PeerTransport: QuorumTransport {
     let bootstrapServers: [PeerAddress]
     /// How long a request may take; Raft does not wait longer either.
     let timeoutMs: Int64
+    /// What the requests say about this node.
+    var sender: @Sendable () -> QuorumSender? = { nil }
+    /// Learns how a node has answered a request: with this error for all of it, or with none.
+    var answered: @Sendable (PeerLine.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }
 
     func send(
         _ request: OutgoingRequest, _ completion: @escaping @Sendable (QuorumAnswer) -> Void
@@ -54,8 +58,12 @@ struct PeerTransport: QuorumTransport {
         _ message: Request, _ request: OutgoingRequest, minimumVersion: Int16 = 0,
         _ completion: @escaping @Sendable (QuorumAnswer) -> Void
     ) {
-        send(message, to: request, minimumVersion: minimumVersion, completion) { [identity] reply in
-            Request.answer(reply, to: request.request, for: identity)
+        var message = message
+        message.quorumSender = sender()
+        let end = destination(of: request).0
+        send(message, to: request, minimumVersion: minimumVersion, completion) { reply in
+            answered(end, request.request, ErrorCode(rawValue: reply.response.errorCode))
+            return Request.answer(reply, to: request.request, for: identity)
         }
     }
 
@@ -77,18 +85,33 @@ struct PeerTransport: QuorumTransport {
         peers.send(
             message, over: PeerLine(to: end, for: .quorum), to: attempt.addresses,
             timeoutMs: timeoutMs, minimumVersion: minimumVersion
-        ) { [locator, identity] result in
+        ) { result in
             switch result {
             case .success(let reply):
                 let answer = read(reply)
                 _ = locator.finish(attempt, .init(answer, reply.response, to: identity.node))
                 completion(answer)
             case .failure(let failure):
+                if failure == .otherCluster {
+                    answered(end, request.request, .inconsistentClusterId)
+                    tell(message, at: attempt.addresses)
+                }
                 // A node has not ended if it has only left this address.
                 let hasMoved = locator.finish(attempt, .failed(failure)) && failure == .refused
                 completion(QuorumAnswer(hasMoved ? .disconnected : failure, of: request.request))
             }
         }
+    }
+
+    /// Sends a request to the node of another cluster all the same, so that it reports the matter too.
+    ///
+    /// It refuses the request. A connection to a node with a known id ends before any request.
+    private func tell(_ message: some RequestMessage, at addresses: [PeerAddress]) {
+        guard let address = addresses.first else { return }
+        peers.send(
+            message, over: PeerLine(to: .server(address), for: .incarnation), to: [address],
+            timeoutMs: timeoutMs, minimumVersion: 0
+        ) { _ in }
     }
 
     private func destination(of request: OutgoingRequest) -> (PeerLine.End, [PeerAddress]) {

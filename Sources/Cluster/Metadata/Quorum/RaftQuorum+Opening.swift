@@ -21,6 +21,7 @@ extension RaftQuorum {
         let isOfKafka: Bool
         let clock: @Sendable () -> Instant
         let transport: any QuorumTransport
+        let admission: Admission
         /// Has ``RaftQuorum/tick(mayWait:)`` called at that time; nil for never.
         let wake: @Sendable (Instant?) -> Void
         let threads: Bool
@@ -52,6 +53,7 @@ extension RaftQuorum {
     ) throws(ClusterError) -> Opened {
         let (log, election) = (files.log, files.election)
         try log.finishInstallation(of: files.snapshot, surroundings, now: now)
+        surroundings.admission.history.restoreHighWatermark()
         var replay = MetadataReplay(
             files, surroundings.membership, clusterID: surroundings.clusterID)
         try replay.read(log)
@@ -83,6 +85,7 @@ extension RaftQuorum {
                 try reading { () throws(Errno) in try MetadataSnapshot.all(on: log.disk) }),
             memberships: replay.memberships,
             memory: memory, seed: seed)
+        if !files.lacksRecords { start.committed = LogOffset(log.highWatermark) }
         start.formsQuorum = surroundings.formsQuorum
         start.mayReplaceVoter = replay.memberships.latest.version == 0
         let quorum = RaftQuorum(

@@ -28,6 +28,7 @@ final class RaftQuorum: Sendable {
     let transport: any QuorumTransport
     /// Has ``tick(mayWait:)`` called at that time; nil for never.
     let wake: @Sendable (Instant?) -> Void
+    let admission: Admission
     let logWork: WorkLine
     let decisions: WorkLine
     let state: Lock<State>
@@ -62,6 +63,7 @@ final class RaftQuorum: Sendable {
         clock = surroundings.clock
         transport = surroundings.transport
         wake = surroundings.wake
+        admission = surroundings.admission
         let (threads, later) = (surroundings.threads, surroundings.later)
         logWork = WorkLine(name: "strom-quorum", hasThread: threads, later: later)
         decisions = WorkLine(name: "strom-metadata", hasThread: threads, later: later)

@@ -39,6 +39,9 @@ package enum ApiVersions: Api {
     private static func response(to context: RequestContext) -> ApiVersionsResponse {
         var response = ApiVersionsResponse()
         response.apiKeys = ApiTable.answered.announced(to: context.connection)
+        if context.connection.clientSoftwareName == Peers.softwareName {
+            response.incarnation = context.broker.incarnation
+        }
         let kraft = (SupportedFeature.kraftVersion.name, context.broker.quorumView.kraftVersion)
         let finalized =
             context.image.features.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }

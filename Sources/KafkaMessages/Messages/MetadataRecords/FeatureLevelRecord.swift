@@ -10,18 +10,52 @@ package struct FeatureLevelRecord: TypedMessage {
 
     package var name: String = ""
     package var featureLevel: Int16 = 0
+    package var birth: Birth = Birth()
 
     package init() {}
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         name = reader.string(true)
         featureLevel = reader.int16()
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10030: birth = Birth(fieldsFrom: &reader, version: version)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.string(name, true)
         writer.int16(featureLevel)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !birth.holdsDefaults {
+            writer.begin(10030, &tags)
+            birth.encode(to: &writer, version: version)
+            writer.end(&tags)
+        }
+    }
+
+    /// What `birth` holds.
+    package struct Birth: Fields {
+        package var id: Uuid = .zero
+        package var offset: Int64 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            id = reader.uuid()
+            offset = reader.int64()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.uuid(id)
+            writer.int64(offset)
+            writer.noTags(true)
+        }
+
+        var holdsDefaults: Bool { !(!id.isZero || offset != 0) }
     }
 }

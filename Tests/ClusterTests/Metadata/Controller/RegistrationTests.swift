@@ -1,5 +1,6 @@
 import Bytes
 import KafkaMessages
+import Syscalls
 import Testing
 
 @testable import Cluster
@@ -21,9 +22,27 @@ import Testing
     @Test func `a broker that was killed takes part again at once`() throws {
         let world = try MemberWorld(brokers: 1...2)
         let before = try #require(world.image.brokers[2])
-        try world.register(world.registration(2))
+        world.controller.sessions.withLock { $0.disconnect(2) }
+        _ = try world.controller.register(
+            world.registration(2), isSuccessor: true, at: world.instant, now: world.now)
         let after = try #require(world.image.brokers[2])
         #expect(after.epoch > before.epoch && after.isFenced)
+    }
+
+    @Test func `a copy of the data directory does not show that a broker has ended`() throws {
+        let world = try MemberWorld(brokers: 1...2)
+        let copy = world.registration(2)
+        #expect(throws: ClusterError.duplicateBroker) {
+            try world.controller.register(
+                copy, isSuccessor: true, at: world.instant, now: world.now)
+        }
+        world.controller.sessions.withLock { $0.disconnect(2) }
+        #expect(throws: ClusterError.duplicateBroker) { try world.register(copy) }
+        // Nor does a new controller know it, or one that has had no heartbeat yet.
+        world.controller.sessions.withLock { $0 = BrokerSessions() }
+        #expect(throws: ClusterError.duplicateBroker) { try world.register(copy) }
+        try world.register(world.registration(3))
+        #expect(throws: ClusterError.duplicateBroker) { try world.register(world.registration(3)) }
     }
 
     @Test func `a life that is heard of keeps others from its id, until it is silent or has ended`()

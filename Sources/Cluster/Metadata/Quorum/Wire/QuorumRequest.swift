@@ -3,7 +3,11 @@ import KafkaProtocol
 import Raft
 
 /// A request of Kafka's protocol for ``RaftNode``.
-protocol QuorumRequest: RequestMessage {
+protocol QuorumRequest: RequestMessage where Response: QuorumResponse {
+    var clusterId: String? { get set }
+    /// What a node of Strom says about itself; nil for other senders, and in requests that have no place for it.
+    var quorumSender: QuorumSender? { get set }
+
     /// Converts an incoming request.
     ///
     /// - Throws: the response to a request that is not for this cluster or its metadata log, or
@@ -29,6 +33,21 @@ protocol QuorumRequest: RequestMessage {
     ) -> QuorumAnswer
 }
 
+/// The response to a ``QuorumRequest``.
+protocol QuorumResponse: ResponseMessage {
+    /// The error of the whole response.
+    var errorCode: Int16 { get }
+}
+
+extension AddRaftVoterResponse: QuorumResponse {}
+extension BeginQuorumEpochResponse: QuorumResponse {}
+extension EndQuorumEpochResponse: QuorumResponse {}
+extension FetchResponse: QuorumResponse {}
+extension FetchSnapshotResponse: QuorumResponse {}
+extension RemoveRaftVoterResponse: QuorumResponse {}
+extension UpdateRaftVoterResponse: QuorumResponse {}
+extension VoteResponse: QuorumResponse {}
+
 /// The response to a request that ``RaftNode`` does not receive.
 struct QuorumRefusal<Response: ResponseMessage>: Error {
     let response: Response
@@ -40,6 +59,13 @@ extension QuorumRequest {
         _ clusterID: String?, for identity: QuorumIdentity
     ) throws(QuorumRefusal<Response>) {
         if identity.mismatch(clusterID) != nil { throw refusal(.inconsistentClusterId) }
+    }
+
+    /// Converts the request of another cluster; nil if it makes no sense.
+    func withoutClusterID(for identity: QuorumIdentity) -> RaftRequest? {
+        var request = self
+        request.clusterId = nil
+        return try? request.raftRequest(for: identity)
     }
 
     func refusal(_ code: ErrorCode) -> QuorumRefusal<Response> {

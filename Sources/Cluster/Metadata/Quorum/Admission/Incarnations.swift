@@ -1,0 +1,93 @@
+import Bytes
+import Syscalls
+
+/// The one process of each other node whose requests this node takes.
+///
+/// A copy of a data directory has the node's id, directory id, log and vote. Two such processes could vote twice in an
+/// epoch, and one could acknowledge records that the other lacks. So a new incarnation is taken only when the address
+/// of the node has shown that the earlier one has ended, or when that has been silent for long enough.
+struct Incarnations: Sendable {
+    enum Verdict: Equatable {
+        case accept
+        /// The earlier incarnation may be alive; the sender asks again.
+        case wait
+        /// Another process is this node.
+        case refuse
+    }
+
+    private struct Peer {
+        /// Nil before the first request was taken.
+        var accepted: (incarnation: Uuid, lastHeard: Instant)?
+        /// Whether a probe has shown that no other process is at the node's address.
+        var isSuccessor = false
+        /// Another incarnation that has asked, and since when.
+        var newcomer: (incarnation: Uuid, since: Instant)?
+        var isProbed = false
+    }
+
+    private var peers: [Int32: Peer] = [:]
+    /// A process that was heard of so recently counts as alive.
+    private let silenceMs: Int64
+
+    init(silenceMs: Int64) {
+        self.silenceMs = silenceMs
+    }
+
+    /// Judges a request by what is known; `registered` are the node's incarnations in the metadata.
+    ///
+    /// - Returns: nil if the caller must probe the node's address, and then call ``judge(_:of:after:session:at:)``.
+    mutating func hear(
+        _ incarnation: Uuid, of node: Int32, registered: [Uuid], at now: Instant
+    ) -> Verdict? {
+        var peer = peers[node] ?? Peer()
+        defer { peers[node] = peer }
+        let isKnown = peer.accepted?.incarnation == incarnation
+        if isKnown || registered.contains(incarnation) {
+            peer.accepted = (incarnation, now)
+            peer.isSuccessor = peer.isSuccessor && isKnown
+            return .accept
+        }
+        guard !peer.isProbed else { return .wait }
+        if peer.newcomer?.incarnation != incarnation { peer.newcomer = (incarnation, now) }
+        peer.isProbed = true
+        return nil
+    }
+
+    /// Judges a new incarnation by the answer to the probe.
+    ///
+    /// `session` is that of the registered broker, if this node is the controller.
+    mutating func judge(
+        _ incarnation: Uuid, of node: Int32, after answer: ProbeAnswer,
+        session: BrokerSessions.State, at now: Instant
+    ) -> Verdict {
+        var peer = peers[node] ?? Peer()
+        defer { peers[node] = peer }
+        peer.isProbed = false
+        let lastHeard = peer.accepted?.lastHeard
+        // The name of the node may lead to the copy. Requests of an ended process are not under way for so long.
+        if let lastHeard, let since = peer.newcomer?.since,
+            lastHeard.milliseconds(since: since) > silenceMs,
+            now.milliseconds(since: lastHeard) <= silenceMs
+        {
+            return .refuse
+        }
+        switch answer {
+        case .runs(let other) where other != incarnation: return .refuse
+        case .unnamed where session == .connected: return .refuse
+        case .runs, .absent:
+            guard session != .connected else { return .wait }
+        case .unnamed, .silent, .disconnected:
+            let isRecent = lastHeard.map { now.milliseconds(since: $0) <= silenceMs } ?? false
+            guard session == .ended, !isRecent else { return .wait }
+        }
+        peer = Peer(
+            accepted: (incarnation, now),
+            isSuccessor: answer == .absent || answer == .runs(incarnation))
+        return .accept
+    }
+
+    /// Whether the incarnation was accepted because the earlier one had left the node's address.
+    func isSuccessor(_ incarnation: Uuid, of node: Int32) -> Bool {
+        peers[node].map { $0.isSuccessor && $0.accepted?.incarnation == incarnation } ?? false
+    }
+}

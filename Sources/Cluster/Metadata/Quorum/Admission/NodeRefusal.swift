@@ -1,0 +1,67 @@
+import KafkaProtocol
+
+/// Why one node does not take the requests of another.
+enum NodeRefusal: CaseIterable, Equatable, Sendable {
+    /// The clusters have different ids, or were founded apart.
+    case otherCluster
+    /// The sender has committed metadata that the receiver lacks or contradicts.
+    case diverged
+    /// Another process has the sender's node id.
+    case duplicate
+
+    init(_ conflict: MetadataHistory.Conflict) {
+        self = conflict == .otherCluster ? .otherCluster : .diverged
+    }
+
+    /// Reads the error of a whole response; nil if it is no such refusal.
+    init?(_ code: ErrorCode) {
+        guard let refusal = Self.allCases.first(where: { $0.code == code }) else { return nil }
+        self = refusal
+    }
+
+    var code: ErrorCode {
+        switch self {
+        case .otherCluster: .inconsistentClusterId
+        case .diverged: .inconsistentTopicId
+        case .duplicate: .duplicateBrokerRegistration
+        }
+    }
+
+    /// What the node reports that refuses `sender`.
+    func problem(refusing sender: String) -> String {
+        switch self {
+        case .otherCluster: "\(sender) belongs to another cluster, and is refused"
+        case .diverged:
+            "\(sender) has committed metadata that this node does not have, and is refused"
+        case .duplicate: "a second process calls itself \(sender), and is refused"
+        }
+    }
+
+    /// What the node reports that is refused by `receiver`.
+    func problem(refusedBy receiver: String) -> String {
+        switch self {
+        case .otherCluster: "\(receiver) belongs to another cluster; this node keeps its data"
+        case .diverged:
+            "\(receiver) lacks metadata that this node has committed; this node keeps it"
+        case .duplicate: "\(receiver) refuses this node, because another process has its id"
+        }
+    }
+
+    var advice: String {
+        switch self {
+        case .otherCluster:
+            "A node that has lost its disk may have founded a cluster of its own: stop it, empty its data "
+                + "directory, and start it with --join or the voters' addresses. If most voters have lost their "
+                + "disks, stop all nodes, and first run `strom cluster recover` on one that has the data. "
+                + "Otherwise correct the address or the data directory."
+        case .diverged:
+            "Voters were restored from backups, or the cluster was recovered from older metadata. To keep the "
+                + "newer metadata, stop all nodes, run `strom cluster recover` on the node that has it, and move "
+                + "\(MetadataLog.directory) out of the data directories of the others. To give it up, stop that "
+                + "node and move its \(MetadataLog.directory) away."
+        case .duplicate:
+            "Stop the process that runs on a copy of the node's data directory, or with its node.id. "
+                + "A new node needs an empty data directory and an id of its own."
+        }
+    }
+}

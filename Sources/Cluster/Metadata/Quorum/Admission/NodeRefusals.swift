@@ -1,0 +1,143 @@
+import KafkaProtocol
+import Raft
+import Syscalls
+import Telemetry
+
+/// The nodes that this one refuses, and those that refuse it: each is reported in the log and as an alert.
+///
+/// Refused nodes ask again and again. A refusal is reported when it has lasted a second, because a single one can be
+/// that of a late request from a process that has ended. The alert ends when the refusals do.
+final class NodeRefusals: Sendable {
+    private enum Subject: Hashable {
+        /// A node that this one refuses; nil if its requests do not name it.
+        case sender(Int32?)
+        /// A node that refuses this one.
+        case receiver(PeerLine.End)
+
+        var name: String {
+            switch self {
+            case .sender(let id?), .receiver(.node(let id)): "node \(id)"
+            case .sender(nil): "a node"
+            case .receiver(.server(let address)): "the node at \(address)"
+            }
+        }
+
+        /// The subject of the alert.
+        var key: String { if case .sender = self { name } else { "by \(name)" } }
+    }
+
+    private struct Entry {
+        let refusal: NodeRefusal
+        let since: Instant
+        var last: Instant
+    }
+
+    private struct State {
+        var entries: [Subject: Entry] = [:]
+        /// From when to when all nodes that answered have called this process a duplicate.
+        var duplicate: (since: Instant, last: Instant)?
+    }
+
+    private let state = Lock(State())
+    private let notices: Notices
+    private let clock: @Sendable () -> Instant
+
+    static let reportedAfterMs: Int64 = 1_000
+    static let forgottenAfterMs: Int64 = 10_000
+    /// Senders choose their ids, so the table needs a limit.
+    private static let mostSenders = 16
+
+    init(notices: Notices, clock: @escaping @Sendable () -> Instant) {
+        self.notices = notices
+        self.clock = clock
+    }
+
+    /// Notes that this node has refused a request.
+    func noteRefusal(of sender: Int32?, _ refusal: NodeRefusal) { note(refusal, .sender(sender)) }
+
+    /// Notes how another node has answered a request of the quorum; `code` is the error of the whole response.
+    func noteAnswer(of receiver: PeerLine.End, to request: RaftRequest, _ code: ErrorCode) {
+        let subject = Subject.receiver(receiver)
+        guard let refusal = NodeRefusal(code) else {
+            guard code == .none else { return }
+            let wasRefused = state.withLock { state in
+                state.duplicate = nil
+                return state.entries.removeValue(forKey: subject) != nil
+            }
+            if wasRefused { notices.alerts.clear(.refusedNode, subject: subject.key) }
+            return
+        }
+        note(refusal, subject)
+        // A leader has a majority, whatever one voter says.
+        if case .beginEpoch = request { return }
+        guard refusal == .duplicate else { return }
+        let now = clock()
+        state.withLock { $0.duplicate = ($0.duplicate?.since ?? now, now) }
+    }
+
+    /// Reports that a leader, which has not compared the histories, asks to cut committed records.
+    func noteConflict(at position: String) {
+        raise(
+            NodeAlert(
+                .refusedNode, subject: "by the leader",
+                problem: NodeRefusal.diverged.problem(refusedBy: "the leader of the quorum")
+                    + ", and takes no part until it is restarted (position \(position))",
+                advice: NodeRefusal.diverged.advice))
+    }
+
+    /// Whether the node has said that its metadata is not this node's: then its controller is not either.
+    func isForeign(to node: Int32) -> Bool {
+        let refusal = state.withLock { $0.entries[.receiver(.node(node))]?.refusal }
+        return refusal == .otherCluster || refusal == .diverged
+    }
+
+    /// Whether a node has said that it has another cluster's id or mark.
+    var hasMetOtherCluster: Bool {
+        state.withLock { $0.entries.values.contains { $0.refusal == .otherCluster } }
+    }
+
+    /// For how long the other nodes have said that another process has this node's id; nil if they do not.
+    var duplicateMs: Int64? {
+        state.withLock { $0.duplicate }.map { $0.last.milliseconds(since: $0.since) }
+    }
+
+    /// Ends the alerts of refusals that have not recurred.
+    func expire(at now: Instant) {
+        let ended = state.withLock { state in
+            let ended = state.entries.filter {
+                now.milliseconds(since: $0.value.last) > Self.forgottenAfterMs
+            }.map(\.key)
+            for subject in ended { state.entries[subject] = nil }
+            return ended
+        }
+        for subject in ended { notices.alerts.clear(.refusedNode, subject: subject.key) }
+    }
+
+    private func note(_ refusal: NodeRefusal, _ subject: Subject) {
+        let now = clock()
+        expire(at: now)
+        let isLasting = state.withLock { state in
+            let known = state.entries[subject]
+            if case .sender = subject, known == nil, state.entries.count >= Self.mostSenders {
+                return false
+            }
+            let since = known.flatMap { $0.refusal == refusal ? $0.since : nil } ?? now
+            state.entries[subject] = Entry(refusal: refusal, since: since, last: now)
+            return now.milliseconds(since: since) >= Self.reportedAfterMs
+        }
+        guard isLasting else { return }
+        let problem =
+            if case .sender = subject {
+                refusal.problem(refusing: subject.name)
+            } else {
+                refusal.problem(refusedBy: subject.name)
+            }
+        raise(
+            NodeAlert(.refusedNode, subject: subject.key, problem: problem, advice: refusal.advice))
+    }
+
+    private func raise(_ alert: NodeAlert) {
+        guard notices.alerts.raise(alert) else { return }
+        notices.log.error(alert.problem, ["advice": alert.advice])
+    }
+}

@@ -1,0 +1,107 @@
+import Bytes
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// This node's ``MetadataHistory``, and the two files in which it outlasts the process.
+///
+/// - `cluster-birth` has the cluster's mark. It is not in the directory of the metadata log: a node that has lost
+///   that still knows to which cluster its partitions belong.
+/// - `committed`, beside the log, has the end of the committed records and the checksum of their last batch. It is
+///   written with each commit and never synced, so it counts only if the log has that batch. The checkpoint of high
+///   watermarks is durable, and seconds older.
+///
+/// A broker that is alone has neither.
+final class StoredHistory: Sendable {
+    private let log: MetadataLog
+    private let state: Lock<State>
+
+    private struct State {
+        var history: MetadataHistory
+        var storedBirth: ClusterBirth?
+        var committedFile: (any DiskFile)?
+    }
+
+    static let birthFile = "cluster-birth"
+    static let committedFile = "\(MetadataLog.directory)/committed"
+
+    /// Reads the mark; a new data directory has none.
+    init(of log: MetadataLog, isNew: Bool) throws(Errno) {
+        self.log = log
+        let birth = isNew ? nil : try Self.birth(on: log.disk)
+        state = Lock(State(history: MetadataHistory(birth: birth), storedBirth: birth))
+    }
+
+    var current: MetadataHistory { state.withLock { $0.history } }
+
+    /// Compares the history of another node with this one's.
+    ///
+    /// With `isComplete` this node must have all records that the other knows to be committed.
+    func conflict(with other: MetadataHistory, isComplete: Bool) -> MetadataHistory.Conflict? {
+        current.conflict(with: other, completeEnd: isComplete ? log.endOffset : nil, batch: batch)
+    }
+
+    /// Notes that the records before `end` are committed, and have this mark.
+    ///
+    /// Only with `isShared` are there nodes that ask for the last batch.
+    func advance(to end: Offset, birth: ClusterBirth?, isShared: Bool) {
+        guard end > current.end else { return }
+        let last = isShared ? batch(at: end.advanced(by: -1)) : nil
+        let disk = log.disk
+        state.withLock { state in
+            guard end > state.history.end else { return }
+            state.history = MetadataHistory(
+                birth: birth ?? state.history.birth, end: end, last: last)
+            guard let last else { return }
+            // What the disk refuses is made up for by the next commit, or by the checkpoint.
+            state.committedFile =
+                state.committedFile ?? (try? disk.open(Self.committedFile, .create))
+            try? state.committedFile?.write(Array("\(end.rawValue) \(last.checksum)\n".utf8), at: 0)
+        }
+    }
+
+    /// Raises the high watermark of the log that was just opened to what the process before has seen.
+    func restoreHighWatermark() {
+        guard let bytes = try? CheckpointFile.read(Self.committedFile, on: log.disk),
+            let (first, second) = Self.words(of: bytes),
+            let number = Int64(first), number > 0, let checksum = UInt32(second)
+        else { return }
+        let end = Offset(rawValue: number)
+        if batch(at: end.advanced(by: -1))?.checksum == checksum { log.commit(to: end) }
+    }
+
+    /// Makes the mark durable, if it is not; what the disk refuses is left to the next call.
+    func storeBirth() {
+        let (birth, stored) = state.withLock { ($0.history.birth, $0.storedBirth) }
+        guard let birth, birth != stored else { return }
+        let text = Array("\(birth.id) \(birth.offset.rawValue)\n".utf8)
+        guard (try? CheckpointFile.replace(Self.birthFile, with: text, on: log.disk)) != nil else {
+            return
+        }
+        state.withLock { $0.storedBirth = birth }
+    }
+
+    private static func birth(on disk: any Disk) throws(Errno) -> ClusterBirth? {
+        guard let bytes = try CheckpointFile.read(birthFile, on: disk),
+            let (first, second) = words(of: bytes), let id = Uuid(first), let offset = Int64(second)
+        else { return nil }
+        return ClusterBirth(id: id, offset: offset)
+    }
+
+    /// The two words of the first line.
+    private static func words(of bytes: [UInt8]) -> (String, String)? {
+        let words = bytes.prefix { $0 != UInt8(ascii: "\n") }.split(separator: UInt8(ascii: " "))
+            .map { String(decoding: $0, as: UTF8.self) }
+        return words.count == 2 ? (words[0], words[1]) : nil
+    }
+
+    /// The batch with an offset; nil if the log does not have it, or it is damaged.
+    private func batch(at offset: Offset) -> MetadataHistory.Batch? {
+        guard let slice = try? log.all(from: offset, maxBytes: 1),
+            let bytes = try? MetadataLog.contents(of: slice),
+            let header = try? PartitionLog.soundHeader(of: unsafe bytes.span.bytes, for: offset),
+            header.baseOffset <= offset, offset < header.nextOffset
+        else { return nil }
+        return MetadataHistory.Batch(epoch: header.leaderEpoch, checksum: header.checksum)
+    }
+}
