@@ -44,10 +44,12 @@ final class CutRecords: Sendable {
     }
 
     /// Removes the folders that are a day old, and the oldest others while the disk lacks room.
-    func expire(now: Timestamp) {
+    ///
+    /// They `areNeeded` for longer while replicas of this broker have not caught up.
+    func expire(now: Timestamp, areNeeded: @autoclosure () -> Bool = false) {
         guard var kept = list(), !kept.isEmpty else { return }
         while let oldest = kept.first,
-            oldest.time <= now.rawValue - Self.keptMs || !hasRoom(for: 0),
+            oldest.time <= now.rawValue - Self.keptMs && !areNeeded() || !hasRoom(for: 0),
             (try? disk.removeTree(oldest.name)) != nil
         {
             kept.removeFirst()

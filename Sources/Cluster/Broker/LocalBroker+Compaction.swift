@@ -56,7 +56,12 @@ extension LocalBroker {
         let limits = CompactionLimits(
             tableBytes: tableBytes / max(1, cleaner.threads), tableLoad: cleaner.tableLoad,
             memory: memory)
-        let isCleaned = replica.compact(now: now, within: limits) { [cleaning] bytes in
+        let isCleaned = replica.compact(now: now, within: limits) {
+            let brokers = image.brokers
+            return replica.purgeLimit(at: clock()) { id, epoch in
+                brokers[id].map { $0.epoch == epoch && !$0.isFenced } ?? false
+            }
+        } progress: { [cleaning] bytes in
             progress(bytes)
             return !cleaning.withLock { $0.isStopping }
         }

@@ -10,7 +10,8 @@ extension LocalBroker {
             Chore { broker, _ in broker.truncateFollowers() },
             Chore(everyMs: 1000) { broker, round in
                 for directory in broker.hosting.directories where directory.isOnline {
-                    directory.cutRecords.expire(now: round.trustedTime)
+                    directory.cutRecords.expire(
+                        now: round.trustedTime, areNeeded: broker.replicasOutOfSync > 0)
                 }
             },
         ]
@@ -77,7 +78,9 @@ extension LocalBroker {
             view, from: start, of: replica.partition, now: hosting.fetchers.surroundings.wallTime,
             unless: { isStopping })
         notices.log.info(
-            "a follower removes records that its leader does not have",
+            truncation.divergence.isPurge
+                ? "a follower has missed a compaction, and copies its log anew"
+                : "a follower removes records that its leader does not have",
             [
                 "partition": "\(replica.partition)", "from": "\(start)", "to": "\(view.endOffset)",
                 "copy": folder.map { "\(directory.path)/\($0)" } ?? "none",

@@ -41,7 +41,8 @@ extension Replica: LogHolder {
     ///
     /// - Returns: whether it is compacted further than before.
     func compact(
-        now: Timestamp, within limits: CompactionLimits, progress: @escaping (Int) -> Bool
+        now: Timestamp, within limits: CompactionLimits, purgeLimit: () -> Offset,
+        progress: @escaping (Int) -> Bool
     ) -> Bool {
         let truncations = state.withLock { $0.log?.truncations }
         let (cleanedTo, stableEnd) = compactionBounds
@@ -52,7 +53,7 @@ extension Replica: LogHolder {
             var random = SystemRandomNumberGenerator()
             let compaction = try Compaction(
                 of: work, within: limits, random: &random, progress: progress)
-            guard try compaction.run(on: self) else { return false }
+            guard try compaction.run(on: self, purgeLimit: purgeLimit()) else { return false }
             state.withLock { state in
                 if state.log?.truncations == truncations { state.cleanedTo = compaction.end }
                 state.compactionFailure = nil

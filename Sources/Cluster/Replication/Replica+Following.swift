@@ -29,6 +29,7 @@ extension Replica {
     struct LeaderPosition: Sendable {
         let highWatermark: Offset
         let startOffset: Offset
+        var purge = PurgeMark.none
     }
 
     /// Appends what the leader of an epoch has sent from an offset on, and takes over its high watermark and the
@@ -49,6 +50,7 @@ extension Replica {
             guard state.endOffset == offset else {
                 throw .log(.outOfOrder(offset, expected: state.endOffset))
             }
+            state.log?.follow(leader.purge)
             var end: Offset?
             if batches.byteCount > 0 { end = try state.append(copyOf: batches, now: now) }
             return (end, try state.follow(leader))
@@ -113,6 +115,8 @@ extension Replica.State {
     fileprivate mutating func follow(
         _ leader: Replica.LeaderPosition
     ) throws(ReplicaError) -> [LoopWatch] {
+        // The next answer tries again; until then only a crash loses the mark.
+        try? log?.storePurge()
         if leader.startOffset > startOffset, let log {
             tier?.deletedBefore = leader.startOffset
             do throws(LogError) {

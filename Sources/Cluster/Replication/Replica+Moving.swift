@@ -57,6 +57,7 @@ extension Replica {
             state.copy = Copy(
                 log: try log.emptyCopy(from: first, in: files, now: now), files: files,
                 truncations: truncations, startOffset: view.startOffset, cleanedTo: state.cleanedTo)
+            state.copy?.log.purge = log.purge
         }
     }
 
@@ -104,6 +105,8 @@ extension Replica {
             guard state.nextToCopy != nil, let log = state.log, let copy = state.copy else {
                 throw .outOfService
             }
+            copy.log.purge = log.purge
+            try copy.log.storePurge()
             try copy.log.takeOver(from: log, now: now)
             do throws(Errno) { try giveUp() } catch { throw .disk(error) }
             log.abandon()
@@ -134,7 +137,8 @@ extension Replica.State {
     /// The log, and the offset from which on its records are missing in the copy; nil if that is of no use.
     fileprivate var nextToCopy: (LogView, Offset)? {
         guard isOnline, let log, let copy, copy.truncations == log.truncations,
-            log.startOffset <= max(copy.log.endOffset, copy.startOffset)
+            log.startOffset <= max(copy.log.endOffset, copy.startOffset),
+            log.purge.allowsCopy(from: copy.log.endOffset, with: copy.log.purge)
         else { return nil }
         return (log.view(), copy.log.endOffset)
     }

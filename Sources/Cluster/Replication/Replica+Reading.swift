@@ -48,6 +48,8 @@ package struct ReadResult: Sendable {
     package var progress = 0
     /// Where the asker's log parts from ours (F-10); then there are no batches.
     package var divergingEpoch: EpochEnd?
+    /// The tombstones and markers that the log lacks.
+    package var purge = PurgeMark.none
     /// What the asker is to the in-sync set, if it is a follower.
     package var standing = FollowerStanding.member
     package var error: ReplicaError?
@@ -133,6 +135,7 @@ extension Replica {
         var endAfterSync: Offset?
         var progress: Int
         var divergingEpoch: EpochEnd?
+        var purge: PurgeMark
         /// Nil for a log that has no record yet.
         var view: LogView?
         /// Where the offset is to be read, if it lies before the log.
@@ -149,6 +152,7 @@ extension ReadResult {
         logStartOffset = glance.startOffset
         progress = glance.progress
         divergingEpoch = glance.divergingEpoch
+        purge = glance.purge
         standing = glance.standing
     }
 
@@ -235,7 +239,7 @@ extension Replica.State {
             endAfterSync: endAfterSync,
             progress: progress.total,
             divergingEpoch: try divergence(of: request, at: offset),
-            view: log?.view(),
+            purge: log?.purge ?? .none, view: log?.view(),
             tiered: tier?.range(holding: offset, before: localStart(for: request)))
     }
 

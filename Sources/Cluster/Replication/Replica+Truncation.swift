@@ -12,8 +12,15 @@ extension Replica {
         case epoch(EpochEnd)
         /// The leader has no records near the follower's end; its log starts there.
         case outOfRange(leaderStart: Offset)
+        /// The leader has purged tombstones or markers that the follower lacks; its log starts there.
+        case purged(leaderStart: Offset)
         /// What the follower lacks is in the object store, up to there.
         case tiered(end: Offset, ProducerStates?)
+
+        /// Whether the follower gets again all that counts of the records that it removes.
+        var isPurge: Bool {
+            if case .purged = self { true } else { false }
+        }
     }
 
     /// A truncation that would remove committed records, although no unclean election has given them up.
@@ -27,6 +34,7 @@ extension Replica {
     ///
     /// A topic with `unclean.leader.election.enable` has given up such records in advance.
     func refusal(of divergence: Divergence, from position: FetchPosition) -> Refusal? {
+        guard !divergence.isPurge else { return nil }
         let key = PartitionKey(self)
         return state.withLock { state in
             guard state.isStill(at: position), let log = state.log,
@@ -84,11 +92,11 @@ extension Replica {
             defer { if log.isInService { state.checkpointLimits = nil } }
             guard state.isStill(at: position) else { return }
             let end = state.end(after: divergence)
-            if end < state.highWatermark { lost = end..<state.highWatermark }
+            if end < state.highWatermark, !divergence.isPurge { lost = end..<state.highWatermark }
             do throws(LogError) {
                 switch divergence {
                 case .epoch: try log.truncate(to: end, now: now)
-                case .outOfRange: try log.restart(at: end, now: now)
+                case .outOfRange, .purged: try log.restart(at: end, now: now)
                 case .tiered(_, let producers):
                     try log.restart(at: end, producers: producers, now: now)
                 }
@@ -132,7 +140,7 @@ extension Replica.State {
     /// Where the log ends after a truncation.
     fileprivate func end(after divergence: Replica.Divergence) -> Offset {
         switch divergence {
-        case .outOfRange(let leaderStart): return leaderStart
+        case .outOfRange(let leaderStart), .purged(let leaderStart): return leaderStart
         case .tiered(let end, _): return end
         case .epoch(let leader):
             let own = log?.epochs.endOffset(for: leader.epoch, logEnd: endOffset)
@@ -155,6 +163,7 @@ extension Replica.State {
     mutating func takeOverEnd() {
         guard let log else { return }
         syncedEnd = log.endOffset
+        log.purge = log.purge.limited(to: log.endOffset)
         highWatermark = min(max(highWatermark, log.startOffset), log.endOffset)
         durableStart = min(durableStart, startOffset)
         forgetCompaction(behind: log.endOffset)

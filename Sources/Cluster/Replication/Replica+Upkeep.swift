@@ -100,6 +100,8 @@ extension Replica.State {
         hasSuccessor = false
         log?.assignEpoch(epoch)
         log?.forgetVerifications()
+        // An unclean election may have chosen a copy that has not reached its mark.
+        if let log { log.purge = log.purge.limited(to: log.endOffset) }
         role = .leading(epoch: epoch, start: log?.endOffset ?? .zero)
         return takeWatchers() + advance()
     }

@@ -104,6 +104,8 @@ package struct FetchResponse: ResponseMessage {
             package var currentLeader: CurrentLeader = CurrentLeader()
             /// In versions 12+.
             package var snapshotId: SnapshotId = SnapshotId()
+            /// In versions 15+.
+            package var purge: Purge = Purge()
             package var abortedTransactions: [AbortedTransactions]? = []
             /// In versions 11+.
             package var preferredReadReplica: Int32 = -1
@@ -132,6 +134,7 @@ package struct FetchResponse: ResponseMessage {
                         case 0: divergingEpoch = DivergingEpoch(fieldsFrom: &reader, version: version)
                         case 1: currentLeader = CurrentLeader(fieldsFrom: &reader, version: version)
                         case 2: snapshotId = SnapshotId(fieldsFrom: &reader, version: version)
+                        case 10060 where version >= 15: purge = Purge(fieldsFrom: &reader, version: version)
                         default: break
                         }
                     }
@@ -167,6 +170,11 @@ package struct FetchResponse: ResponseMessage {
                     if !snapshotId.holdsDefaults {
                         writer.begin(2, &tags)
                         snapshotId.encode(to: &writer, version: version)
+                        writer.end(&tags)
+                    }
+                    if version >= 15, !purge.holdsDefaults {
+                        writer.begin(10060, &tags)
+                        purge.encode(to: &writer, version: version)
                         writer.end(&tags)
                     }
                 }
@@ -236,6 +244,28 @@ package struct FetchResponse: ResponseMessage {
                 }
 
                 var holdsDefaults: Bool { !(endOffset != -1 || epoch != -1) }
+            }
+
+            /// What `purge` holds.
+            package struct Purge: Fields {
+                package var endOffset: Int64 = 0
+                package var digest: Int64 = 0
+
+                package init() {}
+
+                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+                    endOffset = reader.int64()
+                    digest = reader.int64()
+                    reader.skipTags(true)
+                }
+
+                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+                    writer.int64(endOffset)
+                    writer.int64(digest)
+                    writer.noTags(true)
+                }
+
+                var holdsDefaults: Bool { !(endOffset != 0 || digest != 0) }
             }
 
             /// What one of `abortedTransactions` holds.

@@ -8,12 +8,18 @@ struct BatchFate {
     /// The time from which tombstones that are compacted now may go.
     private let horizon: Int64
     private let mappedEnd: Offset
+    /// Tombstones and markers from this offset on stay.
+    private let purgeLimit: Offset
     /// Producers of whose present transaction there are batches left.
     private var writing: Set<ProducerID> = []
     /// The markers of whose transactions there were batches left.
     private var unspentMarkers: Set<Offset> = []
 
-    init(_ configuration: TopicConfiguration, now: Timestamp, mappedEnd: Offset) {
+    init(
+        _ configuration: TopicConfiguration, now: Timestamp, mappedEnd: Offset,
+        purgeLimit: Offset = Offset(rawValue: .max)
+    ) {
+        self.purgeLimit = purgeLimit
         self.mappedEnd = mappedEnd
         self.now = now.rawValue
         let (sum, overflows) = now.rawValue.addingReportingOverflow(configuration.deleteRetentionMs)
@@ -28,6 +34,11 @@ struct BatchFate {
         let tombstonesGo: Bool
         /// The horizon that the batch gets if it needs one.
         let horizon: Int64?
+
+        /// Whether what the batch with this header loses may be a tombstone or a marker.
+        func mayPurge(from header: RecordBatchHeader) -> Bool {
+            header.recordCount > 0 && (header.isControl ? allGo : tombstonesGo)
+        }
     }
 
     /// Judges the next batch.
@@ -35,7 +46,9 @@ struct BatchFate {
     /// A marker goes when no batch of its transaction is left, and its horizon is over. A tombstone
     /// is given its horizon only in a round that has removed everything older of its key.
     mutating func judge(_ header: RecordBatchHeader, isAborted: Bool) -> Records {
-        let isOver = header.attributes.hasDeleteHorizon && header.baseTimestamp <= now
+        let isOver =
+            header.attributes.hasDeleteHorizon && header.baseTimestamp <= now
+            && header.lastOffset < purgeLimit
         let mayGetHorizon = !header.attributes.hasDeleteHorizon && header.lastOffset < mappedEnd
         guard header.isControl else {
             if header.isTransactional { writing.insert(header.producerID) }

@@ -95,9 +95,14 @@ package struct Compaction {
 extension Compaction {
     /// Writes the segments anew, group by group, and puts each in its place before the next.
     ///
+    /// Tombstones and transaction markers from `purgeLimit` on stay, however old they are.
+    ///
     /// - Returns: whether all were replaced, so that the log is compacted up to ``end``.
-    package func run(on holder: some LogHolder) throws(LogError) -> Bool {
-        var fate = BatchFate(work.configuration, now: work.now, mappedEnd: end)
+    package func run(
+        on holder: some LogHolder, purgeLimit: Offset = Offset(rawValue: .max)
+    ) throws(LogError) -> Bool {
+        var fate = BatchFate(
+            work.configuration, now: work.now, mappedEnd: end, purgeLimit: purgeLimit)
         let segments = work.segments.filter { $0.baseOffset < end }
         let groups = SegmentGroups.groups(
             of: segments, bytes: min(work.configuration.segmentBytes, work.files.largestFile)
@@ -105,7 +110,9 @@ extension Compaction {
         for group in groups {
             let base = group[0].baseOffset
             do throws(LogError) {
-                let compacted = try write(group, &fate)
+                var purged = PurgeMark.none
+                let compacted = try write(group, &fate, &purged)
+                try holder.note(purged, before: work)
                 guard try holder.swap(in: compacted, work) else {
                     CompactedSegmentWriter.discard(base, work)
                     return false
@@ -119,7 +126,7 @@ extension Compaction {
     }
 
     private func write(
-        _ group: [ClosedSegment], _ fate: inout BatchFate
+        _ group: [ClosedSegment], _ fate: inout BatchFate, _ purged: inout PurgeMark
     ) throws(LogError) -> CompactedSegment {
         var writer = try begin(group)
         var rewritten = ByteBuffer()
@@ -127,7 +134,7 @@ extension Compaction {
             let isLastSegment = index == group.count - 1
             try Self.forEachBatch(of: segment, progress) { batch, isLast throws(LogError) in
                 try write(
-                    batch, to: &writer, &fate, isLast: isLast && isLastSegment, &rewritten)
+                    batch, to: &writer, &fate, &purged, isLast: isLast && isLastSegment, &rewritten)
                 return true
             }
         }
@@ -158,12 +165,15 @@ extension Compaction {
     /// The last batch of a segment always stays: it tells where the segment ends.
     private func write(
         _ batch: borrowing RecordBatch, to writer: inout CompactedSegmentWriter,
-        _ fate: inout BatchFate, isLast: Bool, _ rewritten: inout ByteBuffer
+        _ fate: inout BatchFate, _ purged: inout PurgeMark, isLast: Bool,
+        _ rewritten: inout ByteBuffer
     ) throws(LogError) {
         let header = batch.header
+        let records = fate.judge(header, isAborted: survey.aborted.contains(header))
         let sifted = try sieve.sift(
-            batch, fate.judge(header, isAborted: survey.aborted.contains(header)),
+            batch, records,
             stays: isLast || survey.lastOfProducers.isHeld(by: header), into: &rewritten)
+        if sifted != .whole, records.mayPurge(from: header) { purged.add(header) }
         do throws(Errno) {
             switch sifted {
             case .whole:

@@ -35,6 +35,18 @@ extension LogHolder {
         } ?? nil
     }
 
+    /// Makes it durable that the log is about to lose tombstones or markers.
+    func note(_ purged: PurgeMark, before work: CompactionWork) throws(LogError) {
+        guard purged != .none else { return }
+        let isNoted = try withLog { log throws(LogError) in
+            guard log.isInService, log.generation == work.generation else { return false }
+            log.purge = log.purge.adding(purged)
+            try log.storePurge()
+            return true
+        }
+        if isNoted == true { try syncDirectory(of: work) }
+    }
+
     /// Has a compacted segment take the place of its sources.
     ///
     /// Its three steps each take the lock for a few renames; between them the directory is synced, so

@@ -10,6 +10,8 @@ struct LogFiles {
     var transactionIndexes: Set<Offset> = []
     /// Whether offsets may be missing between batches.
     var hasGaps = false
+    /// What compaction has purged; there is one mark, unless a rename was interrupted.
+    var purges: [PurgeMark] = []
     /// Names of files that a crash has left and nobody needs.
     var leftovers: [String] = []
     /// Compacted segments that were to take the place of others, ascending.
@@ -32,6 +34,7 @@ struct LogFiles {
             .subtracting(parsed.filter { $0.kind == .offsetIndex }.map(\.baseOffset))
             .union(parsed.filter { $0.kind == .transactionIndex }.map(\.baseOffset))
         hasGaps = names.contains(PartitionLog.gapsFileName)
+        purges = names.compactMap(PurgeMark.init(fileName:))
         leftovers = names.filter(isLeftover)
         swaps = names.compactMap(OfferedSegment.init).sorted { $0.baseOffset < $1.baseOffset }
         retired = names.filter { $0.hasSuffix(SegmentName.deletedSuffix) }.compactMap(Self.retired)

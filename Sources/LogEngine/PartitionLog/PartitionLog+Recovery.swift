@@ -17,6 +17,8 @@ extension PartitionLog {
         }
         transactionIndexes = found.transactionIndexes
         hasGaps = found.hasGaps
+        storedPurge = found.purges.first
+        purge = found.purges.reduce(.none) { $0.adding($1) }
         var bases = found.segments
         var repairs: [Repair] = []
         while bases.count > 1, try wasNeverUsed(bases[0]) {

@@ -79,6 +79,10 @@ package final class PartitionLog {
     var doubtedRows: [DoubtedRow] = []
     /// Whether offsets may be missing between batches, though the topic is not compacted.
     var hasGaps = false
+    /// The tombstones and markers that the log lacks; ``storePurge()`` writes a change to the disk.
+    package var purge = PurgeMark.none
+    /// What the directory has of it.
+    var storedPurge: PurgeMark?
     /// Whether something was cut or removed when the log was opened.
     var wasPutRight = false
     /// A full disk has refused `partition.metadata` when the log was opened; it precedes the next batch.

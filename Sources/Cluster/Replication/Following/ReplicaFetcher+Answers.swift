@@ -123,6 +123,17 @@ extension ReplicaFetcher {
             truncate(key, followed, from: position, at: .epoch(end))
             return nil
         }
+        let start = Offset(rawValue: partition.logStartOffset)
+        let purge = PurgeMark(
+            end: Offset(rawValue: partition.purge.endOffset), digest: partition.purge.digest)
+        guard !followed.replica.hasMissed(purge, at: position.offset) else {
+            if followed.replica.isInSync(surroundings.node) {
+                rest(key, followed)
+            } else {
+                truncate(key, followed, from: position, at: .purged(leaderStart: start))
+            }
+            return nil
+        }
         let records = reply.bytes(of: partition.records)
         if followed.replica.isThrottled(as: surroundings.node) {
             throttle(key, followed, records.count)
@@ -132,7 +143,7 @@ extension ReplicaFetcher {
                 fetched: records, from: position.offset, in: followed.epoch,
                 .init(
                     highWatermark: Offset(rawValue: partition.highWatermark),
-                    startOffset: Offset(rawValue: partition.logStartOffset)),
+                    startOffset: start, purge: purge),
                 now: surroundings.wallTime)
         } catch {
             surroundings.notices.tellTrouble(of: followed.replica)

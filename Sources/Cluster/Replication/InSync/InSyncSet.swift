@@ -139,6 +139,17 @@ struct InSyncSet: Sendable {
         }
     }
 
+    /// The end of the shortest log among the followers that run and have fetched lately; nil if there is none.
+    func slowestEnd(at now: Instant, of isRunning: (Member) -> Bool) -> Offset? {
+        followers.filter { follower in
+            follower.fetchedAt.map { now.milliseconds(since: $0) < Self.longestPauseMs } ?? false
+                && isRunning((follower.id, follower.brokerEpoch))
+        }.compactMap(\.end).min()
+    }
+
+    /// A throttled follower may wait for so long between two fetches.
+    private static let longestPauseMs: Int64 = 600_000
+
     /// Whether a follower does not get on, as if it could not take the next batch; true once for each batch.
     func isStuck(_ id: Int32) -> Bool {
         followers.first { $0.id == id }?.repeats == Self.mostRepeats

@@ -39,6 +39,10 @@ struct FetchAnswer {
             entry.divergingEpoch.epoch = end.epoch.rawValue
             entry.divergingEpoch.endOffset = end.endOffset.rawValue
         }
+        if limits.replicaID >= 0 {
+            entry.purge.endOffset = part.result.purge.end.rawValue
+            entry.purge.digest = part.result.purge.digest
+        }
         entry.records = .empty
         if let slice = part.result.slice, slice.count > 0 {
             entry.records = .spliced(byteCount: slice.count)

@@ -1,0 +1,49 @@
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// Tombstones and transaction markers that compaction purges while a copy of the log lacks them.
+///
+/// A follower that has missed one copies the log anew. So that such a copy ends, nothing is purged that a running
+/// follower still needs.
+extension Replica {
+    /// Whether this follower must copy its log anew, because the leader has purged what it lacks.
+    ///
+    /// A member of the in-sync set has all that can be purged.
+    func hasMissed(_ purge: PurgeMark, at offset: Offset) -> Bool {
+        guard purge.end > offset else { return false }
+        return state.withLock { state in
+            guard let log = state.log, log.startOffset < log.endOffset else { return false }
+            return !purge.allowsCopy(from: offset, with: log.purge)
+        }
+    }
+
+    /// Whether a broker is in the in-sync set, as far as this one knows.
+    func isInSync(_ broker: Int32) -> Bool {
+        state.withLock { $0.inSync.members.contains(broker) }
+    }
+
+    /// The offset before which compaction may purge now.
+    func purgeLimit(at now: Instant, isRunning: @Sendable (InSyncSet.Member) -> Bool) -> Offset {
+        state.withLock { state in
+            guard let log = state.log, state.copy == nil else { return .zero }
+            let slowest = state.isLeading ? state.inSync.slowestEnd(at: now, of: isRunning) : nil
+            let end = min(slowest ?? log.endOffset, log.endOffset)
+            // A copy that is still before the mark depends on its digest.
+            return end < log.purge.end ? .zero : end
+        }
+    }
+}
+
+extension PartitionLog {
+    /// Takes over what the leader lacks, before its batches from the end of this log on are appended.
+    func follow(_ leader: PurgeMark) {
+        guard leader != purge else { return }
+        guard startOffset < endOffset else {
+            purge = leader
+            return
+        }
+        purge = purge.limited(to: endOffset)
+        if leader.end > purge.end { purge = purge.adding(leader) }
+    }
+}
