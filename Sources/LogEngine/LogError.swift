@@ -75,8 +75,8 @@ extension Errno {
             || self == .fileTooLarge
     }
 
-    /// Whether it says that something is short that others will give back (ST5).
-    var passes: Bool { isWantOfDescriptors || self == .outOfMemory }
+    /// Whether it says that something is short that others will give back (ST5), or that a sync has timed out.
+    var passes: Bool { isWantOfDescriptors || self == .outOfMemory || self == .inProgress }
 
     /// Whether it says that no descriptor is free.
     var isWantOfDescriptors: Bool {

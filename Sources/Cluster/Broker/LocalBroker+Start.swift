@@ -207,7 +207,8 @@ extension LocalBroker {
             let directories = try premises.directories(notices: notices)
             return try ReplicaHosting(
                 directories, unusable: premises.unusableDirectories,
-                syncs: SyncQueue(disk: premises.disk),
+                syncs: SyncQueue(
+                    disk: premises.disk, others: premises.otherDirectories.map(\.disk)),
                 tier: BrokerTier.open(
                     premises, configuration, files: directories[0].files, memory: memory,
                     random: random, threads: threads, notices: notices),

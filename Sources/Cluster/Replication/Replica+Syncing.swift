@@ -60,6 +60,9 @@ extension Replica.State {
 // MARK: - What
 
 extension Replica: Syncable {
+    /// The disk of its data directory.
+    package var syncedDisk: (any Disk)? { files?.disk }
+
     /// What there is to sync; nothing where the log is out of service.
     package func takeSyncWork() -> SyncWork? {
         state.withLock { state in

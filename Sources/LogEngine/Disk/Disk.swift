@@ -5,7 +5,7 @@ package import Syscalls
 /// Paths are relative to the disk's root, without a leading slash; `""` is the root itself. Nothing
 /// is durable before it was synced: a file's bytes and size by ``DiskFile/sync()``, the names in a
 /// directory (created, renamed, removed) by ``syncDirectory(_:)``.
-package protocol Disk: Sendable {
+package protocol Disk: AnyObject, Sendable {
     /// Opens a file for reading and writing.
     ///
     /// - Throws: `.noSuchFile` where it is not there and `mode` does not make it.
@@ -28,6 +28,17 @@ package protocol Disk: Sendable {
 
     /// Makes the names in a directory durable.
     func syncDirectory(_ path: String) throws(Errno)
+
+    /// The same without a timeout, for a thread that has nothing else to do.
+    func syncDirectoryWithoutTimeout(_ path: String) throws(Errno)
+
+    /// Has syncs throw `.inProgress` from now on while the disk hangs, except those in a directory.
+    ///
+    /// Nothing is lost by such a sync, and it can be tried again.
+    func enableSyncTimeouts(sparing directory: String)
+
+    /// The calls that have not returned.
+    var calls: PendingCalls { get }
 
     /// The bytes of the file system: how many there are, and how many an ordinary user may still take.
     func space() throws(Errno) -> (total: Int64, available: Int64)
@@ -103,4 +114,12 @@ package protocol DiskFile: AnyObject, Sendable {
     /// After an error nothing that was written since the last success may be counted on, and a
     /// later success means nothing (faults.md ST3).
     func sync() throws(Errno)
+
+    /// The same without the timeout of ``Disk/enableSyncTimeouts(sparing:)``.
+    func syncWithoutTimeout() throws(Errno)
+}
+
+extension DiskFile {
+    /// For a file whose syncs have no timeout anyway.
+    package func syncWithoutTimeout() throws(Errno) { try sync() }
 }

@@ -1,17 +1,22 @@
 package import Syscalls
 package import Telemetry
 
+internal import Synchronization
+
 /// A directory of the machine's file system as a ``Disk``.
 package final class PosixDisk: Disk {
     /// The path of the root.
     package let root: String
     package let largestFile = FileSystem.largestFile()
+    package let calls = PendingCalls()
+    private let timeout: SyncTimeout
     private let syncs = Lock(Histogram())
     /// A descriptor for when no other is free.
     private let spare = Lock<PosixFile?>(nil)
 
     package init(root: String) {
         self.root = root
+        timeout = SyncTimeout(of: calls)
     }
 
     private func absolute(_ path: String) -> String {
@@ -61,10 +66,14 @@ package final class PosixDisk: Disk {
     }
 
     package func makeDirectory(_ path: String) throws(Errno) {
+        let call = calls.begin()
+        defer { calls.end(call) }
         try FileSystem.makeDirectory(absolute(path))
     }
 
     package func rename(_ path: String, to newPath: String) throws(Errno) {
+        let call = calls.begin()
+        defer { calls.end(call) }
         try FileSystem.rename(absolute(path), to: absolute(newPath))
     }
 
@@ -76,9 +85,20 @@ package final class PosixDisk: Disk {
         try FileSystem.removeTree(absolute(path))
     }
 
+    package func enableSyncTimeouts(sparing directory: String) {
+        timeout.enable(sparing: directory)
+    }
+
+    package func syncDirectory(_ path: String) throws(Errno) {
+        try timeout.run(path) { [self] () throws(Errno) in try syncDirectoryWithoutTimeout(path) }
+    }
+
     /// A descriptor is spared for it: where dirty files hold all others, they keep them until their directories
     /// are synced too.
-    package func syncDirectory(_ path: String) throws(Errno) {
+    package func syncDirectoryWithoutTimeout(_ path: String) throws(Errno) {
+        try timeout.checkUnreported(path)
+        let call = calls.begin()
+        defer { calls.end(call) }
         do throws(Errno) {
             try FileSystem.syncDirectory(absolute(path))
         } catch {
@@ -95,7 +115,11 @@ package final class PosixDisk: Disk {
     }
 
     private func opened(_ path: String, _ options: OpenOptions) throws(Errno) -> PosixFile {
-        PosixFile(try FileDescriptor.open(absolute(path), options), syncs: syncs)
+        let call = calls.begin()
+        defer { calls.end(call) }
+        return PosixFile(
+            try FileDescriptor.open(absolute(path), options), at: path, calls: calls,
+            timeout: timeout, syncs: syncs)
     }
 
     package func space() throws(Errno) -> (total: Int64, available: Int64) {
@@ -106,10 +130,21 @@ package final class PosixDisk: Disk {
 /// An open file of the machine's.
 private final class PosixFile: DiskFile {
     private let file: FileDescriptor
+    private let path: String
+    private let calls: PendingCalls
+    private let timeout: SyncTimeout
     private let syncs: Lock<Histogram>
+    /// The bytes that were written since the last sync began.
+    private let unsynced = Atomic(0)
 
-    init(_ file: consuming FileDescriptor, syncs: Lock<Histogram>) {
+    init(
+        _ file: consuming FileDescriptor, at path: String, calls: PendingCalls,
+        timeout: SyncTimeout, syncs: Lock<Histogram>
+    ) {
         self.file = file
+        self.path = path
+        self.calls = calls
+        self.timeout = timeout
         self.syncs = syncs
     }
 
@@ -124,10 +159,15 @@ private final class PosixFile: DiskFile {
     }
 
     func write(_ bytes: RawSpan, at offset: Int) throws(Errno) {
+        let call = calls.begin()
+        defer { calls.end(call) }
+        unsynced.add(bytes.byteCount, ordering: .relaxed)
         try file.write(bytes, at: offset)
     }
 
     func truncate(to size: Int) throws(Errno) {
+        let call = calls.begin()
+        defer { calls.end(call) }
         try file.truncate(to: size)
     }
 
@@ -136,6 +176,8 @@ private final class PosixFile: DiskFile {
     }
 
     func reserve(_ count: Int, at offset: Int) throws(Errno) -> Bool {
+        let call = calls.begin()
+        defer { calls.end(call) }
         do {
             try file.reserve(count, at: offset)
             return true
@@ -145,10 +187,19 @@ private final class PosixFile: DiskFile {
     }
 
     func startWriteBack() throws(Errno) {
+        let call = calls.begin(writing: unsynced.load(ordering: .relaxed))
+        defer { calls.end(call) }
         try file.startWriteBack()
     }
 
     func sync() throws(Errno) {
+        try timeout.run(path) { [self] () throws(Errno) in try syncWithoutTimeout() }
+    }
+
+    func syncWithoutTimeout() throws(Errno) {
+        try timeout.checkUnreported(path)
+        let call = calls.begin(writing: unsynced.exchange(0, ordering: .relaxed))
+        defer { calls.end(call) }
         let begin = Instant.now()
         try file.synchronizeData()
         let nanoseconds = Instant.now().nanoseconds - begin.nanoseconds

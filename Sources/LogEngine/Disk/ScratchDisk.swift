@@ -5,6 +5,7 @@ package import Syscalls
 /// A broker can start on the directory of another one, to see whether that works: what lies on the disk below is
 /// read, and never written.
 package final class ScratchDisk: Disk {
+    package let calls = PendingCalls()
     private let base: any Disk
     private let nodes: Lock<[String: Node]>
 
@@ -98,6 +99,10 @@ package final class ScratchDisk: Disk {
     }
 
     package func syncDirectory(_ path: String) throws(Errno) {}
+
+    package func syncDirectoryWithoutTimeout(_ path: String) throws(Errno) {}
+
+    package func enableSyncTimeouts(sparing directory: String) {}
 
     private static func parent(of path: String) -> String {
         path.lastIndex(of: "/").map { String(path[..<$0]) } ?? ""

@@ -12,6 +12,8 @@ internal import KafkaProtocol
 /// A log for which nobody waits may rest first, so that many appends share one sync
 /// (``add(_:restingMs:)``); ``tick(now:)`` tells it the time.
 ///
+/// Each disk has a line of waiting logs and threads of its own, so that one which hangs holds up no other.
+///
 /// Without ``start(threads:)`` nothing runs by itself: the simulation calls ``runRound()``.
 package final class SyncQueue: Sendable {
     /// Where a log stands that the queue knows.
@@ -20,47 +22,57 @@ package final class SyncQueue: Sendable {
         case waiting
         case atWork
         /// It was added again while a thread had it.
-        case atWorkAndWaiting
+        case atWorkAndWaiting(line: Int)
         /// The same, and nobody waits for it.
-        case atWorkAndResting(milliseconds: Int64)
+        case atWorkAndResting(milliseconds: Int64, line: Int)
     }
 
     /// A log that rests.
     fileprivate struct Rest {
         let log: any Syncable
         let milliseconds: Int64
+        let line: Int
         /// When it is over; nil until the time was told.
         var end: Instant?
     }
 
-    fileprivate struct State {
+    /// The logs that wait for a disk.
+    fileprivate struct Line {
         var waiting: [any Syncable] = []
+        var idleThreads = 0
+    }
+
+    fileprivate struct State {
+        var lines: [Line]
         /// Those that rest, and some that were added again since and do not.
         var resting: [Rest] = []
         var standings: [ObjectIdentifier: Standing] = [:]
-        var idleThreads = 0
         /// Threads that wait until no other thread has a log.
         var pausingThreads = 0
         var threads: [Thread] = []
         var isStopping = false
     }
 
-    private let disk: any Disk
-    private let state = Monitor(State())
+    private let disks: [any Disk]
+    private let state: Lock<State>
+    /// For each line, counts the calls for its idle threads.
+    private let wakings: [Monitor<Int>]
     /// Counts the logs that were given back while somebody waited for one; see ``pausing(_:_:)``.
     private let finished = Monitor(0)
 
-    package init(disk: any Disk) {
-        self.disk = disk
+    package init(disk: any Disk, others: [any Disk] = []) {
+        disks = [disk] + others
+        state = Lock(State(lines: disks.map { _ in Line() }))
+        wakings = disks.map { _ in Monitor(0) }
     }
 
     // MARK: What the outside may ask
 
-    /// Lets so many threads work until ``stop()``.
+    /// Lets so many threads work for each disk until ``stop()``.
     package func start(threads count: Int) throws(Errno) {
-        for number in 0..<count {
+        for number in 0..<count * disks.count {
             let thread = try Thread.start(name: "strom-sync-\(number)") { [self] in
-                while runRound(waiting: true) {}
+                while run(waitForShare(in: number / count)) {}
             }
             state.withLock { $0.threads.append(thread) }
         }
@@ -68,32 +80,51 @@ package final class SyncQueue: Sendable {
 
     /// Has the log synced soon; cheap when it waits already.
     package func add(_ log: any Syncable) {
+        let line = line(of: log)
         let isNew = state.withLock { state in
             switch state.standings[ObjectIdentifier(log)] {
             case .waiting, .atWorkAndWaiting:
                 return false
             case .atWork, .atWorkAndResting:
-                state.standings[ObjectIdentifier(log)] = .atWorkAndWaiting
+                state.standings[ObjectIdentifier(log)] = .atWorkAndWaiting(line: line)
                 return false
             case .resting, nil:
-                return state.enlist(log)
+                return state.enlist(log, in: line)
             }
         }
-        if isNew { state.wakeOne() }
+        if isNew { wakeOne(of: line) }
+    }
+
+    private func line(of log: any Syncable) -> Int {
+        guard disks.count > 1, let disk = log.syncedDisk else { return 0 }
+        return disks.firstIndex { $0 === disk } ?? 0
+    }
+
+    private func wakeOne(of line: Int) {
+        wakings[line].withLock { $0 += 1 }
+        wakings[line].wakeOne()
+    }
+
+    private func wakeAll() {
+        for waking in wakings {
+            waking.withLock { $0 += 1 }
+            waking.wakeAll()
+        }
     }
 
     /// Has the log synced when it has rested for so many milliseconds, counted from the next
     /// ``tick(now:)``; sooner where it is to be anyway.
     package func add(_ log: any Syncable, restingMs milliseconds: Int64) {
+        let line = line(of: log)
         state.withLock { state in
             switch state.standings[ObjectIdentifier(log)] {
             case .resting, .waiting, .atWorkAndWaiting, .atWorkAndResting:
                 return
             case .atWork:
                 state.standings[ObjectIdentifier(log)] = .atWorkAndResting(
-                    milliseconds: milliseconds)
+                    milliseconds: milliseconds, line: line)
             case nil:
-                state.rest(log, milliseconds: milliseconds)
+                state.rest(log, milliseconds: milliseconds, in: line)
             }
         }
     }
@@ -110,14 +141,14 @@ package final class SyncQueue: Sendable {
                 let end = rest.end ?? now.advanced(byMilliseconds: rest.milliseconds)
                 rest.end = end
                 if end <= now {
-                    mustWake = state.enlist(rest.log) || mustWake
+                    mustWake = state.enlist(rest.log, in: rest.line) || mustWake
                 } else {
                     state.resting.append(rest)
                 }
             }
             return mustWake
         }
-        if mustWake { state.wakeAll() }
+        if mustWake { wakeAll() }
     }
 
     /// Syncs what waits now, on the caller's thread.
@@ -125,7 +156,7 @@ package final class SyncQueue: Sendable {
     /// - Returns: whether anything waited.
     @discardableResult
     package func runRound() -> Bool {
-        runRound(waiting: false)
+        run(state.withLock { state in state.lines.indices.flatMap { state.takeShare(of: $0) } })
     }
 
     /// Runs `body` while no thread syncs the log.
@@ -163,15 +194,14 @@ package final class SyncQueue: Sendable {
             defer { state.threads = [] }
             return state.threads
         }
-        state.wakeAll()
+        wakeAll()
         for thread in threads { thread.join() }
         while runRound() {}
     }
 
     // MARK: A round
 
-    private func runRound(waiting: Bool) -> Bool {
-        let logs = waiting ? waitForShare() : state.withLock { Self.takeShare(&$0) }
+    private func run(_ logs: [any Syncable]) -> Bool {
         guard !logs.isEmpty else { return false }
         let works = logs.map { $0.takeSyncWork() }
         startWriteBack(works)
@@ -183,23 +213,18 @@ package final class SyncQueue: Sendable {
     }
 
     /// Waits until there is something to do; nothing is given when the queue stops.
-    private func waitForShare() -> [any Syncable] {
-        state.withLock { $0.idleThreads += 1 }
-        return state.wait { state in
-            guard !state.waiting.isEmpty || state.isStopping else { return nil }
-            state.idleThreads -= 1
-            return Self.takeShare(&state)
+    private func waitForShare(in line: Int) -> [any Syncable] {
+        state.withLock { $0.lines[line].idleThreads += 1 }
+        while true {
+            let count = wakings[line].withLock { $0 }
+            let share = state.withLock { state -> [any Syncable]? in
+                guard !state.lines[line].waiting.isEmpty || state.isStopping else { return nil }
+                state.lines[line].idleThreads -= 1
+                return state.takeShare(of: line)
+            }
+            if let share { return share }
+            wakings[line].wait { $0 == count ? nil : () }
         }
-    }
-
-    /// Takes the logs that wait longest; a part of them where other threads are idle.
-    private static func takeShare(_ state: inout State) -> [any Syncable] {
-        let sharers = 1 + state.idleThreads
-        let count = (state.waiting.count + sharers - 1) / sharers
-        let share = Array(state.waiting.prefix(count))
-        state.waiting.removeFirst(count)
-        for log in share { state.standings[ObjectIdentifier(log)] = .atWork }
-        return share
     }
 
     /// Lets the kernel write all files at once, so that each fdatasync finds little to do.
@@ -213,7 +238,7 @@ package final class SyncQueue: Sendable {
 
     private func sync(_ work: SyncWork) -> SyncResult {
         do throws(Errno) {
-            try work.run(on: disk)
+            try work.run(on: disks[0])
             return SyncResult(work)
         } catch {
             return SyncResult(work, failure: error)
@@ -222,10 +247,10 @@ package final class SyncQueue: Sendable {
 
     /// Gives the log back; it waits again, or rests, if it was added meanwhile.
     private func finish(_ log: any Syncable) {
-        let (waitsAgain, isAwaited) = state.withLock { state in
+        let (line, isAwaited) = state.withLock { state in
             (state.giveBack(log), state.pausingThreads > 0)
         }
-        if waitsAgain { state.wakeOne() }
+        if let line { wakeOne(of: line) }
         guard isAwaited else { return }
         finished.withLock { $0 += 1 }
         finished.wakeAll()
@@ -233,6 +258,16 @@ package final class SyncQueue: Sendable {
 }
 
 extension SyncQueue.State {
+    /// Takes the logs of a line that wait longest; a part of them where other threads are idle.
+    fileprivate mutating func takeShare(of line: Int) -> [any Syncable] {
+        let sharers = 1 + lines[line].idleThreads
+        let count = (lines[line].waiting.count + sharers - 1) / sharers
+        let share = Array(lines[line].waiting.prefix(count))
+        lines[line].waiting.removeFirst(count)
+        for log in share { standings[ObjectIdentifier(log)] = .atWork }
+        return share
+    }
+
     /// Takes a log that no thread has.
     ///
     /// - Returns: whether it was to be synced; nil if a thread has it.
@@ -242,7 +277,7 @@ extension SyncQueue.State {
         case .atWork, .atWorkAndWaiting, .atWorkAndResting: return nil
         case .waiting, .resting, nil: break
         }
-        waiting.removeAll { $0 === log }
+        for line in lines.indices { lines[line].waiting.removeAll { $0 === log } }
         resting.removeAll { $0.log === log }
         standings[ObjectIdentifier(log)] = .atWork
         return standing != nil
@@ -250,28 +285,28 @@ extension SyncQueue.State {
 
     /// Takes a log back from a thread.
     ///
-    /// - Returns: whether another thread is to be woken for it.
-    fileprivate mutating func giveBack(_ log: any Syncable) -> Bool {
+    /// - Returns: the line of which a thread is to be woken for it, if any.
+    fileprivate mutating func giveBack(_ log: any Syncable) -> Int? {
         switch standings.removeValue(forKey: ObjectIdentifier(log)) {
-        case .atWorkAndWaiting: return enlist(log)
-        case .atWorkAndResting(let milliseconds):
-            rest(log, milliseconds: milliseconds)
-            return false
-        case .resting, .waiting, .atWork, nil: return false
+        case .atWorkAndWaiting(let line): return enlist(log, in: line) ? line : nil
+        case .atWorkAndResting(let milliseconds, let line):
+            rest(log, milliseconds: milliseconds, in: line)
+            return nil
+        case .resting, .waiting, .atWork, nil: return nil
         }
     }
 
     /// Puts a log behind those that wait.
     ///
     /// - Returns: whether a thread is to be woken for it.
-    fileprivate mutating func enlist(_ log: any Syncable) -> Bool {
+    fileprivate mutating func enlist(_ log: any Syncable, in line: Int) -> Bool {
         standings[ObjectIdentifier(log)] = .waiting
-        waiting.append(log)
-        return idleThreads > 0
+        lines[line].waiting.append(log)
+        return lines[line].idleThreads > 0
     }
 
-    fileprivate mutating func rest(_ log: any Syncable, milliseconds: Int64) {
+    fileprivate mutating func rest(_ log: any Syncable, milliseconds: Int64, in line: Int) {
         standings[ObjectIdentifier(log)] = .resting
-        resting.append(SyncQueue.Rest(log: log, milliseconds: milliseconds))
+        resting.append(SyncQueue.Rest(log: log, milliseconds: milliseconds, line: line))
     }
 }

@@ -6,11 +6,19 @@ package import Syscalls
 /// Both functions are called from a thread of the queue, never at the same time for the same log,
 /// and while the queue holds no lock.
 package protocol Syncable: AnyObject, Sendable {
+    /// The disk that it is on; nil for the first one of the queue. Any thread may ask.
+    var syncedDisk: (any Disk)? { get }
+
     /// What there is to sync now; nil where there is nothing, or the log is out of service.
     func takeSyncWork() -> SyncWork?
 
     /// Tells how the work went.
     func synced(_ result: SyncResult)
+}
+
+extension Syncable {
+    /// For a log that is always on the first disk.
+    package var syncedDisk: (any Disk)? { nil }
 }
 
 /// What makes a log durable up to its present end.
@@ -39,8 +47,10 @@ package struct SyncWork: Sendable {
 
     /// Makes all of it durable.
     package func run(on disk: any Disk) throws(Errno) {
-        for file in files { try file.sync() }
-        for directory in directories { try (self.disk ?? disk).syncDirectory(directory) }
+        for file in files { try file.syncWithoutTimeout() }
+        for directory in directories {
+            try (self.disk ?? disk).syncDirectoryWithoutTimeout(directory)
+        }
     }
 }
 
@@ -53,10 +63,10 @@ package struct SyncResult: Sendable {
     /// that their bytes are on the disk (faults.md ST3).
     package let failure: Errno?
 
-    /// Whether only a descriptor was missing, to open a directory with.
+    /// Whether the disk is not done yet, or only a descriptor was missing, to open a directory with.
     ///
     /// Then no byte and no name is lost, and the same can be tried again (ST5).
-    package var isPostponed: Bool { failure?.isWantOfDescriptors ?? false }
+    package var isPostponed: Bool { failure?.isWantOfDescriptors == true || failure == .inProgress }
 
     package init(_ work: SyncWork, failure: Errno? = nil) {
         self.work = work

@@ -17,6 +17,7 @@ package enum CrashKind: Sendable {
 /// call fails until ``restart()``, and the files that were open stay dead. A file that was opened to be
 /// read refuses to be written, and ``misuse`` tells of the attempt.
 package final class SimulatedDisk: Disk {
+    package let calls = PendingCalls()
     private let state: Lock<SimulatedDiskState>
 
     package init(seed: UInt64) {
@@ -141,8 +142,21 @@ package final class SimulatedDisk: Disk {
         }
     }
 
+    package func enableSyncTimeouts(sparing directory: String) {
+        state.withLock { $0.spared = directory }
+    }
+
     package func syncDirectory(_ path: String) throws(Errno) {
+        try syncDirectory(path, isOfQueue: false)
+    }
+
+    package func syncDirectoryWithoutTimeout(_ path: String) throws(Errno) {
+        try syncDirectory(path, isOfQueue: true)
+    }
+
+    private func syncDirectory(_ path: String, isOfQueue: Bool) throws(Errno) {
         try state.withLock { (state) throws(Errno) in
+            try state.checkHanging(path, isOfQueue: isOfQueue)
             try state.run(.syncDirectory, path) { (state) throws(Errno) in
                 try state.directory(at: path).sync()
             }
@@ -194,8 +208,28 @@ package final class SimulatedDisk: Disk {
 
     /// Lets the machine start again; files that are still open are dead.
     package func restart() {
+        resume()
         state.withLock { $0.restart() }
     }
+
+    /// Completes no sync until ``resume()``, ``heal()`` or ``restart()``.
+    ///
+    /// One thread cannot wait, so a sync throws `.inProgress`: the queue of syncs tries again with each round of
+    /// upkeep, and other callers see a timeout. Only callers that would wait for ever have their syncs done.
+    package func hang() {
+        state.withLock { $0.hangingCall = $0.hangingCall ?? calls.begin() }
+    }
+
+    /// Lets a disk that hangs go on.
+    package func resume() {
+        if let call = state.withLock({ $0.hangingCall.take() }) { calls.end(call) }
+    }
+
+    /// Whether it hangs.
+    package var isHanging: Bool { state.withLock { $0.hangingCall != nil } }
+
+    /// How often somebody other than the queue of syncs has waited for it while it hung.
+    package var stalls: Int { state.withLock { $0.stalls } }
 
     /// Refuses calls from now on.
     package func refuse(_ refusal: Refusal) {
@@ -209,6 +243,7 @@ package final class SimulatedDisk: Disk {
 
     /// Refuses nothing more, and has room for all.
     package func heal() {
+        resume()
         state.withLock { state in
             state.refusals = []
             state.capacity = .max

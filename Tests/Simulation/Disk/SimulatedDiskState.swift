@@ -14,6 +14,11 @@ struct SimulatedDiskState: Sendable {
     var random: SeededGenerator
     var refusals: [Refusal] = []
     var interruption: Interruption?
+    /// Stands for the syncs that do not return while the disk hangs.
+    var hangingCall: PendingCalls.Call?
+    /// The directory whose syncs have no timeout; nil while none has.
+    var spared: String?
+    private(set) var stalls = 0
     var capacity = Int.max
     var largestFile = Int.max
     /// The time of the last write that a file gets.
@@ -61,6 +66,14 @@ struct SimulatedDiskState: Sendable {
         return .crash(halfDone: random.happens(0.5))
     }
 
+    /// Leaves a sync undone while the disk hangs, unless its caller would wait for ever.
+    mutating func checkHanging(_ path: String, isOfQueue: Bool) throws(Errno) {
+        guard hangingCall != nil, !isDown else { return }
+        guard !isOfQueue else { throw .inProgress }
+        stalls += 1
+        if let spared, !path.hasPrefix(spared) { throw .inProgress }
+    }
+
     /// Runs a call that is done, half done before a crash, or not at all.
     mutating func run<Result>(
         _ call: DiskCall, _ path: String,
@@ -99,6 +112,7 @@ struct SimulatedDiskState: Sendable {
     mutating func restart() {
         isDown = false
         hasFailedSync = false
+        spared = nil
         crash = nil
         incarnation += 1
         forgetTheUnreachable()

@@ -128,8 +128,13 @@ final class SimulatedFile: DiskFile {
         }
     }
 
-    func sync() throws(Errno) {
+    func sync() throws(Errno) { try sync(isOfQueue: false) }
+
+    func syncWithoutTimeout() throws(Errno) { try sync(isOfQueue: true) }
+
+    private func sync(isOfQueue: Bool) throws(Errno) {
         try withFile { (state, file) throws(Errno) in
+            try state.checkHanging(path, isOfQueue: isOfQueue)
             switch try state.begin(.sync, path) {
             case .done:
                 file.sync()
