@@ -99,7 +99,17 @@ package struct AdminPages: Sendable {
         var syncTimes = Histogram()
         for disk in disks { syncTimes.add(disk.syncTimes) }
         page.sample(histogram: syncTimes)
-        guard let space = try? broker.diskSpace() else { return }
+        page.begin(Metrics.diskTrouble)
+        let troubles = broker.diskTroubles
+        for (path, trouble) in troubles {
+            for kind in DiskTrouble.allCases {
+                page.sample(path, kind.rawValue, value: Int64(kind == trouble ? 1 : 0))
+            }
+        }
+        // The question for its space may hang too.
+        guard !troubles.contains(where: { $0.trouble == .hanging }),
+            let space = try? broker.diskSpace()
+        else { return }
         page.begin(Metrics.diskTotal)
         page.sample(value: space.total)
         page.begin(Metrics.diskAvailable)

@@ -86,6 +86,9 @@ package enum Metrics {
             + "free space.")
     static let diskAvailable = Metric(
         "strom_disk_available_bytes", .gauge, help: "Free space on it.")
+    static let diskTrouble = Metric(
+        "strom_disk_trouble", .gauge, by: "directory", "trouble",
+        help: "1 while a data directory is `full`, is `hanging` or has `failed`; otherwise 0.")
     static let quorumLeader = Metric(
         "strom_quorum_leader", .gauge,
         help: "Node that leads the metadata quorum, as this node knows it; -1 for none.")
@@ -181,7 +184,7 @@ package enum Metrics {
         connections, connectionsOpened,
         memory, memoryCeiling, memoryStateCeiling, memoryInFlight, memoryLimit, residentMemory,
         processorSeconds, startTime, openFiles, mostOpenFiles, syncSeconds, diskTotal,
-        diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
+        diskAvailable, diskTrouble, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
         fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
         underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, mendedBatches,
         replicas, offlineReplicas,

@@ -21,8 +21,10 @@ final class ClusterMember: Sendable {
         /// What is to be done at `times.delayed`.
         var delayed: [@Sendable () -> Void] = []
         weak var quorum: RaftQuorum?
-        /// The last record of the image in force.
-        var metadataOffset = Offset(rawValue: -1)
+        var metadata = MetadataLag()
+        var disks: DiskWatch?
+        /// What the last heartbeat has said of the disks, and when.
+        var toldDisks: (report: DiskReport, at: Instant)?
         /// Data directories that have failed, and how many of them the controller knows of.
         var offline: [Uuid] = []
         var offlineTold = 0
@@ -110,7 +112,37 @@ final class ClusterMember: Sendable {
 
     /// Notes how far the broker has applied the metadata.
     func note(metadataOffset: Offset) {
-        state.withLock { $0.metadataOffset = metadataOffset }
+        changeLag { $0.note(applied: metadataOffset) }
+    }
+
+    /// The pulse follows under the same lock, so that the last change counts.
+    private func changeLag(_ body: (inout MetadataLag) -> Void) {
+        let isNews = state.withLock { state in
+            let wasWithdrawn = state.metadata.isWithdrawn
+            body(&state.metadata)
+            pulse.withdraw(state.metadata.isWithdrawn)
+            return state.metadata.isWithdrawn && !wasWithdrawn
+        }
+        if isNews { notices.cannotFollowMetadata() }
+    }
+
+    /// Has heartbeats tell of these disks.
+    func watch(_ disks: DiskWatch) { state.withLock { $0.disks = disks } }
+
+    /// Looks at the disks, and has the controller told at once of a change.
+    ///
+    /// Trouble is told twice a second: the controller may wait to hear that another broker can take over.
+    func reportDisks() {
+        let now = clock()
+        let report = diskReport(at: now)
+        guard let told = state.withLock({ $0.toldDisks }),
+            report != told.report || report.hasTrouble && now.milliseconds(since: told.at) >= 500
+        else { return }
+        change { life, now in life.hurry(at: now) }
+    }
+
+    private func diskReport(at now: Instant) -> DiskReport {
+        state.withLock { $0.disks }?.report(at: now, isCutOff: pulse.isWithdrawn) ?? .sound
     }
 
     /// What the controller calls this life of the broker; -1 before it is registered.
@@ -165,7 +197,7 @@ final class ClusterMember: Sendable {
             let request = state.life.takeRequest(at: now)
             state.times.life = state.life.deadline
             return (
-                request, state.quorum, state.times.next, state.metadataOffset, state.offline
+                request, state.quorum, state.times.next, state.metadata.offset, state.offline
             )
         }
         peers.wake(at: next)
@@ -177,23 +209,25 @@ final class ClusterMember: Sendable {
             heartbeat.brokerId = registration.id
             heartbeat.brokerEpoch = epoch
             heartbeat.currentMetadataOffset = offset.rawValue
-            heartbeat.wantFence = withdrawIfStuck(quorum)
+            heartbeat.wantFence = wantsFence(in: quorum)
             heartbeat.wantShutDown = wantsShutdown
             heartbeat.offlineLogDirs = offline
+            let report = diskReport(at: now)
+            report.write(to: &heartbeat)
+            state.withLock { $0.toldDisks = (report, now) }
             send(heartbeat, to: quorum)
         }
     }
 
-    /// Withdraws the broker while its metadata is old because the disk takes no more; returns whether that is so.
-    private func withdrawIfStuck(_ quorum: RaftQuorum) -> Bool {
-        let wasWithdrawn = pulse.isWithdrawn
-        guard wasWithdrawn || quorum.isRefused(forMs: sessionMs), quorum.leaderID != nil else {
-            return wasWithdrawn
+    /// Whether the broker's metadata is old because the disk has taken no more for a whole session.
+    private func wantsFence(in quorum: RaftQuorum) -> Bool {
+        let wanted = state.withLock { $0.metadata.wantsFence }
+        guard wanted || quorum.isRefused(forMs: sessionMs), quorum.leaderID != nil else {
+            return wanted
         }
         // If most disks are full, nothing is committed, and no broker is behind.
         let isBehind = !quorum.isCaughtUp(within: 0)
-        pulse.withdraw(isBehind)
-        if isBehind, !wasWithdrawn { notices.cannotFollowMetadata() }
+        changeLag { $0.wantsFence = isBehind }
         return isBehind
     }
 
@@ -234,6 +268,10 @@ final class ClusterMember: Sendable {
             }
             pulse.confirm(heartbeatSentAt: sentAt)
             noteOfflineTold(heartbeat.offlineLogDirs.count)
+            let isHanging = state.withLock { $0.disks }?.metadataTrouble == .hanging
+            if isHanging || quorum.isRefused(forMs: 0) {
+                changeLag { $0.note(committed: Offset(rawValue: response.metadataOffset)) }
+            }
             change { life, now in
                 life.answered(
                     isFenced: response.isFenced, mayEnd: response.shouldShutDown, at: now)

@@ -173,6 +173,7 @@ extension LocalBroker {
         opened.quorum.tell(broker)
         member.serve(opened.quorum)
         broker.noteHistory()
+        member.watch(hosting.disks)
         if isAlone {
             try broker.register(premises, incarnation, now: now)
             broker.assignReplicas(now: now)

@@ -39,13 +39,13 @@ extension LocalBroker {
     fileprivate static func fileChores(_ configuration: BrokerConfiguration) -> [Chore] {
         truncationChores + moveChores + mendingChores + DamagedLogs.chores + trustedTimeChores
             + checkpointChores(configuration)
-            + retentionChores(configuration) + removalChores + snapshotChores(configuration)
+            + retentionChores(configuration) + probeChores + removalChores + snapshotChores(configuration)
             + clusterNodesChores + directoryChores + tierChores(configuration)
             + directoryEpochChores
     }
 
     fileprivate static func coordinationChores(_ configuration: BrokerConfiguration) -> [Chore] {
-        groupChores(configuration) + transactionChores(configuration)
+        diskChores + groupChores(configuration) + transactionChores(configuration)
             + sessionChores(configuration) + tokenChores(configuration) + growthChores
             + inSyncChores(configuration) + leaderChores(configuration) + assignmentChores
             + electionChores + OverruledSettings.chores

@@ -33,7 +33,7 @@ package final class Pulse: Sendable {
         }
     }
 
-    /// Whether the broker has asked to be fenced, because it cannot store the metadata.
+    /// Whether the broker's metadata is old because its disk is full or hangs (``MetadataLag``).
     ///
     /// It then cannot learn who leads in its place, so it must answer no client at all.
     package var isWithdrawn: Bool { state.withLock { $0.isWithdrawn } }

@@ -15,6 +15,7 @@ final class ReplicaHosting: Sendable {
     /// The paths of those that could not be used when the broker was started.
     let unusable: [String]
     let syncs: SyncQueue
+    let disks: DiskWatch
     /// Nil if this broker has no object store.
     let tier: BrokerTier?
     let memory: MemoryLedger
@@ -51,6 +52,7 @@ final class ReplicaHosting: Sendable {
         self.directories = directories
         self.unusable = unusable
         self.syncs = syncs
+        disks = DiskWatch(directories, notices: notices)
         self.tier = tier
         self.given = given
         self.memory = memory

@@ -120,7 +120,9 @@ final class ReplicaPlaces {
         let usable = directories.indices.filter {
             directories[$0].takesPartitions && directories[$0].isOnline
         }
-        return usable.min { directories[$0].replicaCount < directories[$1].replicaCount } ?? 0
+        let sound = usable.filter { hosting.disks.health(of: directories[$0]).trouble == nil }
+        return (sound.isEmpty ? usable : sound)
+            .min { directories[$0].replicaCount < directories[$1].replicaCount } ?? 0
     }
 
     private func take(_ number: Int) -> HostedDirectory {

@@ -129,7 +129,7 @@ extension Replica.State {
     /// A full disk is a state that ends by itself (ST4): the next append tries again. A disk that
     /// fails takes the log out of service. A refused batch changes nothing.
     mutating func note(_ error: LogError) {
-        if error == .full { isFull = true }
+        if error == .full { (isFull, wasRefused) = (true, true) }
         guard error.isFinal, isOnline else { return }
         service = .failed(error)
         news.note()

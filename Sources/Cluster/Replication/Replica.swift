@@ -85,6 +85,8 @@ package final class Replica: Sendable {
         var opened = Extent()
         /// Whether the last append found no room on the disk.
         var isFull = false
+        /// Whether one has found none since ``DiskWatch`` has looked.
+        var wasRefused = false
         /// The first error of a reader who came to a batch that cannot be read; nil where nobody has.
         var unreadable: LogError?
         /// What the operator was told last.

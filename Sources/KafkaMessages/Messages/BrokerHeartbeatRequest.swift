@@ -16,6 +16,14 @@ package struct BrokerHeartbeatRequest: RequestMessage {
     package var wantShutDown: Bool = false
     /// In versions 1+.
     package var offlineLogDirs: [Uuid] = []
+    /// In versions 1+.
+    package var troubledLogDirs: [Uuid] = []
+    /// In versions 1+.
+    package var doubtfulLogDirs: [Uuid] = []
+    /// In versions 1+.
+    package var failedReplicas: [FailedReplicas] = []
+    /// In versions 1+.
+    package var isMetadataDoubtful: Bool = false
 
     package init() {}
 
@@ -29,6 +37,10 @@ package struct BrokerHeartbeatRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0 where version >= 1: offlineLogDirs = reader.uuids(true)
+            case 10050 where version >= 1: troubledLogDirs = reader.uuids(true)
+            case 10051 where version >= 1: doubtfulLogDirs = reader.uuids(true)
+            case 10052 where version >= 1: failedReplicas = reader.structs(true, version)
+            case 10053 where version >= 1: isMetadataDoubtful = reader.bool()
             default: break
             }
         }
@@ -45,6 +57,46 @@ package struct BrokerHeartbeatRequest: RequestMessage {
             writer.begin(0, &tags)
             writer.uuids(offlineLogDirs, true)
             writer.end(&tags)
+        }
+        if version >= 1, !troubledLogDirs.isEmpty {
+            writer.begin(10050, &tags)
+            writer.uuids(troubledLogDirs, true)
+            writer.end(&tags)
+        }
+        if version >= 1, !doubtfulLogDirs.isEmpty {
+            writer.begin(10051, &tags)
+            writer.uuids(doubtfulLogDirs, true)
+            writer.end(&tags)
+        }
+        if version >= 1, !failedReplicas.isEmpty {
+            writer.begin(10052, &tags)
+            writer.structs(failedReplicas, true, version)
+            writer.end(&tags)
+        }
+        if version >= 1, isMetadataDoubtful {
+            writer.begin(10053, &tags)
+            writer.bool(isMetadataDoubtful)
+            writer.end(&tags)
+        }
+    }
+
+    /// What one of `failedReplicas` holds.
+    package struct FailedReplicas: Fields {
+        package var topicId: Uuid = .zero
+        package var partitions: [Int32] = []
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            topicId = reader.uuid()
+            partitions = reader.int32s(true)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.uuid(topicId)
+            writer.int32s(partitions, true)
+            writer.noTags(true)
         }
     }
 }

@@ -13,6 +13,8 @@ package struct BrokerHeartbeatResponse: ResponseMessage {
     package var isCaughtUp: Bool = false
     package var isFenced: Bool = true
     package var shouldShutDown: Bool = false
+    /// In versions 1+.
+    package var metadataOffset: Int64 = -1
 
     package init() {}
 
@@ -22,7 +24,13 @@ package struct BrokerHeartbeatResponse: ResponseMessage {
         isCaughtUp = reader.bool()
         isFenced = reader.bool()
         shouldShutDown = reader.bool()
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10050 where version >= 1: metadataOffset = reader.int64()
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -31,6 +39,11 @@ package struct BrokerHeartbeatResponse: ResponseMessage {
         writer.bool(isCaughtUp)
         writer.bool(isFenced)
         writer.bool(shouldShutDown)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if version >= 1, metadataOffset != -1 {
+            writer.begin(10050, &tags)
+            writer.int64(metadataOffset)
+            writer.end(&tags)
+        }
     }
 }

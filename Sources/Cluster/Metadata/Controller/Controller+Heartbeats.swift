@@ -24,6 +24,10 @@ extension Controller {
                 heartbeat.offlineDirectories, of: id, epoch: epoch, now: now)
             offset = change ?? offset
         }
+        note(disksIn: heartbeat)
+        if heartbeat.disks.hasTrouble, next == .serving {
+            offset = try decideInPieces(now: now) { draft in draft.withdrawTroubled(of: id) }
+        }
         switch next {
         case .fenced, .ended:
             if !before.isFenced { offset = try fence(id, epoch: epoch, now: now) }

@@ -67,6 +67,9 @@ extension Draft {
         guard areEligible else { return Answer(index, .ineligibleReplica) }
         var changed = before
         changed.isr = wanted.inSync.map(\.brokerId)
+        guard !changed.isr.contains(where: { isTroubled(joining: $0, before) }) else {
+            return Answer(index, .ineligibleReplica)
+        }
         changed.leaderRecoveryState = wanted.leaderRecoveryState
         let next = elections(topic).result(ofProposal: changed, from: before)
         do throws(ClusterError) {

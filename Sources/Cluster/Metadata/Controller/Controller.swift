@@ -29,6 +29,7 @@ package final class Controller: Sendable {
         var image: MetadataImage
         var configuration: BrokerConfiguration
         var random: any RandomNumberGenerator & Sendable
+        var disks = DiskReports()
     }
 
     /// A decision and what makes it true: it is in force when an image with ``offset`` is.
@@ -74,8 +75,14 @@ package final class Controller: Sendable {
             memory.enter(image.byteCount - state.image.byteCount, in: .metadata)
             state.image = image
             state.epoch = epoch
+            state.disks = DiskReports()
         }
     }
+
+    /// What the brokers have said of their disks since this controller decides.
+    var diskReports: DiskReports { state.withLock { $0.disks } }
+
+    func note(disksIn heartbeat: Heartbeat) { state.withLock { $0.disks.note(heartbeat) } }
 
     /// Decides no more.
     func resign() {
@@ -113,6 +120,7 @@ package final class Controller: Sendable {
             image: state.image, configuration: state.configuration,
             nextOffset: quorum.nextOffset, memory: memory, allowance: allowance,
             random: state.random)
+        draft.disks = state.disks
         let value = body(&draft)
         state.random = draft.random
         guard !draft.records.isEmpty else {
@@ -152,6 +160,7 @@ struct Draft {
     /// How many partitions may be made and deleted.
     var allowance: MutationAllowance
     var random: any RandomNumberGenerator & Sendable
+    fileprivate(set) var disks = DiskReports()
     private(set) var records: [MetadataRecord] = []
 
     /// More records than this are not appended as one batch (Kafka's own bound).

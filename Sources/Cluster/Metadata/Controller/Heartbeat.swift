@@ -11,10 +11,11 @@ package struct Heartbeat: Sendable {
     package let wantsShutdown: Bool
     /// Data directories that have failed since the broker was started.
     package let offlineDirectories: [Uuid]
+    package let disks: DiskReport
 
     package init(
         broker: Int32, epoch: Int64, metadataOffset: Offset, wantsFence: Bool = false,
-        wantsShutdown: Bool = false, offlineDirectories: [Uuid] = []
+        wantsShutdown: Bool = false, offlineDirectories: [Uuid] = [], disks: DiskReport = .sound
     ) {
         self.broker = broker
         self.epoch = epoch
@@ -22,6 +23,7 @@ package struct Heartbeat: Sendable {
         self.wantsFence = wantsFence
         self.wantsShutdown = wantsShutdown
         self.offlineDirectories = offlineDirectories
+        self.disks = disks
     }
 
     /// What the broker is told.

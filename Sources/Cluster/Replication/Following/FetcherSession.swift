@@ -32,6 +32,9 @@ struct FetcherSession: Sendable {
     /// What the leader does not know yet.
     private var changed: Set<PartitionKey> = []
     private var forgotten: Set<PartitionKey> = []
+    /// Partitions that are left out for now, and from where they will be fetched.
+    private(set) var withheld: Set<PartitionKey> = []
+    private var withheldPositions: [PartitionKey: Replica.FetchPosition] = [:]
 
     /// Whether there is nothing to fetch.
     var isEmpty: Bool { positions.isEmpty }
@@ -41,6 +44,7 @@ struct FetcherSession: Sendable {
 
     /// Fetches a partition from a position on; nil for no more.
     mutating func set(_ position: Replica.FetchPosition?, for key: PartitionKey) {
+        guard !withheld.contains(key) else { return withheldPositions[key] = position }
         guard positions[key] != position else { return }
         positions[key] = position
         if position == nil {
@@ -50,6 +54,21 @@ struct FetcherSession: Sendable {
             changed.insert(key)
             forgotten.remove(key)
         }
+    }
+
+    /// Leaves these partitions out, and fetches again those that were left out before.
+    ///
+    /// - Returns: whether that changes what is fetched.
+    mutating func withhold(_ keys: Set<PartitionKey>) -> Bool {
+        guard keys != withheld else { return false }
+        let stopped = positions.filter { keys.contains($0.key) }
+        let resumed = withheldPositions.filter { !keys.contains($0.key) }
+        for key in stopped.keys { set(nil, for: key) }
+        withheld = keys
+        withheldPositions = withheldPositions.filter { keys.contains($0.key) }
+        for (key, position) in stopped { set(position, for: key) }
+        for (key, position) in resumed { set(position, for: key) }
+        return !stopped.isEmpty || !resumed.isEmpty
     }
 
     /// Ends the session, whose state at the leader is not known; the next request names all partitions.

@@ -147,7 +147,12 @@ extension ReplicaFetcher {
                 now: surroundings.wallTime)
         } catch {
             surroundings.notices.tellTrouble(of: followed.replica)
-            rest(key, followed)
+            if case .log(.full) = error {
+                let end = surroundings.clock().advanced(byMilliseconds: Self.fullRestMs)
+                pause(key, in: followed.epoch, until: end)
+            } else {
+                rest(key, followed)
+            }
             return nil
         }
     }
@@ -193,6 +198,8 @@ extension ReplicaFetcher {
 
     private static let longestTruncationMs: Int64 = 60_000
     private static let longestRestMs: Int64 = 50
+    /// The leader would send the same records again and again.
+    private static let fullRestMs: Int64 = 1000
 }
 
 /// Records that a follower has to remove, on a thread that may wait for the disk.

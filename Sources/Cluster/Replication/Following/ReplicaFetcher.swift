@@ -103,6 +103,14 @@ final class ReplicaFetcher: Sendable {
         proceed()
     }
 
+    /// Neither fetches these partitions nor waits for their disk, until a later call does not name them.
+    func withhold(_ keys: Set<PartitionKey>) {
+        let (isNew, isChanged) = state.withLock { state in
+            (keys != state.session.withheld, state.session.withhold(keys))
+        }
+        if isChanged { interrupt() } else if isNew { proceed() }
+    }
+
     func stop() {
         state.withLock { state in
             state.isStopped = true
@@ -207,8 +215,10 @@ final class ReplicaFetcher: Sendable {
 }
 
 extension ReplicaFetcher.State {
+    fileprivate var awaitsDisk: Bool { unstored.keys.contains { !session.withheld.contains($0) } }
+
     fileprivate var mayFetch: Bool {
-        !isStopped && request == nil && !isReading && unstored.isEmpty && !session.isEmpty
+        !isStopped && request == nil && !isReading && !awaitsDisk && !session.isEmpty
             && pausedUntil == nil
     }
 }
@@ -229,7 +239,7 @@ extension ReplicaFetcher: ReplicaObserver {
             guard state.unstored[key] == end else { return false }
             state.unstored[key] = nil
             if state.paused[key] == nil { state.session.set(position, for: key) }
-            return state.unstored.isEmpty
+            return !state.awaitsDisk
         }
         if isLast { proceed() }
     }

@@ -4,7 +4,7 @@ package import KafkaProtocol
 
 /// BrokerHeartbeat (key 63): a broker says that it lives, and learns how it takes part (KIP-631).
 ///
-/// - v1: data directories that have failed (KIP-858)
+/// - v1: data directories that have failed (KIP-858); in tags of Strom's own, those that are full, hang or are slow
 package enum BrokerHeartbeat: Api {
     package static let key = ApiKey.brokerHeartbeat
     package static let versions: ClosedRange<Int16> = 0...1
@@ -16,7 +16,7 @@ package enum BrokerHeartbeat: Api {
             broker: request.brokerId, epoch: request.brokerEpoch,
             metadataOffset: Offset(rawValue: request.currentMetadataOffset),
             wantsFence: request.wantFence, wantsShutdown: request.wantShutDown,
-            offlineDirectories: request.offlineLogDirs)
+            offlineDirectories: request.offlineLogDirs, disks: DiskReport(request))
         context.connection.heartbeats = (request.brokerId, request.brokerEpoch)
         do throws(ClusterError) {
             let decision = try context.broker.controller.answer(
@@ -26,6 +26,7 @@ package enum BrokerHeartbeat: Api {
             response.isCaughtUp = decision.value.isCaughtUp
             response.isFenced = decision.value.isFenced
             response.shouldShutDown = decision.value.mayEnd
+            if heartbeat.disks != .sound { response.metadataOffset = decision.offset.rawValue }
             return AwaitedImage.outcome(
                 response, at: decision.offset, late: refusal(.requestTimedOut), in: context)
         } catch {

@@ -1,0 +1,158 @@
+import Bytes
+import Configuration
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// Knows which data directories and logs of this node cannot store records, and tells the operator.
+///
+/// Only ``probe(at:)`` calls a disk, and only ``survey(_:of:at:)`` takes the locks of replicas. So heartbeats get
+/// their report whatever hangs.
+final class DiskWatch: Sendable {
+    private let directories: [HostedDirectory]
+    private let notices: Notices
+    private let state: Lock<[Watched]>
+    private let failedReplicas = Lock<Set<PartitionKey>>([])
+    private let metadataRefusal = Lock<Instant?>(nil)
+
+    /// What is known of a directory.
+    private struct Watched {
+        var health = DirectoryHealth()
+        /// What has to pass before it counts as having room.
+        var probe: DiskProbe?
+        /// The first of its logs that the disk has refused with an error.
+        var failedLog: TopicPartition?
+        var told: DiskTrouble?
+    }
+
+    /// The directory with the metadata log comes first.
+    init(_ directories: [HostedDirectory], notices: Notices) {
+        self.directories = directories
+        self.notices = notices
+        state = Lock(directories.map { _ in Watched() })
+    }
+
+    // MARK: What is known
+
+    /// The health of a directory.
+    func health(of directory: HostedDirectory) -> DirectoryHealth {
+        let number = directories.firstIndex { $0 === directory } ?? 0
+        return state.withLock { $0[number].health }
+    }
+
+    /// Why the directory with the metadata log cannot store records; nil if it can.
+    var metadataTrouble: DiskTrouble? { state.withLock { $0[0].health.trouble } }
+
+    /// The path of each directory, and its trouble.
+    var troubles: [(path: String, trouble: DiskTrouble?)] {
+        zip(directories, state.withLock { $0 }).map { directory, watched in
+            let hasFailed = !directory.isOnline || watched.failedLog != nil
+            return (directory.path, watched.health.trouble ?? (hasFailed ? .failed : nil))
+        }
+    }
+
+    /// Looks at the pending calls, and returns what the controller is to know.
+    ///
+    /// A broker that cannot learn of changes can serve no partition, in whichever directory: `isCutOff` says so,
+    /// and so does a metadata log that hangs.
+    func report(at now: Instant, isCutOff: Bool) -> DiskReport {
+        let calls = directories.map(\.files.disk.calls)
+        let healths = state.withLock { watched in
+            for number in watched.indices { watched[number].health.observe(calls[number], at: now) }
+            return watched.map(\.health)
+        }
+        var report = DiskReport(failedReplicas: failedReplicas.withLock { $0 })
+        report.isMetadataDoubtful = healths[0].trouble != nil || healths[0].isDoubtful(at: now)
+        for (directory, health) in zip(directories, healths) where directory.takesPartitions {
+            if health.trouble != nil || healths[0].trouble == .hanging || isCutOff {
+                report.troubled.insert(directory.id)
+            } else if health.isDoubtful(at: now) || healths[0].isDoubtful(at: now) {
+                report.doubtful.insert(directory.id)
+            }
+        }
+        return report
+    }
+
+    // MARK: Finding out
+
+    /// Looks for replicas that have found no room, or are out of service.
+    func survey(_ replicas: [Replica], of hosting: ReplicaHosting, at now: Instant) {
+        var failed: Set<PartitionKey> = []
+        var failedLogs = [TopicPartition?](repeating: nil, count: directories.count)
+        for replica in replicas {
+            let (wasRefused, failure) = replica.takeDiskNews()
+            guard wasRefused || failure != nil, failure != .disk(.inProgress) else { continue }
+            let directory = hosting.directory(of: replica)
+            // The controller knows of directories that are missing or offline.
+            guard let number = directories.firstIndex(where: { $0 === directory && $0.isOnline })
+            else { continue }
+            if wasRefused {
+                let largest = replica.configuration.maxMessageBytes
+                noteFull(number, DiskProbe(of: replica.partition, largestBatch: largest), at: now)
+            }
+            guard let failure else { continue }
+            failed.insert(PartitionKey(replica))
+            if case .disk = failure, !failure.isShortage, failedLogs[number] == nil {
+                failedLogs[number] = replica.partition
+            }
+        }
+        failedReplicas.withLock { [failed] in $0 = failed }
+        state.withLock { [failedLogs] watched in
+            for number in watched.indices { watched[number].failedLog = failedLogs[number] }
+        }
+    }
+
+    /// Notes that the metadata log has found no room; once for each time, since only its next record ends that.
+    func noteFullMetadataLog(since: Instant, at now: Instant) {
+        let known = metadataRefusal.withLock { known in
+            defer { known = since }
+            return known
+        }
+        guard known != since else { return }
+        noteFull(0, DiskProbe(of: MetadataLog.partition), at: now)
+    }
+
+    private func noteFull(_ number: Int, _ probe: DiskProbe, at now: Instant) {
+        state.withLock { watched in
+            watched[number].health.note(isFull: true, at: now)
+            if probe.byteCount > watched[number].probe?.byteCount ?? 0 { watched[number].probe = probe }
+        }
+    }
+
+    /// Finds out whether full directories have room again; the caller waits for their disks.
+    func probe(at now: Instant) {
+        for (number, watched) in state.withLock({ $0 }).enumerated() {
+            guard watched.health.trouble == .full,
+                watched.probe?.passes(on: directories[number].files.disk) == true
+            else { continue }
+            state.withLock { watched in
+                watched[number].health.note(isFull: false, at: now)
+                watched[number].probe = nil
+            }
+        }
+    }
+
+    // MARK: The operator
+
+    /// Raises and clears the alerts, and logs what has changed.
+    func tellOperator() {
+        for (number, (_, trouble)) in troubles.enumerated() {
+            let (before, failedLog) = state.withLock { watched in
+                defer { watched[number].told = trouble }
+                return (watched[number].told, watched[number].failedLog)
+            }
+            guard trouble != before else { continue }
+            notices.tell(trouble, after: before, of: directories[number], failedLog: failedLog)
+        }
+    }
+}
+
+extension Replica {
+    /// Whether a write has found no room since the last call, and why the log is out of service.
+    fileprivate func takeDiskNews() -> (wasRefused: Bool, failure: LogError?) {
+        state.withLock { state in
+            defer { state.wasRefused = false }
+            return (state.wasRefused, state.service.failure)
+        }
+    }
+}

@@ -1,0 +1,92 @@
+import Bytes
+package import KafkaMessages
+
+/// What a broker says of its disks in each heartbeat.
+///
+/// It stands in no log, and holds until the next heartbeat. Brokers that do not know it report no trouble.
+package struct DiskReport: Sendable, Equatable {
+    /// The data directories that cannot store records now.
+    var troubled: Set<Uuid> = []
+    /// Those that are slow, or had trouble a moment ago.
+    var doubtful: Set<Uuid> = []
+    /// Replicas in other directories whose logs are out of service.
+    var failedReplicas: Set<PartitionKey> = []
+    /// Whether the directory with the metadata log is troubled or doubtful.
+    var isMetadataDoubtful = false
+
+    /// The report of a broker whose disks work.
+    package static let sound = DiskReport()
+
+    /// Whether the broker has replicas that cannot store records.
+    var hasTrouble: Bool { !troubled.isEmpty || !failedReplicas.isEmpty }
+
+    /// Whether a broker's replica is in a troubled directory.
+    func isTroubled(_ partition: PartitionImage, on broker: BrokerImage) -> Bool {
+        Self.holds(partition, on: broker, in: troubled)
+    }
+
+    /// Whether a broker's replica cannot store records.
+    func cannotStore(_ key: PartitionKey, _ partition: PartitionImage, on broker: BrokerImage) -> Bool {
+        isTroubled(partition, on: broker) || failedReplicas.contains(key)
+    }
+
+    /// Whether a broker's replica can take over from one that cannot store records.
+    func canTakeOver(_ key: PartitionKey, _ partition: PartitionImage, on broker: BrokerImage) -> Bool {
+        !cannotStore(key, partition, on: broker) && !Self.holds(partition, on: broker, in: doubtful)
+    }
+
+    /// The metadata may not say yet in which directory a replica is; then it is in one of all that the broker has.
+    private static func holds(
+        _ partition: PartitionImage, on broker: BrokerImage, in directories: Set<Uuid>
+    ) -> Bool {
+        guard !directories.isEmpty else { return false }
+        return directories.contains(partition.directory(on: broker.id))
+            || broker.directories.allSatisfy(directories.contains)
+    }
+}
+
+extension DiskReport {
+    /// The report in the tags of a heartbeat.
+    package init(_ request: BrokerHeartbeatRequest) {
+        troubled = Set(request.troubledLogDirs)
+        doubtful = Set(request.doubtfulLogDirs)
+        isMetadataDoubtful = request.isMetadataDoubtful
+        for topic in request.failedReplicas {
+            for index in topic.partitions {
+                failedReplicas.insert(PartitionKey(topic: topic.topicId, partition: index))
+            }
+        }
+    }
+
+    /// Puts the report into a heartbeat.
+    func write(to request: inout BrokerHeartbeatRequest) {
+        request.troubledLogDirs = troubled.sorted()
+        request.doubtfulLogDirs = doubtful.sorted()
+        request.isMetadataDoubtful = isMetadataDoubtful
+        for key in failedReplicas.sorted() {
+            if request.failedReplicas.last?.topicId != key.topic {
+                var topic = BrokerHeartbeatRequest.FailedReplicas()
+                topic.topicId = key.topic
+                request.failedReplicas.append(topic)
+            }
+            request.failedReplicas[request.failedReplicas.count - 1].partitions.append(key.partition)
+        }
+    }
+}
+
+/// The last report of each broker that the active controller has heard from.
+struct DiskReports: Sendable {
+    private var reports: [Int32: (epoch: Int64, report: DiskReport)] = [:]
+
+    /// The report of a broker, in whichever life.
+    subscript(broker: Int32) -> DiskReport? { reports[broker]?.report }
+
+    /// The report of a broker's present life.
+    subscript(broker: BrokerImage) -> DiskReport? {
+        reports[broker.id].flatMap { $0.epoch == broker.epoch ? $0.report : nil }
+    }
+
+    mutating func note(_ heartbeat: Heartbeat) {
+        reports[heartbeat.broker] = (heartbeat.epoch, heartbeat.disks)
+    }
+}

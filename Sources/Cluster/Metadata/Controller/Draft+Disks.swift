@@ -1,0 +1,55 @@
+import Bytes
+import KafkaMessages
+
+/// Replicas that cannot store records (``DiskReport``).
+extension Draft {
+    /// Takes such replicas of a broker from the in-sync sets and from the lead, where another member can store
+    /// records.
+    ///
+    /// That member must have said so. Disks that fill or stall together therefore change nothing, and the last
+    /// member of a set stays.
+    ///
+    /// - Returns: whether there was more than fits.
+    mutating func withdrawTroubled(of id: Int32) -> Bool {
+        guard let broker = image.brokers[id], let report = disks[broker] else { return false }
+        let elections = elections(without: id)
+        for topic in topics(troubledBy: report) {
+            let election = elections(topic)
+            for (index, partition) in topic.partitions.enumerated() where partition.isr.contains(id) {
+                let key = PartitionKey(topic: topic.id, partition: Int32(index))
+                guard report.cannotStore(key, partition, on: broker) else { continue }
+                let able = partition.isr.filter { canTakeOver(key, partition, on: $0) }
+                guard !able.isEmpty else { continue }
+                var election = election
+                // A leader with a slow disk goes on, but no such member is elected.
+                election.canLead = { able.contains($0) || $0 == partition.leader && $0 != id }
+                let next = election.result(without: id, in: partition)
+                guard
+                    let record = PartitionChangeRecord(
+                        from: partition, to: next, of: key.partition, topic: topic.id)
+                else { continue }
+                guard room > 0 else { return true }
+                add(.partitionChange(record))
+            }
+        }
+        return false
+    }
+
+    /// Whether a replica would join an in-sync set from a directory that cannot store records.
+    func isTroubled(joining id: Int32, _ partition: PartitionImage) -> Bool {
+        guard !partition.isr.contains(id), let broker = image.brokers[id] else { return false }
+        return disks[broker]?.isTroubled(partition, on: broker) == true
+    }
+
+    private func topics(troubledBy report: DiskReport) -> [TopicImage] {
+        guard report.troubled.isEmpty else { return image.topics.all.sorted { $0.id < $1.id } }
+        return Set(report.failedReplicas.map(\.topic)).sorted().compactMap { image.topics[$0] }
+    }
+
+    private func canTakeOver(_ key: PartitionKey, _ partition: PartitionImage, on id: Int32) -> Bool {
+        guard let broker = image.brokers[id], broker.isUsable,
+            image.hasDirectory(of: partition, on: id)
+        else { return false }
+        return disks[broker]?.canTakeOver(key, partition, on: broker) == true
+    }
+}
