@@ -11,6 +11,7 @@ final class HostedDirectory: Sendable {
     let takesPartitions: Bool
     let files: OpenFiles
     let retired: RetiredDirectories
+    let retirements: Retirements
     let copies: MarkedCopies
     let cutRecords: CutRecords
     /// What its checkpoints said when the broker was started.
@@ -36,6 +37,7 @@ final class HostedDirectory: Sendable {
         self.takesPartitions = takesPartitions
         files = OpenFiles(on: premises.disk, limit: openFiles, smallTail: smallTail)
         retired = RetiredDirectories(on: premises.disk, notices: notices)
+        retirements = Retirements(on: premises.disk, retired)
         copies = MarkedCopies(on: premises.disk, retired)
         cutRecords = CutRecords(on: premises.disk)
         known = Lock(try KnownLogs(isClean: premises.wasStoppedClean, from: premises.disk))
@@ -66,6 +68,7 @@ final class HostedDirectory: Sendable {
 
     /// Removes from the place of a topic's partition what is not its log: a copy, or the log of another topic.
     func clearPlace(for partition: TopicPartition, of topic: Uuid) throws(Errno) {
+        guard retirements.isFree(partition) else { throw .inProgress }
         try copies.discard(partition)
         guard try retired.setAside(partition, unlessOf: topic) else { return }
         known.withLock { $0.forget(partition) }

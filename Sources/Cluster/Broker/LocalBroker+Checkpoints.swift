@@ -63,7 +63,7 @@ extension LocalBroker {
         for replica in used {
             if isStopping { return false }
             replica.checkpoint()
-            publisher.checkpointEnded()
+            hosting.directory(of: replica)?.retirements.proceed()
             truncateFollowers()
             // Who deletes records waits for this, and not for all logs.
             storeStartsIfDue()

@@ -39,7 +39,8 @@ extension LocalBroker {
     fileprivate static func fileChores(_ configuration: BrokerConfiguration) -> [Chore] {
         truncationChores + moveChores + mendingChores + DamagedLogs.chores + trustedTimeChores
             + checkpointChores(configuration)
-            + retentionChores(configuration) + probeChores + removalChores + snapshotChores(configuration)
+            + retentionChores(configuration) + probeChores + removalChores
+            + snapshotChores(configuration)
             + clusterNodesChores + directoryChores + tierChores(configuration)
             + directoryEpochChores
     }

@@ -9,7 +9,7 @@ import Telemetry
 ///
 /// The order is always the same: the records are replayed, this broker's replicas are brought to
 /// what they say, the image takes its place, every loop is mailed it. Who was told that a topic
-/// exists can therefore use it on any connection.
+/// exists can therefore use it on any connection. None of this waits for the disk (``Retirements``).
 final class MetadataPublisher: Sendable {
     private let quorum: RaftQuorum
     private let hosting: ReplicaHosting
@@ -24,8 +24,6 @@ final class MetadataPublisher: Sendable {
         var isHeld: Bool
         var isAtWork = false
         var isAskedAgain = false
-        /// A topic was deleted, and a checkpoint is still writing to its directory.
-        var isWaiting = false
         var failure: ClusterError?
         var inSyncChanges = InSyncChanges()
     }
@@ -116,11 +114,6 @@ final class MetadataPublisher: Sendable {
         publish()
     }
 
-    /// Publishes what had to wait for a checkpoint that has ended now.
-    func checkpointEnded() {
-        if state.withLock({ $0.isWaiting }) { publish() }
-    }
-
     private func isAskedAgain() -> Bool {
         state.withLock { state in
             let again = state.isAskedAgain
@@ -156,9 +149,7 @@ final class MetadataPublisher: Sendable {
             }
         }
         image.controllerID = quorum.leaderID ?? -1
-        guard end > oldStart, endService(of: hosting.departing(with: changes, to: image)) else {
-            return
-        }
+        guard end > oldStart else { return }
         image.end = end
         hosting.follow(changes, to: image)
         var counted = inSyncChanges
@@ -171,20 +162,6 @@ final class MetadataPublisher: Sendable {
         }
         Mailbox.post(.image(image), to: loops)
         changes.log(from: old, to: image, hosting.notices.log)
-    }
-}
-
-extension MetadataPublisher {
-    /// Takes replicas out of service that this broker gives up.
-    ///
-    /// - Returns: false where the image has to wait for a checkpoint. It is noted before the replicas are asked,
-    ///   so that a checkpoint that ends meanwhile publishes it.
-    private func endService(of replicas: [Replica]) -> Bool {
-        guard !replicas.isEmpty else { return true }
-        state.withLock { $0.isWaiting = true }
-        guard replicas.map({ $0.endService() }).allSatisfy(\.self) else { return false }
-        state.withLock { $0.isWaiting = false }
-        return true
     }
 }
 

@@ -1,4 +1,5 @@
 import Bytes
+import Configuration
 import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -18,17 +19,35 @@ extension ReplicaHosting {
         }
         for replica in due {
             guard let directory = directory(of: replica), directory.isOnline else { continue }
-            reopen(replica, in: directory, image, now: now)
-            noteIfInterrupted(replica)
-            notices.tellTrouble(of: replica)
+            reopen(replica, in: directory, of: image.topics[replica.topicID], now: now)
         }
     }
 
+    /// Adds a new replica that takes no records until the log before it has left its place for good.
+    func openLater(
+        _ partition: TopicPartition, of topic: TopicImage, _ configuration: TopicConfiguration,
+        in directory: HostedDirectory
+    ) -> Replica {
+        let replica = Replica(
+            unopened: partition, of: topic.id, configuration: configuration,
+            files: directory.files, syncs: syncs, because: .disk(.inProgress))
+        replicas.add(replica)
+        directory.retirements.whenFree(partition) { [weak self, weak directory] in
+            guard let self, let directory else { return }
+            reopen(replica, in: directory, of: topic, now: fetchers.surroundings.wallTime)
+        }
+        return replica
+    }
+
     private func reopen(
-        _ replica: Replica, in directory: HostedDirectory, _ image: MetadataImage, now: Timestamp
+        _ replica: Replica, in directory: HostedDirectory, of topic: TopicImage?, now: Timestamp
     ) {
+        defer {
+            noteIfInterrupted(replica)
+            notices.tellTrouble(of: replica)
+        }
         let (partition, id) = (replica.partition, replica.topicID)
-        guard let topic = image.topics[id] else { return }
+        guard let topic else { return }
         let end = tierEnd(of: topic, partition.partition.rawValue)
         let first = try? replica.reopen(on: node, tierEnd: end, now: now) { () throws(Errno) in
             try directory.clearPlace(for: partition, of: id)

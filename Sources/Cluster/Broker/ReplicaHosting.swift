@@ -243,13 +243,14 @@ final class ReplicaHosting: Sendable {
 
     /// Lets go of a replica, and moves its directory out of the way.
     private func retire(_ replica: Replica) {
+        replica.endService()
         let directory = directory(of: replica)
         replicas.remove(replica)
         fetchers.forget(PartitionKey(replica))
         undecided.withLock { $0.forget(PartitionKey(replica)) }
         let hadPast = replica.retire()
         directory?.count(-1)
-        directory?.retired.retire(replica.partition, of: replica.topicID, hadPast: hadPast)
+        directory?.retirements.retire(replica, hadPast: hadPast)
         // What the disk refuses is tried again before the name is used.
         for other in directories { try? other.copies.discard(replica.partition) }
     }
@@ -343,6 +344,9 @@ final class ReplicaHosting: Sendable {
             topic: topic.name, partition: PartitionIndex(rawValue: index))
         let directory = ReplicaPlaces(in: self).directory(
             forNew: image, of: topic.id, index, on: node)
+        guard directory.retirements.isFree(partition) else {
+            return openLater(partition, of: topic, configuration, in: directory)
+        }
         do throws(Errno) {
             try directory.clearPlace(for: partition, of: topic.id)
         } catch {

@@ -87,7 +87,8 @@ final class RetiredDirectories: Sendable {
         let id = try PartitionMetadata.load(from: partition.description, on: disk)?.topicID
         guard topic == nil || id != nil && id != topic else { return false }
         if let id, topics.contains(id) {
-            try moveAway(partition, of: id, hadPast: true)
+            if let name = try moveAway(partition, of: id, hadPast: true) { removeLater(name) }
+            try disk.syncDirectory("")
             return true
         }
         // The checkpoints tell of it until they are written anew, and another start may come before that:
@@ -123,11 +124,14 @@ final class RetiredDirectories: Sendable {
     /// Moves the directory of a deleted topic's partition out of the way.
     ///
     /// `hadPast` is whether checkpoints may tell of its log.
-    func retire(_ partition: TopicPartition, of topic: Uuid, hadPast: Bool) {
+    ///
+    /// - Returns: the new name, which is not durable yet (``Retirements``); nil if there is none.
+    func retire(_ partition: TopicPartition, of topic: Uuid, hadPast: Bool) -> String? {
         do throws(Errno) {
-            try moveAway(partition, of: topic, hadPast: hadPast)
+            return try moveAway(partition, of: topic, hadPast: hadPast)
         } catch {
             notices.cannotMove(partition, because: error)
+            return nil
         }
     }
 
@@ -137,16 +141,15 @@ final class RetiredDirectories: Sendable {
     /// the past of a later topic.
     private func moveAway(
         _ partition: TopicPartition, of topic: Uuid, hadPast: Bool
-    ) throws(Errno) {
+    ) throws(Errno) -> String? {
         let name = RetiredName(partition: partition, topicID: topic, kind: .deleted).description
         do throws(Errno) {
             try rename(partition.description, to: name)
         } catch .noSuchFile {
-            guard hadPast else { return }
+            guard hadPast else { return nil }
             try disk.makeDirectory(name)
         }
-        removeLater(name)
-        try disk.syncDirectory("")
+        return name
     }
 
     /// Renames a directory; on a full disk the longer name may take some of the reserve.

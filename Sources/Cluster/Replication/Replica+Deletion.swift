@@ -59,18 +59,16 @@ extension Replica {
     }
 
     /// Takes the replica out of service for ever: its topic was deleted.
-    ///
-    /// - Returns: whether its directory can be moved: not while a checkpoint is writing there, since what it
-    ///   writes after that would end up in the directory of a later topic of this name.
+    @discardableResult
     func endService() -> Bool {
-        let (loops, canMove) = state.withLock { state in
+        let loops = state.withLock { state in
             state.service = .deleted
             state.log?.abandon()
             state.copy?.log.abandon()
-            return (state.takeWatchers(), !state.isBeingWritten)
+            return state.takeWatchers()
         }
         tell(loops)
-        return canMove
+        return true
     }
 
     /// Lets go of the log, after ``endService()``.

@@ -39,7 +39,9 @@ final class SyncTimeout: Sendable {
 
     /// Throws the error of a sync of the path that has failed after its timeout.
     func checkUnreported(_ path: String) throws(Errno) {
-        let error = state.withLock { $0.unreported.isEmpty ? nil : $0.unreported.removeValue(forKey: path) }
+        let error = state.withLock {
+            $0.unreported.isEmpty ? nil : $0.unreported.removeValue(forKey: path)
+        }
         if let error { throw error }
     }
 

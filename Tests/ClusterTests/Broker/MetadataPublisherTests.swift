@@ -24,12 +24,13 @@ import Testing
             while broker.syncs.runRound() {}
             _ = try? broker.controller.createTopics([NewTopic(name: "t")], now: now)
             while broker.syncs.runRound() {}
-            // The old topic is still there, and takes nothing any more.
-            #expect(broker.image.topics["t"]?.id == old.id)
-            #expect(broker.replica(of: old.id, 0)?.status.isOnline == false)
+            // The new topic is published, and takes nothing yet.
+            let id = broker.image.topics["t"]?.id ?? old.id
+            #expect(id != old.id && broker.replica(of: id, 0)?.status.isOnline == false)
         }
         world.disk.interrupt(with: interruption)
         #expect(broker.checkpoint(broker.replicas.inUse))
+        settle()
         let new = try #require(broker.image.topics["t"])
         #expect(new.id != old.id)
         #expect(world.disk.files.keys.allSatisfy { !$0.hasPrefix("t-0/") })

@@ -15,6 +15,9 @@ private final class FakeLog: Syncable {
     }
 
     let state = Monitor(State())
+    let syncedDisk: (any Disk)?
+
+    init(on disk: (any Disk)? = nil) { syncedDisk = disk }
 
     func append(to file: any DiskFile) {
         state.withLock { state in
@@ -45,7 +48,36 @@ private final class FakeLog: Syncable {
     }
 }
 
+/// A log whose sync does not return until it is released.
+private final class HangingLog: Syncable {
+    let state = Monitor((hasBegun: false, isReleased: false))
+
+    func takeSyncWork() -> SyncWork? {
+        state.withLock { $0.hasBegun = true }
+        state.wakeAll()
+        state.wait { $0.isReleased ? () : nil }
+        return nil
+    }
+
+    func synced(_ result: SyncResult) {}
+}
+
 struct SyncQueueTests {
+    @Test func `a disk that hangs holds up no other`() throws {
+        let (first, second) = (SimulatedDisk(seed: 1), SimulatedDisk(seed: 2))
+        let queue = SyncQueue(disk: first, others: [second])
+        try queue.start(threads: 1)
+        let (hanging, log) = (HangingLog(), FakeLog(on: second))
+        queue.add(hanging)
+        hanging.state.wait { $0.hasBegun ? () : nil }
+        log.append(to: try second.open("a", .create))
+        queue.add(log)
+        #expect(log.state.wait(milliseconds: 20_000) { $0.results.first?.end } == 1)
+        hanging.state.withLock { $0.isReleased = true }
+        hanging.state.wakeAll()
+        queue.stop()
+    }
+
     @Test func `no thread syncs a log while somebody changes it`() throws {
         let disk = SimulatedDisk(seed: 1)
         let queue = SyncQueue(disk: disk)

@@ -115,7 +115,9 @@ final class DiskWatch: Sendable {
     private func noteFull(_ number: Int, _ probe: DiskProbe, at now: Instant) {
         state.withLock { watched in
             watched[number].health.note(isFull: true, at: now)
-            if probe.byteCount > watched[number].probe?.byteCount ?? 0 { watched[number].probe = probe }
+            if probe.byteCount > watched[number].probe?.byteCount ?? 0 {
+                watched[number].probe = probe
+            }
         }
     }
 

@@ -52,7 +52,9 @@ extension LocalBroker {
         var withheld: Set<PartitionKey> = []
         for directory in hosting.directories {
             let health = hosting.disks.health(of: directory)
-            guard isCutOff || health.trouble != nil || health.isOnProbation(at: now) else { continue }
+            guard isCutOff || health.trouble != nil || health.isOnProbation(at: now) else {
+                continue
+            }
             let (topics, isStuck) = (image.topics, isCutOff || health.trouble == .hanging)
             for replica in hosting.share(of: directory, in: replicas.all) {
                 let key = PartitionKey(replica)

@@ -12,7 +12,8 @@ extension Notices {
         let fields: KeyValuePairs = ["directory": directory.path]
         if trouble == .hanging {
             log.error(
-                "the disk does not answer; other nodes take over from this one where they can", fields)
+                "the disk does not answer; other nodes take over from this one where they can",
+                fields)
         } else if before == .hanging {
             log.info("the disk answers again", fields)
         }
@@ -20,7 +21,8 @@ extension Notices {
             alerts.clear(.disk, subject: directory.path)
             return
         }
-        let (problem, advice) = Self.words(for: trouble, failedLog: directory.isOnline ? failedLog : nil)
+        let (problem, advice) = Self.words(
+            for: trouble, failedLog: directory.isOnline ? failedLog : nil)
         alerts.raise(
             NodeAlert(
                 .disk, subject: directory.path,

@@ -26,12 +26,16 @@ package struct DiskReport: Sendable, Equatable {
     }
 
     /// Whether a broker's replica cannot store records.
-    func cannotStore(_ key: PartitionKey, _ partition: PartitionImage, on broker: BrokerImage) -> Bool {
+    func cannotStore(_ key: PartitionKey, _ partition: PartitionImage, on broker: BrokerImage)
+        -> Bool
+    {
         isTroubled(partition, on: broker) || failedReplicas.contains(key)
     }
 
     /// Whether a broker's replica can take over from one that cannot store records.
-    func canTakeOver(_ key: PartitionKey, _ partition: PartitionImage, on broker: BrokerImage) -> Bool {
+    func canTakeOver(_ key: PartitionKey, _ partition: PartitionImage, on broker: BrokerImage)
+        -> Bool
+    {
         !cannotStore(key, partition, on: broker) && !Self.holds(partition, on: broker, in: doubtful)
     }
 
@@ -69,7 +73,8 @@ extension DiskReport {
                 topic.topicId = key.topic
                 request.failedReplicas.append(topic)
             }
-            request.failedReplicas[request.failedReplicas.count - 1].partitions.append(key.partition)
+            request.failedReplicas[request.failedReplicas.count - 1].partitions.append(
+                key.partition)
         }
     }
 }

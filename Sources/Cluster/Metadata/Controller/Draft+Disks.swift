@@ -15,7 +15,8 @@ extension Draft {
         let elections = elections(without: id)
         for topic in topics(troubledBy: report) {
             let election = elections(topic)
-            for (index, partition) in topic.partitions.enumerated() where partition.isr.contains(id) {
+            for (index, partition) in topic.partitions.enumerated() where partition.isr.contains(id)
+            {
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))
                 guard report.cannotStore(key, partition, on: broker) else { continue }
                 let able = partition.isr.filter { canTakeOver(key, partition, on: $0) }
@@ -46,7 +47,8 @@ extension Draft {
         return Set(report.failedReplicas.map(\.topic)).sorted().compactMap { image.topics[$0] }
     }
 
-    private func canTakeOver(_ key: PartitionKey, _ partition: PartitionImage, on id: Int32) -> Bool {
+    private func canTakeOver(_ key: PartitionKey, _ partition: PartitionImage, on id: Int32) -> Bool
+    {
         guard let broker = image.brokers[id], broker.isUsable,
             image.hasDirectory(of: partition, on: id)
         else { return false }

@@ -120,7 +120,9 @@ final class ReplicaFetchers: Sendable {
 
     /// Leaves out the partitions whose disks cannot store records, and no others; any thread may call it.
     func withhold(_ keys: Set<PartitionKey>) {
-        let all = state.withLock { $0.fetchers.values.sorted { ($0.leader, $0.number) < ($1.leader, $1.number) } }
+        let all = state.withLock {
+            $0.fetchers.values.sorted { ($0.leader, $0.number) < ($1.leader, $1.number) }
+        }
         for fetcher in all { fetcher.withhold(keys) }
     }
 

@@ -77,14 +77,14 @@ final class MemberWorld {
     /// A heartbeat of a broker that has replayed everything, or all up to `offset`.
     func beat(
         _ id: Int32, offset: Int64? = nil, epoch: Int64? = nil, wantsFence: Bool = false,
-        wantsShutdown: Bool = false, offline: [Uuid] = []
+        wantsShutdown: Bool = false, offline: [Uuid] = [], disks: DiskReport = .sound
     ) throws -> Heartbeat.Answer {
         try controller.answer(
             Heartbeat(
                 broker: id, epoch: epoch ?? epochs[id] ?? -1,
                 metadataOffset: Offset(rawValue: offset ?? Int64(recordCount - 1)),
                 wantsFence: wantsFence, wantsShutdown: wantsShutdown,
-                offlineDirectories: offline),
+                offlineDirectories: offline, disks: disks),
             at: instant, now: now
         ).value
     }

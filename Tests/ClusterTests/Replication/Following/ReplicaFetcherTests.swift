@@ -36,6 +36,19 @@ import Testing
         #expect(try world.values() == [["a", "b"], ["a", "b"]])
     }
 
+    @Test func `a withheld partition is not fetched until it is released`() throws {
+        let world = CopiedPartition()
+        world.elect(1)
+        world.settle()
+        world[2].fetchers.withhold([PartitionKey(world[2].replica)])
+        try world.append("a", to: 1)
+        world.settle()
+        #expect(try world.values() == [["a"], []])
+        world[2].fetchers.withhold([])
+        world.settle()
+        #expect(try world.values() == [["a"], ["a"]])
+    }
+
     @Test func `a record that a member of the in-sync set lacks is not committed`() throws {
         let world = CopiedPartition(copies: 3)
         world.elect(1)

@@ -1,0 +1,153 @@
+"""What a cluster makes of drives that hang, are full or fail while their nodes run."""
+
+import subprocess
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from conformance.lib.broker import connect
+from copies import copied, metrics, state
+from disks import strom
+from lib.cluster import Cluster, Node, until
+from words import NAMES, await_voters, controller, create
+
+ALL = [1, 2, 3]
+
+
+class NodeWithDrive(Node):
+    """A broker whose files go wrong on request, if their paths in its home begin with `prefix`."""
+
+    def __init__(self, library: str, prefix: str, arguments: Sequence[str]):
+        super().__init__(["strom.admin.listener=HTTP://127.0.0.1:0"], arguments)
+        self.library, self.drive = library, f"{self.home}/{prefix}"
+        self.directories = dict.fromkeys([super().data, f"{self.home}/{prefix.split('/')[0]}"])
+
+    def command(self) -> list[str]:
+        words = [",".join(self.directories) if word == self.data else word for word in super().command()]
+        return ["env", f"LD_PRELOAD={self.library}", f"BAD_DRIVE={self.drive}", f"BAD_DRIVE_STATE={self.home}", *words]
+
+    def begin(self, trouble: str) -> None:
+        """Has the drive be `hanging`, `failing` or `full`."""
+        Path(self.home, trouble).touch()
+
+    def overcome(self, trouble: str) -> None:
+        Path(self.home, trouble).unlink()
+
+    def reports(self, trouble: str) -> bool:
+        return any(line.startswith("strom_disk_trouble") and line.endswith(f'"{trouble}"}} 1') for line in metrics(self))
+
+
+@contextmanager
+def three_nodes(prefix: str = "data") -> Iterator[list[NodeWithDrive]]:
+    """Three voters with default settings, of which the first is the controller."""
+    with TemporaryDirectory(prefix="strom-drives-") as scratch, Cluster([]) as cluster:
+        library = f"{scratch}/bad-drive.so"
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("bad-drive.c")], check=True)
+        nodes: list[NodeWithDrive] = []
+        for _ in ALL:
+            nodes.append(NodeWithDrive(library, prefix, ["--join", nodes[0].bootstrap] if nodes else []))
+            cluster.nodes.append(nodes[-1].start())
+        await_voters(cluster)
+        yield nodes
+
+
+def topic(leader: Node, brokers: list[int]) -> str:
+    """Creates a topic with one partition and one record."""
+    name = next(NAMES)
+    with connect(to=leader.bootstrap) as connection:
+        copied(connection, brokers, name)
+    until(lambda: write(leader, name) == 0, "the first record")
+    return name
+
+
+def write(leader: Node, name: str, acks: int = -1) -> int:
+    with connect(to=leader.bootstrap) as connection:
+        return int(connection.produce(name, [b"record"], acks=acks)["ErrorCode"])
+
+
+def await_state(node: Node, name: str, leader: int, in_sync: list[int], seconds: float = 30) -> None:
+    begun = time.monotonic()
+    until(lambda: state(node, name) == (leader, in_sync), f"{name} with leader {leader} and {in_sync} in sync", seconds)
+    print(f"  leader {leader} and {in_sync} in sync after {time.monotonic() - begun:.1f} s")
+
+
+def hanging_controller(_: int) -> None:
+    """A controller whose drive hangs gives up the quorum and what others can take, and returns by itself."""
+    with three_nodes() as (first, second, third):
+        shared, own, old = topic(first, ALL), topic(first, [1]), topic(first, ALL)
+        first.begin("hanging")
+        strom("topic", "delete", old, "-b", second.bootstrap)
+        await_state(second, shared, 2, [2, 3], seconds=10)
+        assert controller([second, third]) is not first and state(second, own) == (1, [1])
+        until(lambda: write(second, shared) == 0, "an acknowledged record")
+        with connect(to=third.bootstrap) as connection:
+            assert create(connection, next(NAMES), on=[3]) == 0
+        assert first.reports("hanging")
+        assert f"{first.data} does not answer" in strom("cluster", "status", "-b", second.bootstrap)
+        with connect(to=first.bootstrap) as stale:
+            stale.send("Metadata", 5, {"Topics": None})
+            assert stale.is_closed(), "a broker that cannot learn of other leaders answers clients"
+        first.overcome("hanging")
+        await_state(first, shared, 2, ALL)
+        assert write(first, own) == 0 and not first.reports("hanging")
+
+
+def hanging_together(_: int) -> None:
+    """Nothing changes when all drives hang at the same time."""
+    with three_nodes() as nodes:
+        names = [topic(node, ALL[index:] + ALL[:index]) for index, node in enumerate(nodes)]
+        for node in nodes:
+            node.begin("hanging")
+        for node, name in zip(nodes, names):
+            assert write(node, name, acks=1) == 0
+        until(lambda: all(node.reports("hanging") for node in nodes), "all nodes notice it")
+        for node in nodes:
+            node.overcome("hanging")
+        until(lambda: not any(node.reports("hanging") for node in nodes), "all drives answer")
+        for node, name in zip(nodes, names):
+            assert write(node, name) == 0 and state(nodes[0], name) == (node.node, ALL)
+            assert "strom_isr_shrinks_total 0" in metrics(node)
+        assert controller(nodes) is nodes[0]
+
+
+def hanging_directory(_: int) -> None:
+    """Only the replicas in the directory that hangs leave their in-sync sets."""
+    with three_nodes(prefix="second") as (first, second, _third):
+        names = [topic(first, ALL) for _ in range(4)]
+        stuck = [name for name in names if Path(second.drive, f"{name}-0").exists()]
+        assert len(stuck) == 2, stuck
+        second.begin("hanging")
+        for name in names:
+            assert write(first, name, acks=1) == 0
+        await_state(first, stuck[0], 1, [1, 3], seconds=10)
+        for name in names:
+            assert write(first, name) == 0
+            assert state(second, name) == (1, [1, 3] if name in stuck else ALL)
+
+
+def full_leader(_: int) -> None:
+    """A node with a full drive gives up leading and following, and returns when there is room."""
+    with three_nodes(prefix="data/topic-") as (first, _second, third):
+        led, followed = topic(third, [3, 1, 2]), topic(first, ALL)
+        third.begin("full")
+        assert write(third, led) != 0
+        await_state(first, led, 1, [1, 2], seconds=10)
+        assert write(first, followed) == 0 and state(first, followed) == (1, [1, 2])
+        assert third.reports("full")
+        third.overcome("full")
+        await_state(first, followed, 1, ALL)
+
+
+def failed_sync(_: int) -> None:
+    """A follower whose sync has failed leaves the in-sync set, and copies the log anew when the drive works."""
+    with three_nodes(prefix="data/topic-") as (first, _second, third):
+        name = topic(first, ALL)
+        third.begin("failing")
+        assert write(first, name, acks=1) == 0
+        await_state(first, name, 1, [1, 2], seconds=10)
+        assert write(first, name) == 0 and third.reports("failed")
+        third.overcome("failing")
+        await_state(first, name, 1, ALL)
+        assert third.says("anew from its leader")
