@@ -6,7 +6,7 @@ import LogEngine
 import Syscalls
 import Telemetry
 
-/// Has followers whose logs are damaged copy their partitions anew.
+/// Has followers whose logs are damaged, or have failed on a disk that works again, copy their partitions anew.
 ///
 /// 1. The leader shows with an answer that its own log works.
 /// 2. The broker tells the controller that the replica is lost, so it is neither in sync nor eligible.
@@ -32,6 +32,7 @@ final class DamagedLogs: Sendable {
     private func check(in broker: LocalBroker) {
         let image = broker.image
         guard image.brokers.count > 1 else { return }
+        var mayProbe = true
         var questions: [Int32: [(Replica, LeaderEpoch)]] = [:]
         for replica in broker.replicas.all where replica.failure != nil {
             broker.hosting.fetchers.leaveOut(replica)
@@ -42,6 +43,13 @@ final class DamagedLogs: Sendable {
             else { continue }
             switch stages.withLock({ $0[key] }) {
             case .confirmed(partition.leaderEpoch)?:
+                if case .disk? = replica.failure {
+                    // The new copy would fail too. One refused probe is enough for a round.
+                    mayProbe =
+                        mayProbe
+                        && replica.syncedDisk.map(DiskProbe(of: replica.partition).passes) == true
+                    guard mayProbe else { continue }
+                }
                 stages.withLock { $0[key] = .givenUp(replica) }
                 broker.hosting.assignments.withLock { $0.note(.lostDirectory, of: key) }
             case nil, .confirmed?:
@@ -114,8 +122,14 @@ final class DamagedLogs: Sendable {
 
 extension Replica {
     /// Whether its log is out of service in a way that no restart mends.
+    ///
+    /// After a failed sync Linux calls the lost pages clean, so a restart would read what is on no disk (ST3).
     var needsNewCopy: Bool {
-        if case .damaged? = failure { true } else { false }
+        switch failure {
+        case .damaged?: true
+        case .disk?: !isInterrupted
+        default: false
+        }
     }
 }
 

@@ -112,7 +112,7 @@ final class ReplicaHosting: Sendable {
 
     /// The replicas that this broker gives up with a new image: those of deleted topics, and those that were
     /// moved to other brokers.
-    func departing(with changes: ImageChanges, to image: MetadataImage) -> [Replica] {
+    private func departing(with changes: ImageChanges, to image: MetadataImage) -> [Replica] {
         let moved = changes.topics.compactMap { image.topics[$0] }.flatMap { topic in
             changedPartitions(of: topic).filter { !topic.partitions[$0].replicas.contains(node) }
                 .compactMap { replicas.replica(of: topic.id, Int32($0)) }
@@ -235,8 +235,6 @@ final class ReplicaHosting: Sendable {
             }
             guard damagedLogs.setAside(replica, in: directory, notices.log) else { return false }
         }
-        // No checkpoint writes to a log that is out of service.
-        _ = replica.endService()
         retire(replica)
         return true
     }

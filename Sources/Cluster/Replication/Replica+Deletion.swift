@@ -59,8 +59,7 @@ extension Replica {
     }
 
     /// Takes the replica out of service for ever: its topic was deleted.
-    @discardableResult
-    func endService() -> Bool {
+    func endService() {
         let loops = state.withLock { state in
             state.service = .deleted
             state.log?.abandon()
@@ -68,7 +67,6 @@ extension Replica {
             return state.takeWatchers()
         }
         tell(loops)
-        return true
     }
 
     /// Lets go of the log, after ``endService()``.
