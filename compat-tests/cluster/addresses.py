@@ -57,12 +57,11 @@ def renumbered(_: int) -> None:
         cluster.start()
         until(lambda: copied(first, name, {1, 2, 3}), "all in sync")
 
-        def recorded() -> set[int]:
-            asked = {"Topics": [{"TopicName": "__cluster_metadata", "Partitions": [{"PartitionIndex": 0}]}]}
-            with connect(to=first.bootstrap) as connection:
-                return {each["Listeners"][0]["Port"] for each in connection.call("DescribeQuorum", 2, asked)["Nodes"]}
+        def knows_only_new_addresses(node: Node) -> bool:
+            with open(f"{node.data}/cluster-nodes", encoding="ascii") as nodes:
+                return set(nodes.read().split()) == {other.bootstrap for other in cluster.others(node.node)}
 
-        until(lambda: recorded() == {node.port for node in cluster.nodes}, "the new ports in the metadata log")
+        until(lambda: all(map(knows_only_new_addresses, cluster.nodes)), "the new ports in the metadata log")
         await_voters(cluster)
         power_cut(cluster)
         ports = [node.port for node in cluster.nodes]

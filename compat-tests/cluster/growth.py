@@ -6,6 +6,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from lib.cluster import Cluster, Node, until
 from lib.strom import binary
 from placement import OFFSETS, copied, strom
+from roles import voters_are
 from words import NAMES
 
 TRANSACTIONS, FEATURE = "__transaction_state", "strom.cluster.version"
@@ -43,6 +44,16 @@ def visited(_: int) -> None:
                 second.start()
                 cluster.join(SETTINGS)
                 until(lambda: copied(first, TRANSACTIONS, {1, 2, 3}), "three replicas")  # noqa: B023
+
+
+def succeeded(_: int) -> None:
+    """A voter is removed right after its stop, and a node that runs takes its place."""
+    with Cluster.joined(4) as cluster:
+        second = cluster.node(2)
+        until(lambda: voters_are(second, [1, 2, 3]), "three voters")
+        cluster.node(1).end()
+        strom(second, "cluster", "remove-voter", "1")
+        until(lambda: voters_are(second, [2, 3, 4]), "three voters again", 10)
 
 
 def held_back(_: int) -> None:

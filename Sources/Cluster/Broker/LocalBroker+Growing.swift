@@ -59,14 +59,26 @@ extension LocalBroker {
             }
             return (NodeID(rawValue: controller.id), endpoints)
         }
+        let followers = runningFollowers
         let next = quorum.state.withLock { state in
             QuorumGrowth.next(
-                of: state.node.memberships.latest, followers: state.node.liveFollowers,
+                of: state.node.memberships.latest, followers: followers,
                 controllers: Dictionary(uniqueKeysWithValues: controllers))
         }
         guard let next, configuration(in: image).quorum.growsAlone else { return }
-        // A change that is refused, because another one is under way, is tried again.
-        quorum.receive(next) { _ in }
+        // A change that is refused, because another one is under way, is tried again in the next round.
+        quorum.receive(next) { [weak self] reply in
+            // The next one follows at once, because two voters need both.
+            guard reply.content == .done else { return }
+            self?.member.later { [weak self] in self?.growQuorum() }
+        }
+    }
+
+    /// The nodes that fetch from this one, without brokers that have stopped since their last fetch.
+    var runningFollowers: [ReplicaKey] {
+        let brokers = image.brokers
+        return quorum.state.withLock { $0.node.liveFollowers }
+            .filter { brokers[$0.id.rawValue]?.isUsable != false }
     }
 
     /// The voters, and the observers that fetch from this node.

@@ -62,10 +62,13 @@ extension Premises {
     ) -> NodeLocator {
         let endpoints = configuration.roles.isController ? voter(configuration).endpoints : []
         let own = identity.onListener(endpoints).first
+        // Without the file there are only fewer addresses to ask.
+        let known = (try? ClusterNodes.load(from: disk).addresses) ?? []
         return NodeLocator(
             peers: peers, identity: identity,
             own: own.map { PeerAddress(host: $0.host, port: $0.port) },
-            servers: configuration.bootstrapAddresses,
+            servers: configuration.bootstrapAddresses
+                + known.map { PeerAddress(host: $0.host, port: $0.port) },
             timeoutMs: configuration.quorum.requestTimeoutMs, clock: clock, log: log)
     }
 

@@ -72,9 +72,8 @@ extension LocalBroker {
         _ done: @escaping Done<RemoveRaftVoterResponse>
     ) {
         // A voter that runs would come back by itself. One that is lost may be replaced.
-        let isRunning = quorum.state.withLock { state in
-            voter == state.node.local.key || state.node.liveFollowers.contains(voter)
-        }
+        let isRunning =
+            voter == quorum.state.withLock { $0.node.local.key } || runningFollowers.contains(voter)
         let isShrinking =
             isRunning && configuration.quorum.voters.isEmpty
             && quorum.view.voterCount <= QuorumGrowth.size

@@ -89,8 +89,8 @@ extension Draft {
         }
         guard update.feature != SupportedFeature.clusterVersion else {
             return
-                "The metadata log has records of this level, which an older version of Strom "
-                + "could not read after a downgrade either."
+                "The metadata has facts of this level that an older version of Strom could not "
+                + "read, and a downgrade would not remove them."
         }
         guard update.feature == SupportedFeature.metadataVersion else { return nil }
         return direction == .safeDowngrade

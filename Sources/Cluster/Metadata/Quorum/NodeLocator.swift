@@ -7,9 +7,9 @@ import Telemetry
 /// Finds voters that are not at their recorded addresses.
 ///
 /// Only a leader can record a new address, and there is none until a majority has found each other. So a node that
-/// misses a voter sends LocateNodes to every address that it knows: those of `--join`, of the bootstrap servers and
-/// of all voters. The request says where the sender is. The response says where the receiver is, and the nodes that
-/// have called it. Apache Kafka and older versions of Strom do not offer the API, and are not asked.
+/// misses a voter sends LocateNodes to every address that it knows: those of `--join`, of the bootstrap servers, of
+/// all voters and of ``ClusterNodes``. The request says where the sender is. The response says where the receiver is,
+/// and the nodes that have called it. Apache Kafka and older versions of Strom do not offer the API.
 final class NodeLocator: Sendable {
     private struct State {
         var routes: QuorumRoutes

@@ -1,5 +1,6 @@
 internal import Cluster
 internal import KafkaGateway
+internal import KafkaMessages
 internal import KafkaProtocol
 internal import Syscalls
 
@@ -18,6 +19,8 @@ final class SimulatedConnection: @unchecked Sendable {
     let address: PeerAddress
     let origin: ConnectionEnd
     private(set) var isOpen = true
+    /// What a node checks with the first exchange of a real connection; nil if any node may answer.
+    var check: PeerCheck?
     /// Whether a request may still take effect after the connection was closed.
     private let deliversLate: Bool
     private let stage: ClusterStage
@@ -135,6 +138,11 @@ final class SimulatedConnection: @unchecked Sendable {
         _ request: EncodedRequest<Answer>, at process: SimulatedProcess?,
         _ witness: Witness<Answer>, _ take: @escaping @Sendable (Answer) -> Void
     ) {
+        if served == nil, let process, let check {
+            var response = ApiVersionsResponse()
+            response.nodeId = process.broker.nodeID
+            if case .wrong(let failure) = check.verdict(on: response) { return reset(failure) }
+        }
         guard let process, let connection = accepted(by: process) else {
             return reset(served == nil ? .refused : .disconnected)
         }

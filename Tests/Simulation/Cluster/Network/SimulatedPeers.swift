@@ -40,8 +40,9 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
         let slot = lines[line] ?? ConnectionSlot(of: origin, on: stage)
         lines[line] = slot
         if line.purpose.isExclusive, slot.current?.isAwaitingReply == true { slot.current?.close() }
-        slot.connection(to: address).send(
-            EncodedRequest(request) { $0 }, timeoutMs: timeoutMs, completion)
+        let connection = slot.connection(to: address)
+        connection.check = PeerCheck(of: line.end, clusterID: "")
+        connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs, completion)
     }
 
     func wake(at time: Instant?) {
