@@ -27,6 +27,7 @@ package struct DataDirectories {
         } catch {
             throw error.failure
         }
+        try OnlyVoterCheck.refuseCopy(first, startup)
         let path = first.path
         let names = configuration.dataDirectories
         firstHoldsPartitions = names.contains { FileSystem.absolutePath($0) == path }

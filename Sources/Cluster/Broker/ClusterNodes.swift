@@ -1,32 +1,50 @@
 import Bytes
-import Configuration
-import LogEngine
+package import Configuration
+package import LogEngine
 import Raft
 import Syscalls
 
 /// The file `cluster-nodes`: the addresses of the other nodes that can vote, one in each line.
 ///
 /// It is not in the directory of the metadata log. If that is lost, the node still knows that it was not
-/// alone, and where to ask. The only voter of a cluster says so in the first line.
-struct ClusterNodes: Equatable {
+/// alone, and where to ask. The only voter of a cluster says so in the first line, and where it
+/// runs in the second.
+package struct ClusterNodes: Equatable {
     var addresses: [QuorumConfiguration.Address] = []
     /// Whether the others only follow this node, and so cannot give it the metadata back.
     var isOnlyVoter = false
+    /// Where the only voter runs.
+    var own: QuorumConfiguration.Address?
 
     private static let fileName = "cluster-nodes"
     private static let onlyVoter = "# only voter"
+    /// Host and port follow as two words, so that older builds do not take them for another node.
+    private static let place = "# at "
+
+    /// Where the node of a data directory ran last, if it was the only voter among several nodes.
+    package static func addressOfOnlyVoter(on disk: any Disk) -> QuorumConfiguration.Address? {
+        (try? load(from: disk))?.own
+    }
 
     /// Reads the file; there are no addresses if it does not exist.
     static func load(from disk: any Disk) throws(Errno) -> ClusterNodes {
         let bytes = try CheckpointFile.read(fileName, on: disk) ?? []
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
-        return ClusterNodes(
+        let words = lines.first { $0.hasPrefix(place) }?.dropFirst(place.count).split(
+            separator: " ")
+        var nodes = ClusterNodes(
             addresses: lines.compactMap { QuorumConfiguration.Address($0) },
             isOnlyVoter: lines.first == onlyVoter)
+        if let words, words.count == 2, let port = UInt16(words[1]) {
+            nodes.own = QuorumConfiguration.Address(host: String(words[0]), port: port)
+        }
+        return nodes
     }
 
     func store(on disk: any Disk) throws(Errno) {
-        let lines = (isOnlyVoter ? [Self.onlyVoter] : []) + addresses.map(\.description)
+        var lines = isOnlyVoter ? [Self.onlyVoter] : []
+        if let own { lines.append("\(Self.place)\(own.host) \(own.port)") }
+        lines += addresses.map(\.description)
         let text = lines.map { "\($0)\n" }.joined()
         try CheckpointFile.replace(Self.fileName, with: Array(text.utf8), on: disk)
     }
@@ -42,7 +60,11 @@ extension LocalBroker {
     func storeClusterNodes() {
         guard isClustered else { return }
         quorum.admission.history.storeBirth()
-        let nodes = ClusterNodes(addresses: otherControllers, isOnlyVoter: !quorum.hasOtherVoters)
+        var nodes = ClusterNodes(addresses: otherControllers, isOnlyVoter: !quorum.hasOtherVoters)
+        if nodes.isOnlyVoter {
+            let own = member.identity.onListener(quorum.state.withLock { $0.node.local.endpoints })
+            nodes.own = own.first.map { QuorumConfiguration.Address(host: $0.host, port: $0.port) }
+        }
         let stored = storedNodes.withLock { $0 }
         // An observer that has lost its leader may know of nobody.
         guard stored != nodes, !nodes.addresses.isEmpty || nodes.isOnlyVoter else { return }

@@ -5,7 +5,7 @@ import Syscalls
 /// The records that followers have removed from their logs, kept for a day while the disk has room.
 ///
 /// Each truncation has a folder `<topic>-<partition>.cut-<milliseconds>-stray` with segments that `strom log dump`
-/// reads. Apache Kafka and older builds pass over a folder of that name. One thread at a time uses this.
+/// reads. Apache Kafka and older builds pass over a folder of that name.
 final class CutRecords: Sendable {
     private let disk: any Disk
     /// The oldest first; nil until the data directory was listed.
@@ -38,7 +38,7 @@ final class CutRecords: Sendable {
             "\(RetiredName.stem(of: partition))\(Self.mark)\(time)\(RetiredName.Kind.stray.rawValue)"
         let isKept = (try? copy(log, from: start, to: name, unless: isStopping)) == true
         if isKept || (try? disk.removeTree(name)) == nil {
-            folders.withLock { $0 = known + [Folder(name: name, time: time)] }
+            folders.withLock { $0?.append(Folder(name: name, time: time)) }
         }
         return isKept ? name : nil
     }
@@ -47,14 +47,12 @@ final class CutRecords: Sendable {
     ///
     /// They `areNeeded` for longer while replicas of this broker have not caught up.
     func expire(now: Timestamp, areNeeded: @autoclosure () -> Bool = false) {
-        guard var kept = list(), !kept.isEmpty else { return }
-        while let oldest = kept.first,
+        while let oldest = list()?.first,
             oldest.time <= now.rawValue - Self.keptMs && !areNeeded() || !hasRoom(for: 0),
             (try? disk.removeTree(oldest.name)) != nil
         {
-            kept.removeFirst()
+            folders.withLock { $0?.removeAll { $0.name == oldest.name } }
         }
-        folders.withLock { [kept] in $0 = kept }
     }
 
     /// - Returns: false if it was broken off.

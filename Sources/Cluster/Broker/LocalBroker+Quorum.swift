@@ -180,6 +180,22 @@ extension LocalBroker: QuorumObserver {
             ["reason": reason])
     }
 
+    /// Keeps a copy: after a power loss this node does not know of its last commits.
+    func quorumCuts(from offset: Offset) {
+        guard let view = quorum.log.view else { return }
+        let directory = hosting.directories[0]
+        let now = max(quorum.wallTime, hosting.fetchers.surroundings.wallTime)
+        let folder = directory.cutRecords.keep(
+            view, from: offset, of: MetadataLog.partition, now: now,
+            unless: { isStopping })
+        notices.log.info(
+            "this node removes metadata that the leader of the quorum does not have",
+            [
+                "from": "\(offset)", "to": "\(view.endOffset)",
+                "copy": folder.map { "\(directory.path)/\($0)" } ?? "none",
+            ])
+    }
+
     func quorumConflicts(at position: String) {
         quorum.admission.refusals.noteConflict(at: position)
     }

@@ -156,6 +156,9 @@ final class MetadataLog: Sendable {
 
     // MARK: Reading
 
+    /// All records as they are now; nil if the log is out of service.
+    var view: LogView? { replica.state.withLock { $0.log?.view() } }
+
     /// Returns committed batches from `start` on; nil if there are none.
     func committed(from start: Offset) throws(ClusterError) -> FileSlice? {
         try batches(from: start, ReadRequest())

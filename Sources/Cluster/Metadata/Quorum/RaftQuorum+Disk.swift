@@ -76,6 +76,7 @@ extension RaftQuorum {
         case .write(let batch): write(batch)
         case .append(let batches): append(batches, payload)
         case .truncate(let offset):
+            state.withLock { $0.observer }?.quorumCuts(from: Offset(offset))
             finish(.truncated) { now throws(LogError) in
                 try log.truncate(to: Offset(offset), now: now)
             }

@@ -185,6 +185,9 @@ protocol QuorumObserver: AnyObject, Sendable {
     /// This node hands over the leadership, because its log cannot be written.
     func quorumMakesWay(because reason: String)
 
+    /// The records from `offset` on are about to be removed; this call comes from the thread that changes the log.
+    func quorumCuts(from offset: Offset)
+
     /// The leader lacks records that this node knows to be committed, from the position on.
     ///
     /// This node takes no part in the quorum until it is restarted.
