@@ -132,8 +132,7 @@ final class ClusterMember: Sendable {
     /// Looks at the disks, and has the controller told at once of a change.
     ///
     /// Trouble is told twice a second: the controller may wait to hear that another broker can take over.
-    func reportDisks() {
-        let now = clock()
+    func reportDisks(at now: Instant) {
         let report = diskReport(at: now)
         guard let told = state.withLock({ $0.toldDisks }),
             report != told.report || report.hasTrouble && now.milliseconds(since: told.at) >= 500

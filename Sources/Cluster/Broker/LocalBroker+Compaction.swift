@@ -107,32 +107,29 @@ extension LocalBroker {
         return isMine ? replica : nil
     }
 
-    /// Writes down how far the logs are compacted, where that has changed, or `always`.
+    /// Writes down how far the logs are compacted, where that has changed.
     ///
     /// Until then a restart compacts again what was compacted, which does no harm.
-    ///
-    /// - Returns: whether the disk took it.
-    @discardableResult
-    func storeCleanedOffsets(always: Bool = false) -> Bool {
+    func storeCleanedOffsets() {
         let hasNews = cleaning.withLock { cleaning in
             defer { cleaning.hasNews = false }
             return cleaning.hasNews
         }
-        guard hasNews || always else { return true }
-        let used = replicas.inUse
-        do throws(Errno) {
-            for directory in hosting.directories where directory.isOnline {
-                var checkpoint = OffsetCheckpoint()
-                for replica in hosting.share(of: directory, in: used) {
-                    guard let offset = replica.cleanedTo else { continue }
-                    checkpoint.offsets[replica.partition] = offset
-                }
-                try checkpoint.store(.cleaner, on: directory.files.disk)
-            }
-            return true
-        } catch {
-            cleaning.withLock { $0.hasNews = true }
-            return false
+        guard hasNews else { return }
+        for directory in hosting.directories where directory.isOnline {
+            if !storeCleanedOffsets(in: directory) { cleaning.withLock { $0.hasNews = true } }
         }
+    }
+
+    /// The same for one directory, in any case.
+    ///
+    /// - Returns: whether the disk took it.
+    func storeCleanedOffsets(in directory: HostedDirectory) -> Bool {
+        var checkpoint = OffsetCheckpoint()
+        for replica in hosting.share(of: directory, in: replicas.inUse) {
+            guard let offset = replica.cleanedTo else { continue }
+            checkpoint.offsets[replica.partition] = offset
+        }
+        return (try? checkpoint.store(.cleaner, on: directory.files.disk)) != nil
     }
 }

@@ -38,7 +38,7 @@ extension LocalBroker {
                     directory.retired.removeDeleted(unless: { broker.isStopping }) {
                         let used = broker.hosting.share(of: directory, in: broker.replicas.inUse)
                         return broker.storeCheckpoints(of: used, in: directory)
-                            && broker.storeCleanedOffsets(always: true)
+                            && broker.storeCleanedOffsets(in: directory)
                     }
                 }
                 broker.storeCleanedOffsets()

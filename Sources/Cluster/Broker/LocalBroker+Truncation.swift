@@ -27,11 +27,13 @@ extension LocalBroker {
         where each.replica.prepareTruncation(at: each.divergence, from: each.position) {
             cleaning.withLock { $0.hasNews = true }
         }
-        let hasCleanedOffsets = storeCleanedOffsets()
+        let owesCleanedOffsets = cleaning.withLock { $0.hasNews }
         // Without the checkpoints the next start could take what is removed for damage.
         let used = replicas.inUse
         let stored = hosting.directories.filter { directory in
-            directory.isOnline && hasCleanedOffsets
+            // The thread that syncs a log on a disk that hangs would never let go of it.
+            directory.isOnline && hosting.disks.health(of: directory).trouble != .hanging
+                && (!owesCleanedOffsets || storeCleanedOffsets(in: directory))
                 && storeCheckpoints(of: hosting.share(of: directory, in: used), in: directory)
         }
         for each in truncations {

@@ -73,7 +73,8 @@ import Testing
         _ = try world.broker.deleteRecords(of: replica, before: nil)
         replica.state.withLock { $0.cleanedTo = Offset(rawValue: 3) }
         try #require(
-            world.broker.checkpoint([replica]) && world.broker.storeCleanedOffsets(always: true))
+            world.broker.checkpoint([replica])
+                && world.broker.storeCleanedOffsets(in: world.broker.hosting.directories[0]))
         try restart(world, at: 1, in: 5) {}
         world.broker.truncateFollowers()
         try world.crash(.kill)

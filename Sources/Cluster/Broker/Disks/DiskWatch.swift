@@ -137,14 +137,18 @@ final class DiskWatch: Sendable {
     // MARK: The operator
 
     /// Raises and clears the alerts, and logs what has changed.
-    func tellOperator() {
+    func tellOperator(stopsWrites: (DiskTrouble, HostedDirectory) -> Bool) {
         for (number, (_, trouble)) in troubles.enumerated() {
             let (before, failedLog) = state.withLock { watched in
                 defer { watched[number].told = trouble }
                 return (watched[number].told, watched[number].failedLog)
             }
-            guard trouble != before else { continue }
-            notices.tell(trouble, after: before, of: directories[number], failedLog: failedLog)
+            let directory = directories[number]
+            if trouble != before { notices.tell(trouble, after: before, of: directory) }
+            guard let trouble else { continue }
+            notices.alert(
+                trouble, of: directory, failedLog: failedLog,
+                stopsWrites: stopsWrites(trouble, directory))
         }
     }
 }

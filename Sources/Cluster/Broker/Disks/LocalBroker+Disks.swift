@@ -39,9 +39,19 @@ extension LocalBroker {
     }
 
     private func followDisks(now: Instant) {
-        member.reportDisks()
-        hosting.disks.tellOperator()
+        member.reportDisks(at: now)
+        hosting.disks.tellOperator(stopsWrites: stopsWrites)
         hosting.fetchers.withhold(withheldReplicas(now: now))
+    }
+
+    /// Whether the trouble of a directory concerns the last member of an in-sync set.
+    private func stopsWrites(_ trouble: DiskTrouble, in directory: HostedDirectory) -> Bool {
+        let topics = image.topics
+        return hosting.share(of: directory, in: replicas.all).contains { replica in
+            let key = PartitionKey(replica)
+            return topics[key.topic]?.partition(key.partition)?.isr == [nodeID]
+                && (trouble != .failed || replica.failure != nil)
+        }
     }
 
     /// The replicas that do not fetch: they would load their leaders, or join in-sync sets that they hold up.

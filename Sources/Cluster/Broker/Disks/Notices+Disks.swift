@@ -6,8 +6,7 @@ extension Notices {
     ///
     /// Logs that find no room or fail have their own lines in the log.
     func tell(
-        _ trouble: DiskTrouble?, after before: DiskTrouble?, of directory: HostedDirectory,
-        failedLog: TopicPartition?
+        _ trouble: DiskTrouble?, after before: DiskTrouble?, of directory: HostedDirectory
     ) {
         let fields: KeyValuePairs = ["directory": directory.path]
         if trouble == .hanging {
@@ -17,16 +16,21 @@ extension Notices {
         } else if before == .hanging {
             log.info("the disk answers again", fields)
         }
-        guard let trouble else {
-            alerts.clear(.disk, subject: directory.path)
-            return
-        }
+        if trouble == nil { alerts.clear(.disk, subject: directory.path) }
+    }
+
+    /// Raises the alert of a data directory, or brings it up to date.
+    func alert(
+        _ trouble: DiskTrouble, of directory: HostedDirectory, failedLog: TopicPartition?,
+        stopsWrites: Bool
+    ) {
         let (problem, advice) = Self.words(
             for: trouble, failedLog: directory.isOnline ? failedLog : nil)
         alerts.raise(
             NodeAlert(
                 .disk, subject: directory.path,
-                problem: "the data directory \(directory.path) \(problem)", advice: advice))
+                problem: "the data directory \(directory.path) \(problem)", advice: advice,
+                stopsWrites: stopsWrites))
     }
 
     private static func words(

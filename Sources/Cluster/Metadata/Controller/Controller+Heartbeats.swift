@@ -136,9 +136,10 @@ extension Draft {
     ) -> (before: BrokerImage, next: BrokerState)? {
         guard let broker = image.brokers[heartbeat.broker], broker.epoch == heartbeat.epoch
         else { return nil }
-        // The controller's own broker has this image.
+        // The controller's own broker has this image. One whose disk is stuck cannot get it, and then answers no client.
         let others = image.brokers.values.filter { other in
             other.isUsable && other.id != broker.id && other.id != configuration.nodeID
+                && !(disks[other].map { $0.isMetadataDoubtful && !$0.troubled.isEmpty } ?? false)
         }
         let next = heartbeat.nextState(
             of: broker, beside: others.map(\.id), sessions: sessions,

@@ -212,7 +212,7 @@ extension Draft {
                     + "factor of \(factor) cannot be reached because only "
                     + "\(brokers.count) broker(s) are registered.")
         }
-        var placement = StripedPlacement(over: brokers, using: &random)
+        var placement = StripedPlacement(over: brokers, troubled: troubledBrokers, using: &random)
         return (0..<partitions).map { _ in placement.next(factor: factor, using: &random) }
     }
 

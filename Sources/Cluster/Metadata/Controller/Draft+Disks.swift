@@ -42,6 +42,17 @@ extension Draft {
         return disks[broker]?.isTroubled(partition, on: broker) == true
     }
 
+    /// The brokers none of whose directories can store records.
+    var troubledBrokers: Set<Int32> {
+        let troubled = image.brokers.values.filter { broker in
+            guard let directories = disks[broker]?.troubled, !directories.isEmpty else {
+                return false
+            }
+            return directories.isSuperset(of: broker.directories)
+        }
+        return Set(troubled.map(\.id))
+    }
+
     private func topics(troubledBy report: DiskReport) -> [TopicImage] {
         guard report.troubled.isEmpty else { return image.topics.all.sorted { $0.id < $1.id } }
         return Set(report.failedReplicas.map(\.topic)).sorted().compactMap { image.topics[$0] }

@@ -20,15 +20,22 @@ struct StripedPlacement {
     private var turn = 0
     private let liveCount: Int
 
+    /// Brokers that are `troubled` count as fenced, unless no other can lead.
+    ///
     /// - Precondition: at least one of the brokers is not fenced.
-    init(over brokers: [BrokerImage], using random: inout some RandomNumberGenerator) {
+    init(
+        over brokers: [BrokerImage], troubled: Set<Int32> = [],
+        using random: inout some RandomNumberGenerator
+    ) {
+        let unfenced = Set(brokers.filter { !$0.isFenced }.map(\.id))
+        let live = unfenced.isSubset(of: troubled) ? unfenced : unfenced.subtracting(troubled)
         let groups = Dictionary(grouping: brokers) { $0.rack }
         racks = groups.values.map { group in
             Rack(
-                live: group.filter { !$0.isFenced }.map(\.id),
-                fenced: group.filter(\.isFenced).map(\.id))
+                live: group.map(\.id).filter(live.contains),
+                fenced: group.map(\.id).filter { !live.contains($0) })
         }
-        liveCount = brokers.count { !$0.isFenced }
+        liveCount = live.count
         precondition(liveCount > 0, "nobody can lead")
         draw(using: &random)
     }

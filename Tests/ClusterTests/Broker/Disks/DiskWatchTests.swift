@@ -33,6 +33,7 @@ import Testing
         world.tick(12)
         #expect(troubles(world) == [nil, .hanging])
         #expect(world.broker.broker.alerts.all(of: .disk).map(\.subject) == ["/second"])
+        #expect(world.broker.broker.alerts.all(of: .disk).first?.stopsWrites == true)
         #expect(
             try [sound, stuck].map { try world.broker.values(in: $0) } == [["a", "b"], ["a"]])
         world.second.resume()

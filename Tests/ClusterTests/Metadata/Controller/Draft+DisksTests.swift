@@ -46,6 +46,14 @@ import Testing
         #expect(world.recordCount == count)
     }
 
+    @Test func `new partitions go to brokers that can store them`() throws {
+        let world = try MemberWorld(brokers: 1...2)
+        _ = try world.beat(2, disks: trouble(2))
+        let topic = NewTopic(name: "t", partitionCount: 4, replicationFactor: 1)
+        _ = try world.controller.createTopics([topic], now: world.now)
+        #expect(world.leaders("t") == [1, 1, 1, 1])
+    }
+
     @Test func `a member with a slow disk is passed over`() throws {
         let world = try MemberWorld(brokers: 1...3)
         try world.create("t", on: [[1, 2, 3]])
