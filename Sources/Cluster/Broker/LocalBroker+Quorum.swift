@@ -133,7 +133,8 @@ extension RaftSettings {
         electionBackoffMaxMs = settings.electionBackoffMaxMs
         fetchTimeoutMs = settings.fetchTimeoutMs
         requestTimeoutMs = settings.requestTimeoutMs
-        retryBackoffMs = settings.retryBackoffMs
+        // A request can fail before it is sent. Without a wait, the next one would follow within the same call.
+        retryBackoffMs = max(settings.retryBackoffMs, 1)
         autoJoin = settings.autoJoin && configuration.roles.isController
         bootstrapServers = settings.bootstrapServers.count
     }
