@@ -39,7 +39,14 @@ let layers: [(target: String, imports: [String])] = [
         "KafkaGateway",
         [
             "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages",
-            "EventLoop", "LogEngine", "Security", "Cluster", "TLS", "OAuth",
+            "EventLoop", "LogEngine", "Security", "Cluster", "OAuth",
+        ]
+    ),
+    (
+        "GatewayNetwork",
+        [
+            "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop",
+            "LogEngine", "Security", "Cluster", "TLS", "KafkaGateway",
         ]
     ),
     (
@@ -47,7 +54,7 @@ let layers: [(target: String, imports: [String])] = [
         [
             "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop", "ObjectStorage",
             "LogEngine",
-            "Cluster", "KafkaGateway", "CHttp",
+            "Cluster", "GatewayNetwork", "CHttp",
         ]
     ),
     (
@@ -55,7 +62,7 @@ let layers: [(target: String, imports: [String])] = [
         [
             "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "TLS", "OAuth",
             "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine",
-            "KafkaClient", "Cluster", "KafkaGateway", "Admin",
+            "KafkaClient", "Cluster", "GatewayNetwork", "KafkaGateway", "Admin",
         ]
     ),
 ]
@@ -87,15 +94,21 @@ func dependencies(_ names: String...) -> [Target.Dependency] {
 /// Targets whose release builds do not check that accesses to a variable do not overlap.
 ///
 /// Debug builds do, and the tests run them. The checks took an eighth of a request's instructions.
-let uncheckedTargets = ["EventLoop", "LogEngine", "Cluster", "KafkaGateway"]
+let uncheckedTargets = ["EventLoop", "LogEngine", "Cluster", "KafkaGateway", "GatewayNetwork"]
 let unchecked = SwiftSetting.unsafeFlags(
     ["-enforce-exclusivity=unchecked"], .when(configuration: .release))
+
+/// Folders of a target that are not its sources.
+///
+/// The gateway's sockets are a target above its APIs.
+let excluded = ["KafkaMessages": ["Schema"], "KafkaGateway": ["Network"]]
 
 let libraries = layers.map { layer in
     Target.target(
         name: layer.target,
         dependencies: layer.imports.map { .target(name: $0) } + (outside[layer.target] ?? []),
-        exclude: layer.target == "KafkaMessages" ? ["Schema"] : [],
+        path: layer.target == "GatewayNetwork" ? "Sources/KafkaGateway/Network" : nil,
+        exclude: excluded[layer.target] ?? [],
         // Optimized in debug builds too: thousands of Raft's seeds are part of every test run, and passwords
         // are hashed thousands of times.
         swiftSettings: strict
@@ -136,7 +149,8 @@ let programs: [Target] = [
     .executableTarget(
         name: "strom",
         dependencies: dependencies(
-            "Admin", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage", "KafkaClient",
+            "Admin", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage",
+            "KafkaClient",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
             "Security", "Telemetry", "Server", "Syscalls", "Bytes")
             + [.product(name: "ArgumentParser", package: "swift-argument-parser")],
@@ -168,7 +182,8 @@ let programs: [Target] = [
     .executableTarget(
         name: "Microbenchmarks",
         dependencies: dependencies(
-            "KafkaGateway", "Cluster", "LogEngine", "KafkaMessages", "KafkaProtocol", "EventLoop",
+            "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "KafkaMessages",
+            "KafkaProtocol", "EventLoop",
             "Configuration", "Security", "Telemetry", "Syscalls", "Bytes", "CAllocations"),
         swiftSettings: strict),
 ]
@@ -235,7 +250,8 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
     (
         "KafkaGatewayTests",
         [
-            "KafkaGateway", "Cluster", "LogEngine", "Simulation", "Configuration", "EventLoop",
+            "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "Simulation", "Configuration",
+            "EventLoop",
             "KafkaClient", "KafkaMessages", "KafkaProtocol", "Security", "TLS", "Telemetry",
             "Syscalls", "Bytes",
         ], []
@@ -243,7 +259,8 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
     (
         "AdminTests",
         [
-            "Admin", "KafkaGateway", "Cluster", "LogEngine", "Simulation", "Configuration",
+            "Admin", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "Simulation",
+            "Configuration",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes",
         ], []
     ),

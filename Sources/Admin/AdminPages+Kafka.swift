@@ -1,5 +1,5 @@
 import Cluster
-import KafkaGateway
+import GatewayNetwork
 import KafkaProtocol
 import LogEngine
 import Telemetry

@@ -1,7 +1,7 @@
 package import Cluster
 import Configuration
+package import GatewayNetwork
 import KafkaProtocol
-package import KafkaGateway
 package import LogEngine
 package import Syscalls
 import Telemetry

@@ -1,5 +1,5 @@
 import EventLoop
-package import KafkaGateway
+package import GatewayNetwork
 package import Syscalls
 
 /// The listener on which a broker tells of itself: a server for each of its sockets.

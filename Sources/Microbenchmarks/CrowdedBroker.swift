@@ -2,6 +2,7 @@ import Bytes
 import Cluster
 import Configuration
 import EventLoop
+import GatewayNetwork
 import KafkaGateway
 import KafkaProtocol
 import LogEngine

@@ -1,5 +1,5 @@
 import Configuration
-import KafkaGateway
+import GatewayNetwork
 import Syscalls
 
 extension Failure {

@@ -3,6 +3,7 @@ import Bytes
 import Cluster
 import Configuration
 import EventLoop
+import GatewayNetwork
 import KafkaGateway
 import LogEngine
 import Simulation

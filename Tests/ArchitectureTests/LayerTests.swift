@@ -13,7 +13,7 @@ import Testing
         let layers = try Repository.layers()
         #expect(layers.last?.target == "Server")
         for (target, allowed) in layers {
-            for file in try Repository.swiftFiles(under: "Sources/\(target)") {
+            for file in try Repository.sources(of: target) {
                 for module in file.imports where !allowed.contains(module) {
                     #expect(mayImport(target, module), "\(file.path) imports \(module)")
                 }
@@ -71,7 +71,7 @@ import Testing
         let required = try requirements()
         var bare: [String] = []
         for (target, _) in try Repository.layers() {
-            for file in try Repository.swiftFiles(under: "Sources/\(target)")
+            for file in try Repository.sources(of: target)
             where !file.path.contains("/Messages/") {
                 for (number, line) in file.lines.enumerated() {
                     guard let found = line.firstMatch(of: declaration),

@@ -41,6 +41,15 @@ enum Repository {
             }
     }
 
+    /// The sources of a layer.
+    ///
+    /// The gateway's folder holds two: the APIs, and the sockets above them.
+    static func sources(of layer: String) throws -> [File] {
+        let network = "Sources/KafkaGateway/Network"
+        guard layer != "GatewayNetwork" else { return try swiftFiles(under: network) }
+        return try swiftFiles(under: "Sources/\(layer)").filter { !$0.path.hasPrefix(network) }
+    }
+
     static func swiftFiles(under folder: String) throws -> [File] {
         let base = root.appending(path: folder)
         let paths = FileManager.default.enumerator(atPath: base.path)?.compactMap { $0 as? String }

@@ -8,6 +8,7 @@ import Syscalls
 import Telemetry
 
 @testable import EventLoop
+@testable import GatewayNetwork
 @testable import KafkaGateway
 
 /// One loop of a gateway that the test turns itself, so that it can look at all that the loop holds.

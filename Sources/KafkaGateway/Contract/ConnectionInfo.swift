@@ -27,8 +27,6 @@ package final class ConnectionInfo {
     package var isForwarded = false
     /// What counts the time of sending, where the last request was of a client whose time is limited.
     package var meter: TimeMeter?
-    /// What was counted of the client whose request came last, where requests are counted.
-    var use: ClientUse?
     /// What another broker copies over this connection.
     var copied: CopiedPartitions?
     /// What the client's ApiVersions said of itself (KIP-511); empty before.

@@ -69,9 +69,14 @@ package final class LoopContext {
         configuration = broker.configuration(in: image)
         hasJoined = broker.isServing
         authorizer = broker.configuration.authorization.map { Authorizer($0, warnings.log) }
-        memory = LoopMemory(broker.memory, loops: Gateway.loops(of: broker.configuration))
+        memory = LoopMemory(broker.memory, loops: Self.loops(of: broker.configuration))
         now = .now()
         wallTime = .now()
+    }
+
+    /// How many loops there are: as many as cores, where nothing else is said.
+    package static func loops(of configuration: BrokerConfiguration) -> Int {
+        configuration.loops > 0 ? configuration.loops : Machine.processors
     }
 
     /// Whether clients can use the broker.

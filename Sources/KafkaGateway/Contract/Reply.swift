@@ -18,12 +18,12 @@ package final class Reply {
     package let throttleMs: Int32
 
     /// Bytes that go over the wire.
-    let byteCount: Int
+    package let byteCount: Int
     /// The error codes in it, and how often each.
-    let errors: [(code: Int16, count: Int)]
+    package let errors: [(code: Int16, count: Int)]
 
     /// Whether the connection ends when the reply is sent.
-    var isLast = false
+    package internal(set) var isLast = false
 
     /// A reply without a byte, for a connection that only ends.
     static var nothing: Reply { Reply(ByteWriter(capacity: 0), slices: [], throttleMs: 0) }

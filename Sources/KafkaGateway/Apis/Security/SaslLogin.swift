@@ -39,10 +39,10 @@ package final class SaslLogin {
     }
 
     /// Whether a login has succeeded, even if the client is logging in again.
-    var hasSession: Bool { session != nil }
+    package var hasSession: Bool { session != nil }
 
     /// Whether the next frame is a token without a header.
-    var takesBareToken: Bool {
+    package var takesBareToken: Bool {
         if case .tokens(_, areBare: true) = phase { true } else { false }
     }
 

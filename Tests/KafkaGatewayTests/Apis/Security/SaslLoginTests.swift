@@ -1,5 +1,6 @@
 import Bytes
 import Configuration
+import GatewayNetwork
 import KafkaMessages
 import KafkaProtocol
 import Security

@@ -1,0 +1,151 @@
+internal import EventLoop
+internal import KafkaGateway
+internal import Syscalls
+internal import Telemetry
+internal import TLS
+
+/// Ending: the broker serves everything that a client sent before it ended, such as a LeaveGroup behind a request
+/// that waits.
+///
+/// A client that only shuts down its sending side still reads its answers. A client that has gone looks the same
+/// until the broker sends something. So polls are answered at once, and other requests wait for a few seconds more.
+extension ClientConnection {
+    /// How long requests wait after their client has ended.
+    static let patienceMs: Int64 = 5000
+
+    /// Notes what the kernel tells of the client's end.
+    func noteEnd(_ readiness: Readiness) {
+        // A literal of both would be built on the heap, for each request.
+        if readiness.contains(.hangup) || readiness.contains(.failure) {
+            cutOff()
+        } else if readiness.contains(.peerClosed) {
+            noteEnd()
+        }
+    }
+
+    /// The client sends no more.
+    private func noteEnd() {
+        if endedAt == nil { endedAt = loop.events.now }
+        endWaits()
+    }
+
+    /// The client has gone: answers are dropped from now on.
+    func cutOff() {
+        guard !isCutOff else { return }
+        isCutOff = true
+        outgoing = Outgoing()
+        loop.memory.enter(-outgoingCharged, in: .replies)
+        outgoingCharged = 0
+        noteEnd()
+    }
+
+    /// Checks whether anything is left to read, if nothing may be read now.
+    ///
+    /// A client that has gone and left nothing behind must not keep its place.
+    func lookForEnd() {
+        guard endedAt != nil, !isClosed, !isReadToEnd, !mayRead,
+            !(session?.holdsMore ?? false), client.socket.isReadToEnd
+        else { return }
+        endReading()
+    }
+
+    /// Everything that the client sent has been read.
+    ///
+    /// A request of which a part is missing stays incomplete.
+    func endReading() {
+        isReadToEnd = true
+        if !isHeld {
+            endLargeFrame()
+            if let buffer = input.take() { loop.pool.give(buffer) }
+            charge(0)
+        }
+        noteEnd()
+    }
+
+    /// Answers the requests that need not wait any longer, since their client has ended.
+    func endWaits() {
+        guard let endedAt, !waits.isEmpty else { return }
+        let end = endedAt.advanced(byMilliseconds: Self.patienceMs)
+        let isOver = isCutOff || loop.events.now >= end
+        answerNow { $0.canEndEarly || isOver && !$0.isAwaitedAtStop }
+        takeReplies()
+        guard !isOver, !waits.isEmpty, patience == nil else { return }
+        patience = loop.events.schedule(at: end) { [weak self] in
+            guard let self, !self.isClosed else { return }
+            self.endWaits()
+            self.proceed()
+        }
+    }
+
+    /// Answers requests that wait with what there is, so that those behind them begin.
+    func answerNow(where isChosen: (any Waiting) -> Bool) {
+        loop.context.endsWaits = true
+        defer { loop.context.endsWaits = false }
+        for wait in waits where isChosen(wait.waiting) {
+            finish(wait.ticket, isTimeUp: false)
+        }
+    }
+
+    /// Begins no further request; answers what waits, but for what is on its way to the disk.
+    ///
+    /// - Parameter isLast: whether that is answered as well, with what there is.
+    func stop(isLast: Bool) {
+        end = end ?? .stop
+        answerNow { isLast || !$0.isAwaitedAtStop }
+        proceed()
+    }
+
+    /// Whether the connection serves no more, and has handed all that it owed to the socket.
+    var isSpent: Bool {
+        (isStopping || isReadToEnd && !isHeld) && waits.isEmpty && replies.isEmpty
+            && outgoing.isEmpty
+    }
+
+    /// Closes a connection that is spent.
+    func closeIfSpent() {
+        guard isSpent, !isClosed, isCutOff || !(session?.mustWaitToEnd ?? false) else { return }
+        if isStopping {
+            session?.end()
+            client.socket.shutdownWriting()
+        }
+        close(because: isReadToEnd ? .client : end ?? .client)
+    }
+
+    /// Ends the connection: what waits is dropped, and nothing of it is told to the client.
+    func close(because reason: ConnectionEnd) {
+        guard let token else { return }
+        self.token = nil
+        if !isCutOff { session?.end() }
+        for wait in waits {
+            forget(wait)
+            wait.waiting.abandon()
+        }
+        waits = []
+        for timer in [muteTimer, patience, handshakeTimer, loginTimer] {
+            if let timer { loop.events.cancel(timer) }
+        }
+        endLargeFrame()
+        loop.memory.enter(-charged, in: .requests)
+        loop.memory.enter(-outgoingCharged, in: .replies)
+        charged = 0
+        outgoingCharged = 0
+        if let buffer = input.take() { loop.pool.give(buffer) }
+        loop.events.remove(token, descriptor: client.socket.descriptor.rawValue)
+        loop.closed(self, token: token, because: reason)
+    }
+}
+
+/// Why a connection ended, as the log says it.
+enum ConnectionEnd: String {
+    case client = "the client closed it"
+    case handshake = "the TLS handshake failed"
+    case request = "a request cannot be answered"
+    case size = "a request is too large"
+    case file = "a log segment was shorter than expected"
+    case disk = "records could not be written to the disk"
+    case idle = "it was idle for too long"
+    case memory = "other connections needed its memory"
+    case place = "a connection from another address replaced it"
+    case login = "the client could not log in"
+    case stop = "the broker is stopping"
+}

@@ -1,0 +1,151 @@
+internal import Configuration
+internal import EventLoop
+internal import KafkaGateway
+internal import Security
+internal import Syscalls
+internal import TLS
+internal import Telemetry
+
+/// Securing: on a listener with TLS a connection begins with a handshake. Afterwards its session encrypts all that is
+/// written, and decrypts all that is read.
+extension ClientConnection {
+    /// How long a handshake may take, if `connections.max.idle.ms` does not say less.
+    private static let handshakeMs: Int64 = 10_000
+
+    /// A fatal alert: the protocol version is wrong (RFC 8446, section 6).
+    private static let alert: [UInt8] = [21, 3, 3, 0, 2, 2, 70]
+
+    /// Waits for the client's first bytes.
+    func beginHandshake(_ tls: TLSContext) {
+        let idle = loop.shared.limits.idleMs
+        let longest = idle > 0 ? min(idle, Self.handshakeMs) : Self.handshakeMs
+        let end = loop.events.now.advanced(byMilliseconds: longest)
+        handshakeTimer = loop.events.schedule(at: end) { [weak self] in
+            self?.failHandshake("it took longer than \(longest) ms")
+        }
+    }
+
+    /// Takes the handshake as far as it goes, and serves the client when it is complete.
+    func shakeHands() {
+        if session == nil, let tls = client.tls {
+            guard hasWholeHello else { return }
+            session = TLSSession(accepting: client.socket, tls)
+            if loop.context.configuration.connections.usesKernelTLS { session?.offerToKernel() }
+        }
+        guard let session else { return failHandshake("OpenSSL has no memory") }
+        do throws(TLSFailure) {
+            switch try session.shakeHands() {
+            case .waitToRead: setInterest([.reading, .peerClosed])
+            case .waitToWrite: setInterest([.writing, .peerClosed])
+            case .complete: endHandshake(session)
+            }
+        } catch {
+            // OpenSSL says nothing to clients without TLS. From this they learn what is wrong.
+            if error.advice == .plain { _ = try? client.socket.send(unsafe Self.alert.span.bytes) }
+            failHandshake(error.sentence)
+        }
+    }
+
+    /// Whether the client's first message is there; before, a client costs nothing but its socket.
+    private var hasWholeHello: Bool {
+        let head = client.socket.peek(5)
+        // What is no handshake is for OpenSSL to refuse.
+        let needed =
+            head.count < 5
+            ? 5 : head[0] == 22 ? min(5 + Int(head[3]) << 8 + Int(head[4]), 16 << 10) : 0
+        guard needed > awaitedHello else {
+            client.socket.setLowWater(1)
+            return true
+        }
+        awaitedHello = needed
+        client.socket.setLowWater(Int32(needed))
+        return false
+    }
+
+    private func endHandshake(_ session: TLSSession) {
+        if let subject = session.peerSubject {
+            let name = DistinguishedName(der: subject)?.description ?? ""
+            guard let principal = client.tls?.principals.name(for: name) else {
+                return failHandshake("no rule of ssl.principal.mapping.rules applies to \(name)")
+            }
+            info.principal = Principal(name: principal)
+        }
+        if let handshakeTimer { loop.events.cancel(handshakeTimer) }
+        handshakeTimer = nil
+        awaitLogin()
+        lastActive = loop.events.now
+        setInterest([.reading, .peerClosed])
+        // The first request may have come together with the end of the handshake.
+        ready(for: .reading)
+    }
+
+    /// Closes the connection of a SASL listener unless its client logs in in time; requests do not prolong that.
+    func awaitLogin() {
+        guard let login = info.login else { return }
+        let longest = loop.context.configuration.connections.loginTimeoutMs
+        let end = loop.events.now.advanced(byMilliseconds: longest)
+        loginTimer = loop.events.schedule(at: end) { [weak self] in
+            self?.loginTimer = nil
+            if !login.hasSession { self?.failLogin(afterMs: longest) }
+        }
+    }
+
+    private func failLogin(afterMs longest: Int64) {
+        loop.context.warnings.warn(
+            about: "late login from \(info.peerAddress.ip)", now: loop.events.now,
+            "a client did not log in within \(longest) ms",
+            ["peer": "\(info.peerAddress)", "listener": info.listener])
+        close(because: .login)
+    }
+
+    private func failHandshake(_ reason: String) {
+        guard !isClosed else { return }
+        loop.tellHandshake(reason, from: info)
+        close(because: .handshake)
+    }
+
+    /// Reads on in the next turn if the session holds bytes: the kernel does not tell of them.
+    func readSoon(_ session: TLSSession) {
+        guard session.holdsMore, mayRead, !isReadingSoon, handshakeTimer == nil else { return }
+        isReadingSoon = true
+        let next = Instant(nanoseconds: loop.events.now.nanoseconds + 1)
+        loop.events.schedule(at: next) { [weak self] in
+            guard let self, !self.isClosed else { return }
+            self.isReadingSoon = false
+            self.receive()
+            self.proceed()
+        }
+    }
+}
+
+extension GatewayLoop {
+    /// Takes other settings of a listener's certificates into force, for connections to come.
+    func takeCertificates(of listener: BoundListener) {
+        do {
+            let tls = try TLSConfiguration(
+                context.configuration.settings(ofListener: listener.name), of: listener.name,
+                listener.security)
+            guard try listener.tls?.configure(tls) ?? false else { return }
+            shared.log.info("read new certificates", ["listener": listener.name])
+        } catch {
+            let reason =
+                (error as? TLSError)?.sentence ?? (error as? SettingError)?.message ?? "\(error)"
+            tellUnusable(reason, for: listener)
+        }
+    }
+
+    private func tellUnusable(_ reason: String, for listener: BoundListener) {
+        shared.log.error(
+            "the new certificates cannot be used; the old ones stay",
+            ["listener": listener.name, "reason": reason])
+    }
+
+    /// The certificates for a new connection, after a look at their files.
+    func certificates(of listener: BoundListener) -> TLSContext? {
+        listener.tls?.renewed(now: events.now) {
+            shared.log.info("read new certificates", ["listener": listener.name])
+        } failed: { error in
+            tellUnusable(error.sentence, for: listener)
+        }
+    }
+}
