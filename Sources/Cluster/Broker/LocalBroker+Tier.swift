@@ -27,7 +27,8 @@ extension LocalBroker {
                 guard let tier = broker.hosting.tier else { return }
                 tier.tidyCache(at: round.now)
                 tier.reviewLostObjects(against: broker.image, at: round.now)
-                for replica in tier.pending.withLock({ Array($0.values) }) {
+                let pending = tier.pending.withLock { Array($0.values) }
+                for replica in pending.sorted(by: { $0.partition < $1.partition }) {
                     if !replica.awaitsTierPointer {
                         tier.pending.withLock { $0[ObjectIdentifier(replica)] = nil }
                     }
