@@ -193,7 +193,8 @@ let simulation: [Target] = [
     .target(
         name: "Simulation",
         dependencies: dependencies(
-            "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage", "Raft", "Configuration",
+            "Server", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage", "Raft",
+            "Configuration",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes"),
         path: "Tests/Simulation",
         // Optimized in debug builds too: hundreds of seeds are part of every test run.

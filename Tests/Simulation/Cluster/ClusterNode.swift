@@ -1,24 +1,42 @@
-internal import Bytes
 internal import Cluster
 internal import Configuration
-internal import LogEngine
+internal import Server
 internal import Syscalls
+internal import Telemetry
 
-/// A machine of a simulated cluster: its disk, and the process that runs there, if any.
+/// A machine of a simulated cluster: its disks, and the process that runs there, if any.
+///
+/// The process starts and stops with the steps of the program (``Startup``, ``DataDirectories``, ``Node``).
 final class ClusterNode {
+    private enum Stage {
+        case off
+        case findingCluster(Startup)
+        case joining(Node)
+        case serving(Node)
+        case leaving(Node)
+        /// Its last requests are answered.
+        case closing(Node)
+    }
+
+    /// The number of the machine.
     let index: Int
-    let disk: SimulatedDisk
-    private let store: SimulatedStore?
-    let configuration: BrokerConfiguration
+    let id: Int32
+    var address: QuorumConfiguration.Address
+    /// One for each data directory; the first has the metadata log.
+    var disks: [SimulatedDisk]
+    /// Whether the settings name all disks, or only the first.
+    var usesAllDisks = true
+    /// Whether the operator counts it as a node of the cluster; a clone is none.
+    var isMember = true
+    /// Whether only the operator starts it again.
+    var isKeptOff = false
+    private var stage = Stage.off
+    /// The process, once it has a broker.
     private(set) var life: SimulatedProcess?
-    /// How often the process was started.
+    /// How often a broker was started.
     private(set) var lives = 0
-    /// Whether the data directory has never been used.
-    private var isNew = true
     /// What happens while the process is paused comes afterwards.
     var missed: [ClusterStage.Event]?
-    /// How far the broker has joined the cluster.
-    var joining: Joining?
     /// When the machine starts again, if it is down.
     var restartsAt: Int64 = 0
     /// How many times longer than usual the disk takes.
@@ -26,94 +44,122 @@ final class ClusterNode {
     /// The disk has had no room since the process was started.
     var hasFullDisk = false
 
-    /// Prepares a machine; the settings name the voters, or only addresses.
-    init(
-        _ index: Int, of count: Int, namesVoters: Bool, snapshotBytes: Int64,
-        store: SimulatedStore?, seed: UInt64
-    ) {
-        self.store = store
+    init(_ index: Int, id: Int32, at address: QuorumConfiguration.Address, disks: [SimulatedDisk]) {
         self.index = index
-        disk = SimulatedDisk(seed: seed)
-        var configuration = BrokerConfiguration()
-        configuration.nodeID = Int32(index + 1)
-        configuration.logs.recoveryThreads = 1
-        configuration.offsets.partitionCount = 1
-        configuration.groups.consumerSessionTimeoutMs = GroupCheckers.timeoutMs
-        configuration.transactions.partitionCount = 2
-        configuration.transactions.abortCheckIntervalMs = 1_000
-        configuration.metadataLog.maxBytesBetweenSnapshots = snapshotBytes
-        if store != nil { configuration.tierQuickly() }
-        configuration.quorum.autoJoin = !namesVoters
-        for node in 0..<count {
-            let address = QuorumConfiguration.Address(
-                host: "node\(node + 1)", port: SimulatedPeers.port(of: node))
-            if namesVoters {
-                configuration.quorum.voters[Int32(node + 1)] = address
-            } else if node != index {
-                configuration.quorum.bootstrapServers.append(address)
-            }
-        }
-        self.configuration = configuration
+        self.id = id
+        self.address = address
+        self.disks = disks
     }
 
-    /// Starts the process on what lies on the disk.
-    func start(
-        on stage: ClusterStage, random: SeededGenerator, checkers: RecordCheckers
-    ) throws {
+    var name: String { index + 1 == id ? "node \(id)" : "node \(id) on machine \(index + 1)" }
+    var disk: SimulatedDisk { disks[0] }
+    var broker: LocalBroker? { life?.broker }
+
+    /// The data directories that the settings name.
+    var paths: [String] {
+        disks.indices.prefix(usesAllDisks ? disks.count : 1).map { "/disk\($0)" }
+    }
+
+    var isRunning: Bool {
+        if case .off = stage { false } else { true }
+    }
+
+    /// Whether the last process has stopped in order.
+    var isMarkedClean: Bool { disks.allSatisfy { $0.files[".kafka_cleanshutdown"] != nil } }
+
+    /// Whether the process may fail for this reason: a disk has given it, or the cluster has the node already.
+    func excuses(_ reason: String) -> Bool {
+        disks.contains { $0.isDown } || hasFullDisk || !isMember
+            || reason.contains("\(Errno.tooManyOpenFiles)")
+    }
+
+    // MARK: The process
+
+    /// Starts the process, which reads its settings.
+    func start(in world: ClusterWorld, seed: UInt64) throws(Failure) {
+        let sources = world.settings.sources(of: self, among: world.machines)
+        stage = .findingCluster(
+            try Startup(sources, on: SimulatedHost(of: self, in: world, seed: seed)))
+    }
+
+    /// Has a process that serves begin its controlled shutdown.
+    func terminate() {
+        guard case .serving(let node) = stage else { return }
+        stage = .leaving(node)
+    }
+
+    /// Does what the main thread of the program does next.
+    ///
+    /// - Returns: false if the process ends.
+    func advance(in world: ClusterWorld) throws -> Bool {
+        if case .findingCluster(var startup) = stage {
+            let isFound = startup.findCluster()
+            stage = isFound ? .joining(try open(startup, in: world)) : .findingCluster(startup)
+        }
+        guard let life else { return true }
+        switch stage {
+        case .joining(let node):
+            let progress = try node.join(now: life.wallTime)
+            if progress == .serving, self.life != nil { stage = .serving(node) }
+            return progress != .mustBeginAnew
+        case .leaving(let node) where node.leave():
+            life.stopServing()
+            stage = .closing(node)
+        case .closing(let node) where life.gateway.isStopped:
+            node.stop {
+                life.gateway.end(isNoticed: true)
+            } awaitingChores: {
+            }
+            return false
+        default: break
+        }
+        return true
+    }
+
+    private func open(_ startup: Startup, in world: ClusterWorld) throws -> Node {
         lives += 1
-        let (node, number, disk) = (index, lives, disk)
-        var premises = Premises(
-            disk: disk, clusterID: "4L6g3nShT-eMCtK--X86sw",
-            directoryID: directoryID, wasStoppedClean: false,
-            endpoints: [
-                Endpoint(
-                    name: "PLAINTEXT", host: "node\(index + 1)",
-                    port: SimulatedPeers.port(of: index), securityProtocol: 0)
-            ], isNew: isNew, clock: { stage.instant(at: node) })
-        stage.listen(
-            at: PeerAddress(host: "node\(index + 1)", port: SimulatedPeers.port(of: index)),
-            machine: index)
-        premises.formerIDs = properties?.formerIDs ?? []
-        premises.formsQuorum = index == 0 && configuration.quorum.voters.isEmpty
+        let (process, stage) = ((node: index, number: lives), world.stage)
+        let directories = try DataDirectories(startup, startup.logs.log("broker"))
+        let node = try Node(startup, directories, now: stage.wallTime(at: index), threads: false) {
+            premises in
+            equip(&premises, on: stage)
+            premises.store = world.store
+        }
+        life = try SimulatedProcess(
+            node: process.node, number: process.number, broker: node.broker, disks: disks,
+            stage: stage, checkers: world.checkers.records)
+        return node
+    }
+
+    /// Gives a broker the stage's network and clock, and events in the place of threads.
+    private func equip(_ premises: inout Premises, on stage: ClusterStage) {
+        let (node, number, disks) = (index, lives, disks)
+        premises.endpoints = [
+            Endpoint(name: "PLAINTEXT", host: address.host, port: address.port, securityProtocol: 0)
+        ]
+        premises.nodeEndpoints = premises.endpoints
+        premises.memory = 0
+        premises.clock = { stage.instant(at: node) }
         premises.network = { _, timer in
-            SimulatedPeers(node: node, life: number, disks: [disk], stage: stage, timer: timer)
+            SimulatedPeers(node: node, life: number, disks: disks, stage: stage, timer: timer)
         }
         premises.later = { work in
             stage.add(to: (node, number), within: 0..<2_000) { _ in work() }
         }
-        premises.store = store
         premises.storeWork = { work in
             stage.add(to: (node, number), within: 0..<100_000) { _ in work() }
         }
-        let broker = try LocalBroker.start(
-            premises, configuration: configuration, random: random,
-            now: stage.wallTime(at: index), threads: false)
-        isNew = false
-        life = try SimulatedProcess(
-            node: index, number: number, broker: broker, disks: [disk], stage: stage,
-            checkers: checkers)
-        joining = broker.isServing ? nil : Joining(broker, isNew: false)
     }
 
-    /// The id in `meta.properties`, which a node writes that has lost its vote.
-    private var directoryID: Uuid {
-        properties?.directoryID ?? Uuid(high: 7, low: UInt64(index + 1))
-    }
-
-    private var properties: MetaProperties? {
-        let text = disk.files[MetaProperties.fileName].map { String(decoding: $0, as: UTF8.self) }
-        return text.flatMap { try? MetaProperties($0) }
-    }
-
-    /// Whether the disk has given a reason why a start fails.
-    func excuses(_ error: any Error) -> Bool {
-        disk.isDown || hasFullDisk || "\(error)".hasSuffix("\(Errno.tooManyOpenFiles)\")")
-    }
-
-    /// Ends the process.
-    func end() {
-        life?.end(isNoticed: disk.lastCrash == .kill)
-        life = nil
-        missed = nil
+    /// Ends the process; what has happened to one disk happens to all.
+    ///
+    /// - Returns: whether the power has failed, or only the process has ended.
+    @discardableResult
+    func end() -> CrashKind {
+        let kind = disks.first { $0.isDown }?.lastCrash ?? .kill
+        for disk in disks { disk.crash(kind) }
+        life?.end(isNoticed: kind == .kill)
+        (stage, life, missed) = (.off, nil, nil)
+        return kind
     }
 }

@@ -5,7 +5,9 @@ internal import Syscalls
 extension ClusterWorld {
     /// Lets the monotonic clocks run at different speeds; called before any node starts.
     func driftClocks() {
-        let rates = nodes.map { _ in random.pick([1, 1, 0.95, 0.999, 1.001, 1.05]) }
+        let rates = stage.state.withLock { $0.rates }.map { _ in
+            random.pick([1, 1, 0.95, 0.999, 1.001, 1.05])
+        }
         stage.state.withLock { $0.rates = rates }
     }
 

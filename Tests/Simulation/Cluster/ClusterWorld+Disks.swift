@@ -85,13 +85,4 @@ extension ClusterWorld {
         }
         return !counts.isEmpty && counts.allSatisfy { $0 > 2 }
     }
-
-    /// Ends a process that cannot continue, as the program does; it starts again later.
-    func endFailed(_ node: ClusterNode, _ life: SimulatedProcess) throws {
-        let failure = life.broker.failure.map { "\($0)" } ?? ""
-        try hold("RF13", node.hasFullDisk, "node \(node.index + 1) cannot continue: \(failure)")
-        note("node \(node.index + 1) cannot continue: \(failure)")
-        node.disk.crash(.kill)
-        stop(node)
-    }
 }

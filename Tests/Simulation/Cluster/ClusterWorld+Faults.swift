@@ -14,15 +14,16 @@ extension ClusterWorld {
         let clockJump: Double
         let voterChange: Double
 
-        init(_ random: inout SeededGenerator) {
+        /// With `risksVoters` a vote may be lost or a voter removed; an operator's acts leave no room for that.
+        init(_ random: inout SeededGenerator, risksVoters: Bool) {
             crash = random.pick([0, 0.05, 0.15])
             pause = random.pick([0, 0.02, 0.05])
             cut = random.pick([0, 0.05, 0.2])
             slowDisk = random.pick([0, 0.05])
             fullDisk = random.pick([0, 0, 0.1])
-            damage = random.pick([0, 0.3])
+            damage = risksVoters ? random.pick([0, 0.3]) : 0
             clockJump = random.pick([0, 0.1])
-            voterChange = random.pick([0, 0.1])
+            voterChange = risksVoters ? random.pick([0, 0.1]) : 0
         }
     }
 
@@ -47,38 +48,31 @@ extension ClusterWorld {
         try changeGroups()
     }
 
-    // MARK: Processes
-
-    /// Starts the process of a node; the machine may stop meanwhile.
-    func start(_ node: ClusterNode) throws {
-        node.disk.restart()
-        if random.happens(rates.damage) { damageFile(of: node) }
-        do {
-            try node.start(
-                on: stage, random: SeededGenerator(seed: random.next()),
-                checkers: checkers.records)
-        } catch {
-            try hold(
-                "RF13", node.excuses(error),
-                "node \(node.index + 1) cannot start: \(error)")
-            return stop(node)
+    /// Mends the network and the disks, and has paused processes go on.
+    func endFaults() {
+        stage.state.withLock { state in
+            state.network.restoreLinks()
+            (state.network.loss, state.network.lateness) = (0, 0)
         }
-        note("node \(node.index + 1) starts")
-        if let life = node.life { try follow(node, life) }
+        store?.faults = SimulatedStore.Faults()
+        for node in nodes {
+            node.slowdown = 1
+            node.hasFullDisk = node.hasFullDisk && node.life != nil
+            for disk in node.disks {
+                disk.heal()
+                disk.disarm()
+            }
+            resume(node)
+        }
     }
+
+    // MARK: Processes
 
     private func armCrash(of node: ClusterNode) {
         let kind = random.happens(0.7) ? CrashKind.powerLoss : .kill
         let changes = random.number(in: 0..<random.pick([1, 10, 40]))
         note("node \(node.index + 1): \(kind) in \(changes) changes")
-        node.disk.crash(kind, after: changes)
-    }
-
-    /// Notes that a machine has stopped, and starts it again after a while.
-    func stop(_ node: ClusterNode) {
-        note("node \(node.index + 1) stops: \(node.disk.lastCrash)")
-        node.end()
-        node.restartsAt = stage.now + Int64(random.pick([10, 1_000, 8_000])) * 1_000
+        random.pick(node.disks).crash(kind, after: changes)
     }
 
     private func pause(_ node: ClusterNode) {
@@ -97,7 +91,7 @@ extension ClusterWorld {
     // MARK: Network
 
     private func changeNetwork() {
-        let (from, to) = (random.number(in: 0..<nodes.count), random.number(in: 0..<nodes.count))
+        let (from, to) = (random.pick(nodes).index, random.pick(nodes).index)
         switch random.number(in: 0..<6) {
         case 0:
             note("node \(from + 1) does not reach node \(to + 1)")

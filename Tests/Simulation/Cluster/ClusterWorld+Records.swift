@@ -44,11 +44,15 @@ extension ClusterWorld {
         recordTopics.flatMap { topic in topic.partitions.map { "\(topic.name)-\($0)" } }
     }
 
-    func settleClients() throws {
+    func awaitClients() throws {
         try wait("the clients do not begin") {
-            try? self.beginClients()
-            return self.clients != nil
+            try beginClients()
+            return clients != nil
         }
+    }
+
+    func settleClients() throws {
+        try awaitClients()
         committer?.stop()
         if let clients { try settle(clients) }
     }
@@ -68,7 +72,7 @@ extension ClusterWorld {
     }
 
     /// RP2: whether all copies of each partition end at the same offset.
-    private func hasEqualCopies(_ topic: SharedTopic) -> Bool {
+    func hasEqualCopies(_ topic: SharedTopic) -> Bool {
         topic.partitions.allSatisfy { partition in
             let copies = nodes.compactMap {
                 $0.life?.broker.replica(of: topic.id, partition)?.status

@@ -12,7 +12,7 @@ extension ClusterWorld {
         defer { refusals = random }
         guard random.happens(0.2) else { return }
         let count = random.number(in: 1..<4)
-        let segment = node.disk.files.keys.filter {
+        let segment = node.disks.flatMap(\.files.keys).filter {
             $0.hasPrefix("\(directory)/") && $0.hasSuffix(".log")
         }.max()
         let refusal = random.pick([
@@ -21,13 +21,13 @@ extension ClusterWorld {
             Refusal(of: [.sync], with: .inputOutput, suffix: segment ?? directory, count: 1),
         ])
         note("the disk of node \(node.index + 1) refuses \(refusal.suffix): \(refusal.error)")
-        node.disk.refuse(refusal)
+        for disk in node.disks { disk.refuse(refusal) }
     }
 
     /// Starts the nodes again that have a log whose sync has failed, as their operator would.
     func restartFailedLogs() throws {
         let failed = nodes.filter { node in
-            node.disk.hasFailedSync
+            node.disks.contains { $0.hasFailedSync }
                 && node.life?.broker.replicas.all.contains { !$0.status.isOnline } == true
         }
         for node in failed {
@@ -35,10 +35,7 @@ extension ClusterWorld {
                 !self.hindersSuccessor(node)
             }
         }
-        for node in failed where node.life != nil {
-            node.disk.crash(.kill)
-            stop(node)
-        }
+        for node in failed { crash(node, .kill) }
     }
 
     /// Whether a node leads with a log that is out of service, though that of a member of the in-sync set is not.
@@ -51,7 +48,7 @@ extension ClusterWorld {
                 partition.leader == broker.nodeID
             else { return false }
             return partition.isr.contains { id in
-                nodes[Int(id) - 1].life?.broker.replica(of: topic, index)?.status.isOnline == true
+                self.node(withID: id)?.broker?.replica(of: topic, index)?.status.isOnline == true
             }
         }
     }

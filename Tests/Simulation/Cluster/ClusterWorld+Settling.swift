@@ -7,22 +7,7 @@ extension ClusterWorld {
     /// Ends all faults, and checks that the cluster finds a controller and decides again.
     func settle() throws {
         note("all faults end")
-        stage.state.withLock { state in
-            state.network.restoreLinks()
-            (state.network.loss, state.network.lateness) = (0, 0)
-        }
-        store?.faults = SimulatedStore.Faults()
-        for node in nodes {
-            node.slowdown = 1
-            node.hasFullDisk = node.hasFullDisk && node.life != nil
-            node.disk.heal()
-            node.disk.disarm()
-            resume(node)
-        }
-        // A controller that was paused learns first that there is another one.
-        try pass(5_000)
-        try restartFailedLogs()
-        try wait("the cluster does not settle") { self.isSettled }
+        try recover()
         let before = checkers.topics.present.count
         createTopic()
         try wait("a topic is not made") {
@@ -42,17 +27,17 @@ extension ClusterWorld {
 
     func wait(
         _ complaint: @autoclosure () -> String, breaking statement: String = "RF1",
-        until condition: () -> Bool
+        until condition: () throws -> Bool
     ) throws {
         for _ in 0..<600 {
-            if condition() { return }
+            if try condition() { return }
             try pass(100)
         }
         throw Breach(statement, "\(complaint()): \(states)")
     }
 
     /// Whether all brokers take part, one of them decides, and all have the same image.
-    private var isSettled: Bool {
+    var isSettled: Bool {
         let brokers = nodes.compactMap { $0.life?.broker }
         return brokers.count == nodes.count && brokers.allSatisfy(\.isServing)
             && brokers.count { $0.controller.isActive } == 1
@@ -65,10 +50,10 @@ extension ClusterWorld {
     /// All nodes in a line.
     private var states: String {
         nodes.map { node in
-            guard let life = node.life else { return "node \(node.index + 1) does not run" }
+            guard let life = node.life else { return "\(node.name) does not run" }
             let quorum = life.broker.describeQuorum(now: life.wallTime)
             return
-                "node \(node.index + 1): leader \(quorum.leaderID) of \(quorum.voters.map(\.id)) "
+                "\(node.name): leader \(quorum.leaderID) of \(quorum.voters.map(\.id)) "
                 + "epoch \(quorum.epoch.rawValue) committed \(quorum.highWatermark) image \(life.broker.image.offset)"
                 + (life.broker.controller.isActive ? " decides" : "")
                 + (life.broker.isServing ? " serves" : "")

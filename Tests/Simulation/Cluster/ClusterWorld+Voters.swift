@@ -7,7 +7,7 @@ extension ClusterWorld {
     /// Has a client ask to remove a voter, which joins again by itself.
     func removeVoter() {
         let leaders = nodes.compactMap(\.life).filter { $0.broker.controller.isActive }
-        guard let life = leaders.first, nodes[life.node].missed == nil else { return }
+        guard let life = leaders.first, machines[life.node].missed == nil else { return }
         let quorum = life.broker.describeQuorum(now: life.wallTime)
         guard quorum.voters.count > 1 else { return }
         let voter = random.pick(quorum.voters)

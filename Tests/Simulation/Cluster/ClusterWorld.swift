@@ -13,15 +13,24 @@ internal import Syscalls
 /// - `ClusterWorld+Transactions`: transactional producers
 /// - `ClusterWorld+Groups`: members of groups
 /// - `ClusterWorld+Tier`: the object store
+/// - `ClusterWorld+Machines`, `ClusterNode`: addresses, and the start and the stop of processes
 /// - `ClusterWorld+Faults`: what befalls the nodes
 /// - `ClusterWorld+Clocks`, `ClusterWorld+Disks`: wrong clocks, full disks, damaged files
 /// - `ClusterWorld+Refusals`: calls that disks refuse
 /// - `ClusterWorld+Voters`: changes of the voters
-/// - `ClusterWorld+Settling`: the end, without faults
+/// - `Operator`: procedures of the manual, with every other seed
+/// - `ClusterWorld+Health`, `ClusterWorld+Settling`: what returns when the faults end
 /// - `Checkers`: what must hold
 package final class ClusterWorld: SeededWorld {
     let stage: ClusterStage
-    let nodes: [ClusterNode]
+    let settings: ClusterSettings
+    var machines: [ClusterNode] = []
+    /// How many addresses were given out.
+    var addressCount: UInt16 = 0
+    private let plan: [Operator.Procedure]
+    var losses = PossibleLosses()
+    /// Whether faults were possible since the cluster last recovered.
+    var hadFaults = false
     var random: SeededGenerator
     var checkers = ClusterCheckers()
     let rates: FaultRates
@@ -53,10 +62,11 @@ package final class ClusterWorld: SeededWorld {
     package init(seed: UInt64) throws {
         random = SeededGenerator(seed: seed)
         let count = random.pick([3, 3, 5])
-        stage = ClusterStage(nodes: count, seed: random.next())
-        rates = FaultRates(&random)
+        plan = Operator.plan(of: seed)
+        // A procedure may need another machine.
+        stage = ClusterStage(nodes: count + plan.count, seed: random.next())
+        rates = FaultRates(&random, risksVoters: plan.isEmpty)
         minInsyncReplicas = random.pick([1, 2])
-        let snapshotBytes = Int64(random.pick([200, 1_000, 100_000]))
         var workload = SeededGenerator(seed: ~seed)
         hasTransactions = workload.happens(0.3)
         hasGroups = workload.happens(0.3)
@@ -64,20 +74,21 @@ package final class ClusterWorld: SeededWorld {
         let store = workload.happens(0.4) ? SimulatedStore(seed: workload.next()) : nil
         self.store = store
         refusals = workload.happens(0.3) ? workload : nil
-        var seeds = random
-        let namesVoters = seeds.happens(0.5)
-        nodes = (0..<count).map { index in
-            ClusterNode(
-                index, of: count, namesVoters: namesVoters, snapshotBytes: snapshotBytes,
-                store: store, seed: seeds.next())
-        }
-        random = seeds
+        var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)
+        if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
+        self.settings = settings
+        let hasSeveral = plan.contains { $0.needsSeveralDirectories } || random.happens(0.2)
         driftClocks()
+        for id in 1...Int32(count) {
+            let disks = (0..<(hasSeveral ? 2 : 1)).map { _ in SimulatedDisk(seed: random.next()) }
+            let node = addMachine(id: id, disks: disks)
+            (node.isMember, node.isKeptOff) = (true, false)
+        }
         for node in nodes { try start(node) }
     }
 
     deinit {
-        for node in nodes { node.end() }
+        for node in machines { node.end() }
         stage.clear()
     }
 
@@ -86,11 +97,18 @@ package final class ClusterWorld: SeededWorld {
     }
 
     package func run(steps: Int) throws {
-        for _ in 0..<steps {
+        try takeSteps(plan.isEmpty ? steps : steps / 5)
+        if !plan.isEmpty { try Operator(of: self, plan: plan, seed: random.next()).work() }
+        try settle()
+    }
+
+    /// Lets clients work and faults happen.
+    func takeSteps(_ count: Int) throws {
+        hadFaults = true
+        for _ in 0..<count {
             try pass(random.number(in: 10..<600))
             try takeStep()
         }
-        try settle()
     }
 
     /// Runs the simulation for some milliseconds.
@@ -103,7 +121,7 @@ package final class ClusterWorld: SeededWorld {
             }
             guard stage.now >= nextUpkeep else { continue }
             nextUpkeep = stage.now + 100_000
-            for node in nodes { try keepUp(node) }
+            for node in machines { try keepUp(node) }
         }
     }
 
@@ -111,31 +129,29 @@ package final class ClusterWorld: SeededWorld {
 
     /// Does what the threads of a broker do now and then; starts a node that is down.
     private func keepUp(_ node: ClusterNode) throws {
-        guard let life = node.life else {
-            return node.restartsAt <= stage.now ? try start(node) : ()
+        guard node.isRunning else {
+            return !node.isKeptOff && node.restartsAt <= stage.now ? try start(node) : ()
         }
         guard node.missed == nil else { return }
-        guard life.broker.failure == nil else { return try endFailed(node, life) }
-        life.broker.tick(now: life.now, wallTime: life.wallTime)
-        do {
-            let isDone = try node.joining?.advance(now: life.wallTime) { false }
-            if isDone == true { node.joining = nil }
-        } catch {
-            try hold(
-                "RF13", node.excuses(error),
-                "node \(node.index + 1) cannot join: \(error)")
+        if let life = node.life {
+            if let failure = life.broker.failure { return try end(node, because: "\(failure)") }
+            life.broker.tick(now: life.now, wallTime: life.wallTime)
+            if random.happens(0.2) {
+                _ = life.broker.compact(now: life.now, wallTime: life.wallTime)
+            }
+            try follow(node, life)
         }
-        try follow(node, life)
+        try advance(node)
     }
 
     // MARK: Events
 
-    private func handle(_ event: ClusterStage.Event) throws {
+    func handle(_ event: ClusterStage.Event) throws {
         guard !event.isAtClient else {
             event.otherwise()
             return try checkers.records.throwBreach()
         }
-        let node = nodes[event.node]
+        let node = machines[event.node]
         guard let life = node.life else {
             return event.life == nil ? event.otherwise() : ()
         }
@@ -150,10 +166,7 @@ package final class ClusterWorld: SeededWorld {
 
     /// Does what follows from any event at a node, and checks the node.
     func follow(_ node: ClusterNode, _ life: SimulatedProcess) throws {
-        guard !life.isDown else {
-            for topic in recordTopics { checkers.records.noteEnd(of: life, topic) }
-            return stop(node)
-        }
+        guard !life.isDown else { return stop(node) }
         life.planTurn()
         life.planMarkers()
         try checkers.check(life)

@@ -24,7 +24,7 @@ struct EqualLogs {
     /// Compares what lies on the disks.
     mutating func check(_ nodes: [ClusterNode]) throws(Breach) {
         for node in nodes {
-            let files = node.disk.files.filter { path, _ in
+            let files = node.disks.flatMap(\.files).filter { path, _ in
                 path.hasPrefix("\(directory)/") && path.hasSuffix(".log")
             }
             for (path, bytes) in files.sorted(by: { $0.key < $1.key }) {

@@ -24,9 +24,6 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
         self.timer = timer
     }
 
-    /// The port of a node's address; the host is its name.
-    static func port(of node: Int) -> UInt16 { UInt16(9_000 + node) }
-
     func send<Request: RequestMessage>(
         _ request: Request, over line: PeerLine, to addresses: [PeerAddress], timeoutMs: Int64,
         minimumVersion: Int16,

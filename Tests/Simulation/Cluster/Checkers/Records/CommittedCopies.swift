@@ -7,7 +7,9 @@ enum CommittedCopies {
         guard now.isLeader, now.highWatermark > change.before?.highWatermark ?? .zero else {
             return
         }
-        let count = change.copies.values.count { $0.syncedEnd >= now.highWatermark }
+        let count = Set(
+            change.copies.values.filter { $0.syncedEnd >= now.highWatermark }.map(\.nodeID)
+        ).count
         try hold(
             "RP5", count >= change.minInsyncReplicas,
             "\(change.name) has committed \(now.highWatermark), which \(count) brokers have")

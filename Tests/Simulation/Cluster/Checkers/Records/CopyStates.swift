@@ -43,6 +43,7 @@ struct CopyStates {
         var name: String { "partition \(partition) of node \(node + 1)" }
     }
 
+    /// By partition and machine; what a machine had before stands under the complement of its number.
     private var copies: [Int32: [Int: Copy]] = [:]
     private var newest: (offset: Offset, topic: TopicImage?) = (.none, nil)
 
@@ -54,6 +55,18 @@ struct CopyStates {
     /// Notes what a node, with copies or without, knows of the topic.
     mutating func note(_ topic: SharedTopic, in image: MetadataImage) {
         if image.offset > newest.offset { newest = (image.offset, image.topics[topic.id]) }
+    }
+
+    /// Expects nothing more of the copies on a machine: it has other disks now.
+    mutating func forget(_ machine: Int) {
+        for partition in copies.keys { forget(partition, on: machine) }
+    }
+
+    /// What a leader has heard of the old copy still counts for its high watermark.
+    private mutating func forget(_ partition: Int32, on machine: Int) {
+        guard var former = copies[partition]?.removeValue(forKey: machine) else { return }
+        former.syncedEnd = max(former.syncedEnd, copies[partition]?[~machine]?.syncedEnd ?? .zero)
+        copies[partition]?[~machine] = former
     }
 
     /// Notes how far a copy was synced before its disk failed: the leader may have heard of it.
@@ -69,6 +82,12 @@ struct CopyStates {
         _ topic: SharedTopic
     ) -> Change? {
         let copy = Copy(status, of: life.broker.nodeID)
+        // A broker that is not in sync may begin its copy anew: after a move, or if the old one is lost.
+        if status.isOnline, copy.end == .zero, end(of: partition, at: life) ?? .zero > .zero,
+            newest.topic?.partition(partition)?.isr.contains(copy.nodeID) == false
+        {
+            forget(partition, on: life.node)
+        }
         let before = copies[partition]?[life.node]
         guard status.isOnline else {
             noteSync(status, of: partition, at: life)

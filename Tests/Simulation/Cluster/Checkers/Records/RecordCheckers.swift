@@ -119,6 +119,13 @@ final class RecordCheckers: Sendable {
         }
     }
 
+    /// The operator has given a machine other disks, whose copies may be shorter.
+    func forgetDisk(of machine: Int) {
+        state.withLock { state in
+            for id in state.topics.keys { state.topics[id]?.copies.forget(machine) }
+        }
+    }
+
     /// Notes what a node had on its disk when that failed.
     func noteEnd(of life: SimulatedProcess, _ topic: SharedTopic) {
         for partition in topic.partitions {

@@ -10,18 +10,28 @@ extension Replica {
         in image: MetadataImage, _ store: SimulatedStore?
     ) throws(Breach) -> [RecordBatchHeader] {
         let localStart = (try? withLog { $0.startOffset }) ?? .zero
-        var headers = try storedHeaders(in: image, store).filter { $0.baseOffset < localStart }
+        return try storedHeaders(in: image, store).filter { $0.baseOffset < localStart }
+            + localBatches().flatMap(Self.headers)
+    }
+
+    /// The bytes of each batch on the disk, committed or not.
+    func localBatches() -> [[UInt8]] {
         var request = ReadRequest()
         request.replicaID = -2
         request.allowsFollower = true
-        var position = localStart
+        var position = (try? withLog { $0.startOffset }) ?? .zero
+        var batches: [[UInt8]] = []
         while let slice = read(at: position, request).slice,
             let bytes = try? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
         {
-            headers += Self.headers(in: bytes)
-            position = headers[headers.count - 1].nextOffset
+            var rest = bytes[...]
+            for header in Self.headers(in: bytes) {
+                batches.append(Array(rest.prefix(header.byteCount)))
+                rest = rest.dropFirst(header.byteCount)
+                position = header.nextOffset
+            }
         }
-        return headers
+        return batches
     }
 
     private func storedHeaders(
