@@ -58,7 +58,7 @@ package final class QuorumRecovery {
 
     /// The partitions whose replica on this node may lack the newest records.
     package var partitionsBehind: [String] {
-        partitions { $0.replicas.contains(local.id) && !$0.isr.contains(local.id) }
+        partitions { $0.replicas.contains(local.id) && !$0.candidates.contains(local.id) }
     }
 
     private func partitions(where isChosen: (PartitionImage) -> Bool) -> [String] {
