@@ -46,6 +46,7 @@ extension ClusterWorld {
         try renewTopic()
         try continueTransactions()
         try changeGroups()
+        try beginKeys()
     }
 
     /// Mends the network and the disks, and has paused processes go on.

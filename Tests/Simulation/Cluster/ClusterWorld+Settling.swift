@@ -18,6 +18,7 @@ extension ClusterWorld {
         try settleRenewedTopic()
         try settleTransactions()
         try settleGroups()
+        try settleKeys()
         let own = ["__cluster_metadata-0", "\(TopicName.consumerOffsets)-0"]
         for directory in own + recordDirectories + transactionDirectories {
             var logs = EqualLogs(of: directory)

@@ -12,6 +12,7 @@ internal import Syscalls
 /// - `ClusterWorld+RenewedTopic`: a topic that is deleted and created again
 /// - `ClusterWorld+Transactions`: transactional producers
 /// - `ClusterWorld+Groups`: members of groups
+/// - `ClusterWorld+Keys`: a compacted topic
 /// - `ClusterWorld+Tier`: the object store
 /// - `ClusterWorld+Machines`, `ClusterNode`: addresses, and the start and the stop of processes
 /// - `ClusterWorld+Faults`: what befalls the nodes
@@ -52,6 +53,8 @@ package final class ClusterWorld: SeededWorld {
     var renewedIDs: Set<Uuid> = []
     /// Where the topic of ``clients`` keeps its closed segments, with some seeds.
     let store: SimulatedStore?
+    let hasKeys: Bool
+    var keys: (topic: SharedTopic, writer: SimulatedKeyWriter)?
     let hasGroups: Bool
     var groups: GroupClients?
     let hasTransactions: Bool
@@ -73,6 +76,7 @@ package final class ClusterWorld: SeededWorld {
         hasRenewedTopic = workload.happens(0.3)
         let store = workload.happens(0.4) ? SimulatedStore(seed: workload.next()) : nil
         self.store = store
+        hasKeys = workload.happens(0.3)
         refusals = workload.happens(0.3) ? workload : nil
         var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)
         if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }

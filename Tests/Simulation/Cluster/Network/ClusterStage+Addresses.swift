@@ -27,6 +27,11 @@ extension ClusterStage {
         state.withLock { $0.listeners.first { $0.address == address } }
     }
 
+    /// What the wall clock of the machine with an address says.
+    func wallTime(at address: PeerAddress) -> Timestamp {
+        wallTime(at: listener(at: address)?.machine ?? 0)
+    }
+
     /// One of the addresses with which clients begin.
     var anyAddress: PeerAddress? {
         state.withLock { $0.listeners.isEmpty ? nil : $0.random.pick($0.listeners).address }

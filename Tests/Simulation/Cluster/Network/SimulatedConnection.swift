@@ -56,7 +56,7 @@ final class SimulatedConnection: @unchecked Sendable {
     var isAwaitingReply: Bool { !pending.isEmpty }
 
     /// What the wall clock of the machine at the other end says.
-    var brokerTime: Timestamp { stage.wallTime(at: stage.listener(at: address)?.machine ?? 0) }
+    var brokerTime: Timestamp { stage.wallTime(at: address) }
 
     // MARK: The sender's end
 

@@ -85,7 +85,6 @@ final class SimulatedProducer: @unchecked Sendable {
 
     private func sendNext() {
         guard let connection, !hasFailed, !isPausing, !unsent.isEmpty else { return }
-        guard inFlight == 0 || open[0].numbers.lowerBound > 0 else { return }
         let batch = unsent.removeFirst()
         let sending = Sending(batch, to: partition, of: topic, checkers)
         (inFlight, isPausing) = (inFlight + 1, true)
