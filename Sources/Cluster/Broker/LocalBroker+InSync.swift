@@ -61,16 +61,9 @@ extension LocalBroker {
         [
             Chore(everyMs: max(1, configuration.replication.longestLagMs / 2)) { broker, round in
                 guard !round.hasPaused, broker.image.brokers.count > 1 else { return }
-                for replica in broker.replicas.all where replica.mayChangeInSync {
-                    broker.requestInSync(replica)
-                }
+                broker.requestInSync(broker.replicas.all.filter(\.mayChangeInSync))
             }
         ]
-    }
-
-    private func requestInSync(_ replica: Replica) {
-        inSyncRequests.withLock { $0.waiting[ObjectIdentifier(replica)] = replica }
-        sendInSyncRequest()
     }
 
     /// Has the sets that are due proposed, in one request.
