@@ -13,6 +13,7 @@ from contextlib import ExitStack
 
 from conformance.lib.broker import connect
 from lib.cluster import until
+from lib.strom import ROOT
 from processes import Process, folder, reserved_port
 from words import LOST
 
@@ -140,6 +141,28 @@ def combined(rounds: int) -> None:
         assert running.process.poll() is None, running.log
         assert all(usual.values()), usual
         print("  " + ", ".join(f"{count} {name[:-1]}" for name, count in usual.items()))
+
+
+def extreme(_: int) -> None:
+    """No number crashes a broker: each setting gets 0, -1 and the largest value of its type."""
+    with open(f"{ROOT}/docs/CONFIGURATION.md", encoding="utf-8") as page:
+        tables = page.read().split("\n## Broker")[1]
+    rows = re.findall(r"^\| `([\w.]+)` \| (short|int|long) \|(?!.*No effect)", tables, re.M)
+    largest = {"short": 2**15 - 1, "int": LARGEST, "long": 2**63 - 1}
+    settings = [f"{name}={value}" for name, _kind in rows for value in (0, -1)]
+    # A broker would start as many threads as it is told.
+    settings += [f"{name}={largest[kind]}" for name, kind in rows if "threads" not in name]
+
+    def run(setting: str) -> str:
+        with ExitStack() as stack:
+            node = Process(stack, ["listeners=PLAINTEXT://127.0.0.1:0", setting])
+            try:
+                return check(node)
+            except Exception as error:
+                raise AssertionError(f"{setting}: {node.log}") from error
+
+    with ThreadPoolExecutor(4) as pool:
+        assert set(pool.map(run, settings)) == {"serves", "ends"}
 
 
 def sparse(_: int) -> None:

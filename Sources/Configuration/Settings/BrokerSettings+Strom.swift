@@ -48,7 +48,8 @@ extension BrokerSettings {
             "If false, a single broker raises no feature level when it starts with a newer version, and a new cluster begins without strom.cluster.version. The previous version of Strom can then still open the data. strom cluster upgrade raises the levels."
         ),
         Setting(
-            "strom.producer.id.first", .long, "0", in: .atLeast(0), update: .clusterWide,
+            "strom.producer.id.first", .long, "0", in: .between(0, 9_000_000_000_000_000_000),
+            update: .clusterWide,
             "Smallest producer ID that the cluster assigns. strom mirror finish sets it above the IDs in copied records."
         ),
         Setting(
