@@ -25,7 +25,7 @@ def await_state(node: Node, name: str, leader: Node, in_sync: list[Node]) -> Non
     until(lambda: state(node, name) == wanted, f"{name} has the leader and the in-sync set {wanted}", 15)
 
 
-def emptied(_: int) -> None:
+def new_directory(_: int) -> None:
     """A broker that returns with an empty data directory copies its partitions without another restart."""
     with Cluster.configured(3, SETTINGS) as cluster:
         name, (first, _second, last) = next(NAMES), cluster.nodes

@@ -1,18 +1,22 @@
 import Bytes
 import KafkaMessages
+import KafkaProtocol
 
 /// The replicas whose data directory the controller does not know, or not right (KIP-858).
 struct DirectoryAssignments {
     private var waiting: [PartitionKey: Uuid] = [:]
     var isUnderWay = false
+    /// The offset of the image that the replicas follow; they get it before it is published.
+    var imageOffset = Offset.none
 
     var isEmpty: Bool { waiting.isEmpty }
 
     /// Notes in which directory a replica is.
     mutating func note(_ directory: Uuid, of key: PartitionKey) { waiting[key] = directory }
 
-    /// Forgets what an image says already.
+    /// Forgets what an image says already, unless the replicas know a newer one.
     mutating func drop(knownBy image: MetadataImage, on node: Int32) {
+        guard image.offset >= imageOffset else { return }
         waiting = waiting.filter { key, directory in
             guard let partition = image.topics[key.topic]?.partition(key.partition),
                 partition.replicas.contains(node)

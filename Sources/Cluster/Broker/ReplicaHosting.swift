@@ -132,6 +132,7 @@ final class ReplicaHosting: Sendable {
             awaitedLife.withLock { if $0 == own.incarnation { $0 = nil } }
         }
         fetchers.follow(image)
+        assignments.withLock { $0.imageOffset = image.offset }
         for replica in departing(with: changes, to: image) { retire(replica) }
         let configurations = TopicConfigurations(image, on: node, given: given)
         messages.makeRoom(forMessagesOf: configurations.common.maxMessageBytes)

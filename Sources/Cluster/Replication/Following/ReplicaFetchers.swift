@@ -107,6 +107,8 @@ final class ReplicaFetchers: Sendable {
         fetcher?.state.withLock { state in
             if state.partitions[key]?.replica === replica { state.session.set(nil, for: key) }
         }
+        // Its log may have been opened again meanwhile.
+        if replica.status.isOnline { resume(key) }
     }
 
     /// Fetches what was added since the last call.

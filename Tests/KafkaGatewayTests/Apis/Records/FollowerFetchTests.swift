@@ -109,6 +109,11 @@ import Testing
         let held = try world.fetch([0: 0])
         _ = try broker.controller.fence(2, epoch: world.epoch, now: now)
         world.api.settle()
+        // The leader has confirmed that it commits without the follower.
+        var confirmed = try #require(broker.image.topics["t"]?.partition(0))
+        confirmed.formerMembers = []
+        confirmed.partitionEpoch += 1
+        replica.assume(confirmed, on: 1, replica.configuration)
         #expect(!isProposed())
         try world.api.proceed(held)
         #expect(world.told(held) != nil, "the follower need not wait to fetch again")
