@@ -133,7 +133,7 @@ final class ClusterNode {
 
     /// Gives a broker the stage's network and clock, and events in the place of threads.
     private func equip(_ premises: inout Premises, on stage: ClusterStage) {
-        let (node, number, disks) = (index, lives, disks)
+        let (node, number, disks, clusterID) = (index, lives, disks, premises.clusterID)
         premises.endpoints = [
             Endpoint(name: "PLAINTEXT", host: address.host, port: address.port, securityProtocol: 0)
         ]
@@ -141,7 +141,9 @@ final class ClusterNode {
         premises.memory = 0
         premises.clock = { stage.instant(at: node) }
         premises.network = { _, timer in
-            SimulatedPeers(node: node, life: number, disks: disks, stage: stage, timer: timer)
+            SimulatedPeers(
+                node: node, life: number, clusterID: clusterID, disks: disks, stage: stage,
+                timer: timer)
         }
         premises.later = { work in
             stage.add(to: (node, number), within: 0..<2_000) { _ in work() }

@@ -58,12 +58,9 @@ extension ClusterWorld {
     }
 
     private func createGroupTopic() throws {
-        let active = nodes.first { $0.missed == nil && $0.life?.broker.controller.isActive == true }
-        guard let active, let life = active.life else { return }
         let topic = NewTopic(
             name: GroupClients.topicName, partitionCount: 4, replicationFactor: 1)
-        _ = try? life.broker.controller.createTopics([topic], now: life.wallTime)
-        try follow(active, life)
+        try create(topic)
     }
 
     /// Checks that the members that are left share all partitions.

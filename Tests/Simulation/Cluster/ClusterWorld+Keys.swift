@@ -20,17 +20,13 @@ extension ClusterWorld {
     }
 
     private func createKeyTopics() throws {
-        let active = nodes.first { $0.missed == nil && $0.life?.broker.controller.isActive == true }
-        guard let active, let life = active.life else { return }
         let topic = NewTopic(
             name: Self.keysName, partitionCount: 1, replicationFactor: SharedTopic.copies,
             configs: [
                 ("cleanup.policy", "compact"), ("delete.retention.ms", "200"),
                 ("segment.ms", "200"), ("min.cleanable.dirty.ratio", "0.01"),
             ])
-        _ = try? life.broker.controller.createTopics([topic], now: life.wallTime)
-        _ = try? life.broker.createAutomatically(TopicName.transactionState, now: life.wallTime)
-        try follow(active, life)
+        try create(topic, and: TopicName.transactionState)
     }
 
     /// Checks that all replicas are in sync again, and give a consumer the same keys.

@@ -27,14 +27,10 @@ extension ClusterWorld {
     var images: [MetadataImage] { nodes.compactMap { $0.life?.broker.image } }
 
     private func createSharedTopics() throws {
-        let active = nodes.first { $0.missed == nil && $0.life?.broker.controller.isActive == true }
-        guard let active, let life = active.life else { return }
         let topic = NewTopic(
             name: SharedTopic.name, partitionCount: 2, replicationFactor: SharedTopic.copies,
             configs: [(name: "min.insync.replicas", value: "\(minInsyncReplicas)")] + tierConfigs)
-        _ = try? life.broker.controller.createTopics([topic], now: life.wallTime)
-        _ = try? life.broker.createAutomatically(TopicName.consumerOffsets, now: life.wallTime)
-        try follow(active, life)
+        try create(topic, and: TopicName.consumerOffsets)
     }
 
     /// The topics whose records are checked.

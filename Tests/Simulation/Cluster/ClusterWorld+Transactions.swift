@@ -29,13 +29,9 @@ extension ClusterWorld {
     }
 
     private func createTransactionTopics() throws {
-        let active = nodes.first { $0.missed == nil && $0.life?.broker.controller.isActive == true }
-        guard let active, let life = active.life else { return }
         let topic = NewTopic(
             name: TransactionTopics.name, partitionCount: 2, replicationFactor: SharedTopic.copies)
-        _ = try? life.broker.controller.createTopics([topic], now: life.wallTime)
-        _ = try? life.broker.createAutomatically(TopicName.transactionState, now: life.wallTime)
-        try follow(active, life)
+        try create(topic, and: TopicName.transactionState)
     }
 
     private func beginTransactions(in topics: TransactionTopics) {

@@ -7,6 +7,7 @@ internal import Syscalls
 /// Production code holds it, and calls it in the world's one thread.
 final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
     private let origin: ConnectionEnd
+    private let clusterID: String
     private let disks: [SimulatedDisk]
     private let stage: ClusterStage
     private let timer: @Sendable () -> Void
@@ -15,10 +16,11 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
     private var isStopped = false
 
     init(
-        node: Int, life: Int, disks: [SimulatedDisk], stage: ClusterStage,
+        node: Int, life: Int, clusterID: String, disks: [SimulatedDisk], stage: ClusterStage,
         timer: @escaping @Sendable () -> Void
     ) {
         origin = .machine(node, process: life)
+        self.clusterID = clusterID
         self.disks = disks
         self.stage = stage
         self.timer = timer
@@ -38,7 +40,7 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
         lines[line] = slot
         if line.purpose.isExclusive, slot.current?.isAwaitingReply == true { slot.current?.close() }
         let connection = slot.connection(to: address)
-        connection.check = PeerCheck(of: line.end, clusterID: "")
+        connection.check = PeerCheck(of: line.end, clusterID: clusterID)
         connection.send(EncodedRequest(request) { $0 }, timeoutMs: timeoutMs, completion)
     }
 
