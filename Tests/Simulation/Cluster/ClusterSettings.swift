@@ -7,6 +7,7 @@ struct ClusterSettings {
     let namesVoters: Bool
     /// How many nodes found the cluster; the settings name only these.
     let founders: Int
+    private var environment: [String: String] = [:]
     private var values = [
         "num.recovery.threads.per.data.dir": "1", "offsets.topic.num.partitions": "1",
         "group.consumer.session.timeout.ms": "\(GroupCheckers.timeoutMs)",
@@ -22,7 +23,7 @@ struct ClusterSettings {
         values["metadata.log.max.record.bytes.between.snapshots"] =
             "\(random.pick([200, 1_000, 100_000]))"
         if hasStore { values.merge(BrokerConfiguration.quickTier) { $1 } }
-        if random.happens(0.5) { values["cluster.id"] = "4L6g3nShT-eMCtK--X86sw" }
+        if random.happens(0.5) { environment["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw" }
     }
 
     /// Has brokers notice within seconds that another one is silent, or behind.
@@ -46,7 +47,7 @@ struct ClusterSettings {
         }
         values[namesVoters ? "controller.quorum.voters" : "controller.quorum.bootstrap.servers"] =
             named.joined(separator: ",")
-        var sources = SettingSources()
+        var sources = SettingSources(environment: environment)
         sources.flags = values.sorted { $0.key < $1.key }.map { .init($0.key, $0.key, $0.value) }
         return sources
     }
