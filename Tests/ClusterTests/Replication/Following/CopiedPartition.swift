@@ -191,7 +191,7 @@ extension CopiedPartition {
 
         /// Goes on with an empty replica.
         func replaceDisk() throws {
-            _ = replica.endService()
+            replica.endService()
             try disk.removeTree("\(Self.partition)")
             replica = Self.open(disk, syncs, replica.configuration, .none)
         }
