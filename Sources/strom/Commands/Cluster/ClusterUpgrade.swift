@@ -12,7 +12,7 @@ struct ClusterUpgrade: ParsableCommand {
             feature to the highest level that the brokers support. All levels are
             changed, or none. A single broker raises new features when it starts,
             unless strom.feature.upgrade.enable is false. strom.cluster.version cannot
-            be lowered again, and older versions of Strom cannot run with it.
+            be lowered again, and older versions of Strom cannot join a cluster with it.
 
             EXAMPLES
               strom cluster upgrade --dry-run
