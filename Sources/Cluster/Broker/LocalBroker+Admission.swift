@@ -119,7 +119,7 @@ extension LocalBroker {
         guard admission.founding.withLock({ $0.noteCall(hasTopics: hasTopics, at: now) }) else {
             return
         }
-        pulse.withdraw(true)
+        pulse.doubt(true)
         notices.log.error(
             "another cluster expects its voter at this address; this new broker serves no clients meanwhile",
             ["advice": NodeRefusal.otherCluster.advice])
@@ -129,7 +129,7 @@ extension LocalBroker {
     func reviewRefusals(at now: Instant) {
         admission.refusals.expire(at: now)
         guard admission.founding.withLock({ $0.expire(at: now) }) else { return }
-        pulse.withdraw(false)
+        pulse.doubt(false)
         notices.log.info("the other cluster calls no more; this broker serves clients again")
     }
 

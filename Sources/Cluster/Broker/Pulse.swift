@@ -13,7 +13,10 @@ package final class Pulse: Sendable {
         var last: Instant?
         /// When the broker went on after a pause; nil once the controller has confirmed it.
         var resumedAt: Instant?
-        var isWithdrawn = false
+        var lacksMetadata = false
+        var isInDoubt = false
+
+        var isWithdrawn: Bool { lacksMetadata || isInDoubt }
     }
 
     init(limitMs: Int64) {
@@ -38,7 +41,10 @@ package final class Pulse: Sendable {
     /// It then cannot learn who leads in its place, so it must answer no client at all.
     package var isWithdrawn: Bool { state.withLock { $0.isWithdrawn } }
 
-    func withdraw(_ isWithdrawn: Bool) { state.withLock { $0.isWithdrawn = isWithdrawn } }
+    func withdraw(_ isWithdrawn: Bool) { state.withLock { $0.lacksMetadata = isWithdrawn } }
+
+    /// Withdraws the broker for another reason, or ends that: see ``FoundingDoubt``.
+    func doubt(_ isInDoubt: Bool) { state.withLock { $0.isInDoubt = isInDoubt } }
 
     /// Notes that the controller has answered a heartbeat that was sent at that time.
     func confirm(heartbeatSentAt time: Instant) {

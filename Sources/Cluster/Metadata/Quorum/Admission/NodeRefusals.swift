@@ -72,7 +72,11 @@ final class NodeRefusals: Sendable {
         if case .beginEpoch = request { return }
         guard refusal == .duplicate else { return }
         let now = clock()
-        state.withLock { $0.duplicate = ($0.duplicate?.since ?? now, now) }
+        state.withLock { state in
+            let isRecent =
+                state.duplicate.map { now.milliseconds(since: $0.last) <= Self.forgottenAfterMs }
+            state.duplicate = (isRecent == true ? state.duplicate?.since ?? now : now, now)
+        }
     }
 
     /// Reports that a leader, which has not compared the histories, asks to cut committed records.

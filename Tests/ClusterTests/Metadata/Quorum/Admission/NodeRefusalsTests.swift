@@ -53,6 +53,9 @@ import Testing
             clock.pass(1_000)
         }
         #expect(refusals.duplicateMs == 2_000)
+        clock.pass(NodeRefusals.forgottenAfterMs)
+        refusals.noteAnswer(of: .node(1), to: .versions, NodeRefusal.duplicate.code)
+        #expect(refusals.duplicateMs == 0)
         refusals.noteAnswer(of: .node(2), to: .versions, .none)
         #expect(refusals.duplicateMs == nil)
     }
