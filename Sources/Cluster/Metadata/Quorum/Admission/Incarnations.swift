@@ -22,12 +22,16 @@ struct Incarnations: Sendable {
         var isSuccessor = false
         /// Another incarnation that has asked, and since when.
         var newcomer: (incarnation: Uuid, since: Instant)?
-        var isProbed = false
+        /// The probes under way.
+        var probes = 0
     }
 
     private var peers: [Int32: Peer] = [:]
     /// A process that was heard of so recently counts as alive.
     private let silenceMs: Int64
+
+    /// A node that changes its role asks anew before it has an answer. If it had to wait, it would lose an election.
+    static let mostProbes = 8
 
     init(silenceMs: Int64) {
         self.silenceMs = silenceMs
@@ -47,9 +51,9 @@ struct Incarnations: Sendable {
             peer.isSuccessor = peer.isSuccessor && isKnown
             return .accept
         }
-        guard !peer.isProbed else { return .wait }
+        guard peer.probes < Self.mostProbes else { return .wait }
         if peer.newcomer?.incarnation != incarnation { peer.newcomer = (incarnation, now) }
-        peer.isProbed = true
+        peer.probes += 1
         return nil
     }
 
@@ -62,7 +66,8 @@ struct Incarnations: Sendable {
     ) -> Verdict {
         var peer = peers[node] ?? Peer()
         defer { peers[node] = peer }
-        peer.isProbed = false
+        peer.probes -= 1
+        guard peer.accepted?.incarnation != incarnation else { return .accept }
         let lastHeard = peer.accepted?.lastHeard
         // The name of the node may lead to the copy. Requests of an ended process are not under way for so long.
         if let lastHeard, let since = peer.newcomer?.since,
@@ -80,9 +85,8 @@ struct Incarnations: Sendable {
             let isRecent = lastHeard.map { now.milliseconds(since: $0) <= silenceMs } ?? false
             guard session == .ended, !isRecent else { return .wait }
         }
-        peer = Peer(
-            accepted: (incarnation, now),
-            isSuccessor: answer == .absent || answer == .runs(incarnation))
+        (peer.accepted, peer.newcomer) = ((incarnation, now), nil)
+        peer.isSuccessor = answer == .absent || answer == .runs(incarnation)
         return .accept
     }
 

@@ -60,9 +60,14 @@ import Testing
         #expect(early == .wait && late == .refuse)
     }
 
-    @Test func `one probe of a node is under way at a time`() {
+    @Test func `a request need not wait for the probe of another, unless there are too many`() {
         var table = running()
-        let verdicts = [1, 2].map { table.hear(Self.second, of: 3, registered: [], at: at($0)) }
-        #expect(verdicts == [nil, .wait])
+        let verdicts = (0...Incarnations.mostProbes).map { _ in
+            table.hear(Self.second, of: 3, registered: [], at: at(1))
+        }
+        let results = [ProbeAnswer.runs(Self.second), .silent].map {
+            table.judge(Self.second, of: 3, after: $0, session: .ended, at: at(2))
+        }
+        #expect(verdicts.compactMap(\.self) == [.wait] && results == [.accept, .accept])
     }
 }
