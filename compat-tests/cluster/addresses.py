@@ -113,10 +113,10 @@ def waiting(_: int) -> None:
         await_voters(cluster)
         leader = controller(cluster.nodes)
         own, absent, twin_port, stranger_port = (reserved_port(stack) for _ in range(4))
-        voters = f"1@127.0.0.1:{own},2@127.0.0.1:{absent},3@nowhere.test:1,4@{leader.bootstrap}"
+        voters = f"1@127.0.0.1:{own},2@127.0.0.1:{absent},3@nowhere.test:1,4@127.0.0.1:{own}"
         alone = Process(stack, [
             "node.id=1", f"listeners=PLAINTEXT://127.0.0.1:{own}", f"controller.quorum.voters={voters}",
-        ], variables=names.variables | {"CLUSTER_ID": "4L6g3nShT-eMCtK--X86sw"})
+        ], variables=names.variables)
         stranger = Process(stack, [
             "process.roles=broker", f"listeners=PLAINTEXT://127.0.0.1:{stranger_port}",
             f"controller.quorum.bootstrap.servers=127.0.0.1:{absent}",
@@ -125,7 +125,7 @@ def waiting(_: int) -> None:
             f"node.id={leader.node}", f"listeners=PLAINTEXT://127.0.0.1:{twin_port}",
             f"controller.quorum.bootstrap.servers={leader.bootstrap}",
         ])
-        reasons = (f"node 2 at 127.0.0.1:{absent} refuses connections", "cannot be resolved", "another cluster")
+        reasons = (f"node 2 at 127.0.0.1:{absent} refuses connections", "cannot be resolved", "node 1 answers")
         until(lambda: alone.says("waiting", *reasons), "the reasons of a voter")
         until(lambda: stranger.says("waiting", f"127.0.0.1:{absent}", "refused"), "the reason of a new broker")
         until(lambda: twin.says("node.id"), "the id that is taken")

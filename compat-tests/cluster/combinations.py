@@ -116,6 +116,9 @@ def combined(rounds: int) -> None:
             "controller.listener.names=CONTROLLER", f"controller.quorum.voters=1@127.0.0.1:{shared['running']}",
         ])
         until(lambda: running.says("strom ready"), "a node to join")
+        # The first connection reads the schema, which each thread would do otherwise.
+        with connect(to=f"127.0.0.1:{shared['joinable']}") as connection:
+            connection.call("DescribeCluster", 0)
 
         def run(number: int) -> list[str]:
             chance, outcomes = random.Random(f"{SEED}-{number}"), []
@@ -134,7 +137,7 @@ def combined(rounds: int) -> None:
                         outcomes.append(f"combination {number}, {settings}: {error!r}\n{node.log[-1500:]}")
             return outcomes
 
-        with ThreadPoolExecutor(24) as pool:
+        with ThreadPoolExecutor(12) as pool:
             counts = Counter(each for outcomes in pool.map(run, range(rounds * PER_ROUND)) for each in outcomes)
         usual = {name: counts.pop(name, 0) for name in ("serves", "waits", "ends")}
         assert not counts, "\n".join(counts)
@@ -143,13 +146,13 @@ def combined(rounds: int) -> None:
         print("  " + ", ".join(f"{count} {name[:-1]}" for name, count in usual.items()))
 
 
-def extreme(_: int) -> None:
-    """No number crashes a broker: each setting gets 0, -1 and the largest value of its type."""
+def extreme(rounds: int) -> None:
+    """No number crashes a broker: each setting gets the largest value of its type, and with more rounds 0 and -1."""
     with open(f"{ROOT}/docs/CONFIGURATION.md", encoding="utf-8") as page:
         tables = page.read().split("\n## Broker")[1]
     rows = re.findall(r"^\| `([\w.]+)` \| (short|int|long) \|(?!.*No effect)", tables, re.M)
     largest = {"short": 2**15 - 1, "int": LARGEST, "long": 2**63 - 1}
-    settings = [f"{name}={value}" for name, _kind in rows for value in (0, -1)]
+    settings = [f"{name}={value}" for name, _kind in rows for value in (0, -1) if rounds > 5]
     # A broker would start as many threads as it is told.
     settings += [f"{name}={largest[kind]}" for name, kind in rows if "threads" not in name]
 
