@@ -28,7 +28,9 @@ package struct QuorumPlace: Equatable {
     /// The nodes that a new node asks for the id of its cluster.
     func informants(_ configuration: BrokerConfiguration) -> [QuorumConfiguration.Address] {
         let voters = configuration.quorum.voters.filter { $0.key != configuration.nodeID }
-        return voters.sorted { $0.key < $1.key }.map(\.value) + others
+        // The quorum of a named voter is that of the settings, whatever other servers they name.
+        let servers = configuration.quorum.voters[configuration.nodeID] == nil ? others : []
+        return voters.sorted { $0.key < $1.key }.map(\.value) + servers
     }
 
     /// A cluster that is not this node's.

@@ -30,7 +30,7 @@ struct Incarnations: Sendable {
     /// A process that was heard of so recently counts as alive.
     private let silenceMs: Int64
 
-    /// A node that changes its role asks anew before it has an answer. If it had to wait, it would lose an election.
+    /// A node that changes its role asks anew before it has an answer, and must not lose an election by waiting.
     static let mostProbes = 8
 
     init(silenceMs: Int64) {
