@@ -48,7 +48,7 @@ import Testing
         _ = try world.beat(2, offline: [second])
         #expect(world.recordCount == count)
 
-        try world.register(world.registration(2, directories: [first, second]))
+        try world.succeed(with: world.registration(2, directories: [first, second]))
         _ = try world.beat(2)
         #expect(world.leaders("alone") == [2])
     }

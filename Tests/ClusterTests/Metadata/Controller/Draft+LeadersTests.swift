@@ -58,7 +58,7 @@ import Testing
                 configs: [("min.insync.replicas", "2"), ("strom.durability", durability)])
             _ = try world.controller.createTopics([topic], now: world.now).value[0].result.get()
         }
-        try world.register(world.registration(2))
+        try world.succeed(with: world.registration(2))
         _ = try world.beat(3, wantsFence: true)
         _ = try world.beat(2)
         try world.report("sync", by: 2, .synced)
@@ -82,7 +82,7 @@ import Testing
         let features = SupportedFeature.ofThisBuild.filter {
             !isKafka || !$0.name.hasPrefix("strom.")
         }
-        try world.register(world.registration(2, features: features))
+        try world.succeed(with: world.registration(2, features: features))
         #expect(try partition(world, "t").eligibleLeaderReplicas == (isKafka ? [] : [2]))
     }
 

@@ -25,7 +25,7 @@ extension MemberWorld {
         next.storedEpochs = [
             StoredEpoch(ids: next.directories, brokerEpoch: stored ?? epochs[id] ?? 0)
         ]
-        try register(next)
+        try succeed(with: next)
         if serves { _ = try beat(id) }
     }
 

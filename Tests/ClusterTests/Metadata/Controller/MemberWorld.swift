@@ -68,6 +68,14 @@ final class MemberWorld {
         return epoch
     }
 
+    /// Registers a broker whose last process has crashed, before the controller has fenced that.
+    func succeed(with registration: Registration) throws {
+        controller.sessions.withLock { $0.disconnect(registration.id) }
+        epochs[registration.id] = try controller.register(
+            registration, isSuccessor: true, at: instant, now: now
+        ).value
+    }
+
     /// Registers a broker that then takes part.
     func join(_ id: Int32) throws {
         try register(registration(id))
