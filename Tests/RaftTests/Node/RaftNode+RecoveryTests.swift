@@ -32,11 +32,11 @@ import Testing
     @Test func `two voters with new disks do not found a quorum beside the third`() throws {
         let quorum = try ManualQuorum.running(voters: 3, version: 0)
         try quorum.append(at: 1)
-        let end = quorum[3].log.end
         for node in [1, 2] {
             try quorum.stop(node, isPowerLoss: true)
             quorum[node].loseDisk(isNoticed: false)
         }
+        let end = quorum[3].log.end
         for node in [1, 2] { try quorum.start(node) }
         for _ in 1...5 {
             for node in [1, 2] { try quorum.pass(2_000, at: node) }
