@@ -1,8 +1,6 @@
 package import Syscalls
 package import Telemetry
 
-internal import Synchronization
-
 /// A directory of the machine's file system as a ``Disk``.
 package final class PosixDisk: Disk {
     /// The path of the root.
@@ -135,7 +133,7 @@ private final class PosixFile: DiskFile {
     private let timeout: SyncTimeout
     private let syncs: Lock<Histogram>
     /// The bytes that were written since the last sync began.
-    private let unsynced = Atomic(0)
+    private let unsynced = Tally()
 
     init(
         _ file: consuming FileDescriptor, at path: String, calls: PendingCalls,
@@ -161,7 +159,7 @@ private final class PosixFile: DiskFile {
     func write(_ bytes: RawSpan, at offset: Int) throws(Errno) {
         let call = calls.begin()
         defer { calls.end(call) }
-        unsynced.add(bytes.byteCount, ordering: .relaxed)
+        unsynced.add(bytes.byteCount)
         try file.write(bytes, at: offset)
     }
 
@@ -187,7 +185,7 @@ private final class PosixFile: DiskFile {
     }
 
     func startWriteBack() throws(Errno) {
-        let call = calls.begin(writing: unsynced.load(ordering: .relaxed))
+        let call = calls.begin(writing: unsynced.value)
         defer { calls.end(call) }
         try file.startWriteBack()
     }
@@ -198,7 +196,7 @@ private final class PosixFile: DiskFile {
 
     func syncWithoutTimeout() throws(Errno) {
         try timeout.checkUnreported(path)
-        let call = calls.begin(writing: unsynced.exchange(0, ordering: .relaxed))
+        let call = calls.begin(writing: unsynced.take())
         defer { calls.end(call) }
         let begin = Instant.now()
         try file.synchronizeData()
