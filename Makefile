@@ -2,9 +2,11 @@
 SWIFT ?= swift
 RELEASE = STAND_IN=.build/static-libraries/FoundationEssentials.o $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath --product strom
 SOURCES = Package.swift Sources Tests benchmarks scripts
+# The commit whose clusters this build must upgrade.
+RELEASED = 20ceb15
 
 .DEFAULT_GOAL := help
-.PHONY: help run build release test microbench unit lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults bench bench-full package package-test install dependencies clean
+.PHONY: help run build release test microbench unit lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults operator upgrade bench bench-full package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-14s %s\n", $$1, $$2}'
@@ -73,6 +75,20 @@ kernel-tls: ## Tests encryption by the kernel; in a virtual machine, which it in
 faults: ## Tests three brokers for MINUTES (2) while they are killed, paused and cut off, and their disks fail.
 	compat-tests/faults/run --minutes $${MINUTES:-2} $(ARGS)
 
+operator: ## Follows the manual's procedures on three to five nodes under load for MINUTES (2).
+	compat-tests/operator/run --minutes $${MINUTES:-2} $(ARGS)
+
+upgrade: $(if $(STROM_BEFORE),,.build-$(RELEASED)/strom) ## Upgrades clusters of the last release under load; builds it unless STROM_BEFORE=PATH names it.
+	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/operator/upgrade $(ARGS)
+	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/operator/runbooks
+
+.build-$(RELEASED)/strom:
+	mkdir -p $(@D)/source
+	git archive $(RELEASED) | tar -x -C $(@D)/source
+	$(MAKE) -C $(@D)/source release
+	cp $(@D)/source/.build/release/strom $@
+	rm -rf $(@D)/source
+
 fuzz: ## Tests the release build with hostile connections.
 	compat-tests/fuzz/run
 	compat-tests/fuzz/values
@@ -101,4 +117,4 @@ dependencies: ## Installs missing system libraries (Debian).
 	scripts/install-dependencies
 
 clean: ## Deletes all build products.
-	rm -rf .build dist compat-tests/out
+	rm -rf .build .build-$(RELEASED) dist compat-tests/out

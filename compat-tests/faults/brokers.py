@@ -13,8 +13,14 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 # Failures are noticed sooner than by default, so that a minute has more of them.
 SETTINGS = ["strom.loops=1", "auto.create.topics.enable=false", "broker.session.timeout.ms=3000",
             "broker.heartbeat.interval.ms=500"]
-DISK_BYTES = 1 << 29
 BALLAST = "ballast"
+
+
+def slow_disk_library(folder: str) -> str:
+    """Builds the library that delays the syncs of a broker, and returns its path."""
+    library = f"{folder}/slow-disk.so"
+    subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", library, f"{HERE}/slow-disk.c"], check=True)
+    return library
 
 
 class FaultyNode(Node):
@@ -23,13 +29,15 @@ class FaultyNode(Node):
     Only root can mount a disk of its own for it; without, `fill` does nothing.
     """
 
+    disk_bytes = 1 << 29
+
     def __init__(self, number: int, settings: Sequence[str], port: int, library: str):
         super().__init__(settings, port=port)
         self.number = number
         self.library, self.delay, self.disk = library, f"{self.home}/delay", f"{self.home}/disk"
         self.slow_down(0)
         os.mkdir(self.disk)
-        mount = ["mount", "-t", "tmpfs", "-o", f"size={DISK_BYTES}", "strom-test", self.disk]
+        mount = ["mount", "-t", "tmpfs", "-o", f"size={self.disk_bytes}", "strom-test", self.disk]
         self.has_own_disk = os.geteuid() == 0 and subprocess.run(mount, check=False, capture_output=True).returncode == 0
 
     @property
@@ -44,12 +52,16 @@ class FaultyNode(Node):
         with open(self.delay, "r+b" if os.path.exists(self.delay) else "wb") as file:
             file.write(struct.pack("i", int(seconds * 1e6)))
 
+    def hang(self) -> None:
+        """Lets no sync return until the next `slow_down`."""
+        self.slow_down(-1)
+
     def fill(self) -> None:
         """Leaves no room on the disk."""
         if not self.has_own_disk:
             return
-        with open(f"{self.disk}/{BALLAST}", "wb") as file:
-            taken, piece = 0, DISK_BYTES
+        with open(f"{self.disk}/{BALLAST}", "ab") as file:
+            taken, piece = file.tell(), self.disk_bytes
             while piece >= os.statvfs(self.disk).f_bsize:
                 try:
                     os.posix_fallocate(file.fileno(), taken, piece)
@@ -74,8 +86,7 @@ class FaultyCluster(Cluster):
 
     def __init__(self, count: int, settings: Sequence[str] = ()):
         self.links, self.scratch = Links(), tempfile.TemporaryDirectory(prefix="strom-faults-")
-        library = f"{self.scratch.name}/slow-disk.so"
-        subprocess.run(["cc", "-shared", "-fPIC", "-O1", "-o", library, f"{HERE}/slow-disk.c"], check=True)
+        library = slow_disk_library(self.scratch.name)
         ports = list(free_ports(3 * count))
         doors = ports[2 * count :]
         voters = ",".join(f"{number}@127.0.0.1:{door}" for number, door in enumerate(doors, 1))

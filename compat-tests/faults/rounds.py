@@ -18,15 +18,18 @@ SETTLED_WITHIN = 90
 
 
 class Round:
-    def __init__(self, cluster: Cluster, topic: str, seed: int, copies: int):
+    def __init__(self, cluster: Cluster, topic: str, seed: int, copies: int, min_in_sync: int = 2):
         self.cluster, self.topic, self.history = cluster, topic, History()
         self.places = [(self.topic, partition) for partition in range(PARTITIONS)]
         self.complaints: list[checker.Anomaly] = []
         self.is_read = False
         self.admin = AdminClient({"bootstrap.servers": cluster.bootstrap, "log_level": 0})
-        config = {"min.insync.replicas": str(min(2, copies))}
+        config = {"min.insync.replicas": str(min(min_in_sync, copies))}
         self.admin.create_topics([NewTopic(self.topic, PARTITIONS, copies, config=config)])[self.topic].result(30)
-        place = (cluster.bootstrap, self.topic, PARTITIONS, seed)
+        self.make_clients(cluster.bootstrap, self.topic, PARTITIONS, seed)
+
+    def make_clients(self, *place: object) -> None:
+        """`place` is what each client is made with after its name."""
         self.writers = [Writer(f"writer-{number}", *place) for number in range(2)]
         self.transactors = [Transactor(f"transactor-{number}", *place) for number in range(2)]
         self.tails = [Tail(f"tail-{number}", *place, committed=number > 0) for number in range(2)]
@@ -47,6 +50,10 @@ class Round:
         self.settle()
         self.collect()
         self.admin.delete_topics([self.topic])[self.topic].result(30)
+        return self.anomalies()
+
+    def anomalies(self) -> list[checker.Anomaly]:
+        """What was wrong, once all is collected."""
         # Without all records nobody can say what is missing.
         return self.complaints + (checker.check(self.history) if self.is_read else [])
 

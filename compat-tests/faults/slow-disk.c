@@ -1,4 +1,5 @@
-/* Loaded into a broker by LD_PRELOAD: each sync takes longer by as many microseconds as the file $SLOW_DISK says. */
+/* Loaded into a broker by LD_PRELOAD: each sync takes longer by as many microseconds as the file $SLOW_DISK says.
+   While that number is negative, no sync returns. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -14,12 +15,18 @@ __attribute__((constructor)) static void begin(void) {
     close(file);
 }
 
+static void linger(void) {
+    int microseconds;
+    while ((microseconds = *delay) < 0) usleep(10000);
+    usleep(microseconds);
+}
+
 int fdatasync(int file) {
-    usleep(*delay);
+    linger();
     return ((int (*)(int))dlsym(RTLD_NEXT, "fdatasync"))(file);
 }
 
 int fsync(int file) {
-    usleep(*delay);
+    linger();
     return ((int (*)(int))dlsym(RTLD_NEXT, "fsync"))(file);
 }

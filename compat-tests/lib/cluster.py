@@ -1,5 +1,6 @@
 """Several brokers of one cluster: each joins the first one, or all are named in controller.quorum.voters."""
 
+import random
 import shutil
 import signal
 import socket
@@ -98,6 +99,12 @@ def free_ports(count: int) -> Iterator[int]:
         yield listener.getsockname()[1]
     for listener in sockets:
         listener.close()
+
+
+def private_network() -> str:
+    """The first three numbers of loopback addresses that hardly any other test has, whatever its seed."""
+    chance = random.SystemRandom()
+    return f"127.{chance.randrange(100, 255)}.{chance.randrange(256)}"
 
 
 def until(condition, what: str, seconds: float = 30.0):
