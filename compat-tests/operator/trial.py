@@ -3,7 +3,6 @@
 import os
 import shutil
 import signal
-import sys
 import tempfile
 import time
 import traceback
@@ -55,7 +54,7 @@ def trial(fleet: Fleet, seed: int, again: str) -> Iterator[Trial]:
 @contextmanager
 def reported(fleet: Fleet, again: str) -> Iterator[Console]:
     """Ends the nodes whatever happens. Turns an error into a report and `Failed`."""
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     console = Console(fleet)
     with fleet:
         try:
@@ -66,10 +65,10 @@ def reported(fleet: Fleet, again: str) -> Iterator[Console]:
 
 
 def leave(main: Callable[[], None]) -> None:
-    """Runs a program of trials. After a failure it does not wait for clients whose cluster is gone."""
+    """Runs a program of trials. After a failure or a signal it does not wait for clients whose cluster is gone."""
     try:
         main()
-    except Failed:
+    except (Failed, KeyboardInterrupt):
         os._exit(1)
 
 
