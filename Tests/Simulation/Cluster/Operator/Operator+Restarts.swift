@@ -60,7 +60,7 @@ extension Operator {
         let absent = random.pick(holders)
         try halt(absent)
         try awaitWrites(2 * TableWriter.keyCount, of: writer)
-        try world.pass(random.pick([500, 5_000, 5_000]))
+        try world.pass(random.happens(0.85) ? 5_000 : 500)
         try start(absent)
         try riskFaults()
         try finish(writer)
