@@ -27,10 +27,18 @@ package struct QuorumPlace: Equatable {
 
     /// The nodes that a new node asks for the id of its cluster.
     func informants(_ configuration: BrokerConfiguration) -> [QuorumConfiguration.Address] {
-        let voters = configuration.quorum.voters.filter { $0.key != configuration.nodeID }
-        // The quorum of a named voter is that of the settings, whatever other servers they name.
-        let servers = configuration.quorum.voters[configuration.nodeID] == nil ? others : []
-        return voters.sorted { $0.key < $1.key }.map(\.value) + servers
+        Self.otherVoters(configuration, or: others)
+    }
+
+    /// The other voters that the settings name, and then `servers`.
+    ///
+    /// The quorum of a named voter is that of the settings, whatever other servers they name.
+    private static func otherVoters(
+        _ configuration: BrokerConfiguration, or servers: [QuorumConfiguration.Address]
+    ) -> [QuorumConfiguration.Address] {
+        let (voters, node) = (configuration.quorum.voters, configuration.nodeID)
+        return voters.filter { $0.key != node }.sorted { $0.key < $1.key }.map(\.value)
+            + (voters[node] == nil ? servers : [])
     }
 
     /// A cluster that is not this node's.
@@ -43,10 +51,7 @@ package struct QuorumPlace: Equatable {
     static func otherCluster(
         than id: String, _ configuration: BrokerConfiguration, _ host: any NodeHost
     ) -> OtherCluster? {
-        let voters = configuration.quorum.voters.filter { $0.key != configuration.nodeID }
-        let addresses =
-            voters.sorted { $0.key < $1.key }.map(\.value) + configuration.quorum.bootstrapServers
-        for address in addresses {
+        for address in otherVoters(configuration, or: configuration.quorum.bootstrapServers) {
             guard let found = clusterID(at: address, configuration.quorumAccess, host) else {
                 continue
             }

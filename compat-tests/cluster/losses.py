@@ -66,7 +66,9 @@ def without_controller(cluster: Cluster, how: signal.Signals) -> float:
 
 def majority_lost(_: int) -> None:
     """Without a majority nothing is decided, and all that was decided stays known; with it the cluster goes on."""
-    with Cluster.joined(3, ["request.timeout.ms=3000"]) as cluster:
+    # A leader without a majority resigns after three seconds. The refused request must outlast that: the next one would
+    # otherwise reach it in its last moment, and be lost with its epoch.
+    with Cluster.joined(3, ["request.timeout.ms=4000"]) as cluster:
         await_voters(cluster)
         for how in (signal.SIGKILL, signal.SIGSTOP):
             with Memory(cluster.nodes):

@@ -89,8 +89,11 @@ extension ClusterLayout {
             throw Failure(
                 "partitions are moving", advice: "`strom topic reassign` shows when they are done.")
         }
-        let running = try client.cluster().brokers.filter { !$0.isFenced }
-        let directories = try client.logDirectories(of: running.map(\.brokerId))
+        // A broker that has just died does not answer, and is fenced by the next attempt.
+        let (running, directories) = try client.retrying { () throws(ClientError) in
+            let running = try client.cluster().brokers.filter { !$0.isFenced }
+            return (running, try client.logDirectories(of: running.map(\.brokerId)))
+        }
         var sizes: [PartitionName: Int64] = [:]
         for replica in directories.flatMap(\.replicas) {
             sizes[replica.partition] = max(sizes[replica.partition, default: 0], replica.byteCount)
