@@ -12,7 +12,9 @@ struct ReadSettings {
     init() throws {
         let sources = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "../../Sources").standardized
-        for target in ["Configuration", "LogEngine", "Cluster", "KafkaGateway", "Admin", "strom"] {
+        for target in [
+            "Configuration", "LogEngine", "Cluster", "KafkaGateway", "Admin", "Server", "strom",
+        ] {
             let folder = sources.appending(path: target)
             let files = FileManager.default.enumerator(atPath: folder.path)
             for case let path as String in files ?? .init() where path.hasSuffix(".swift") {

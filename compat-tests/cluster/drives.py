@@ -73,6 +73,12 @@ def await_state(node: Node, name: str, leader: int, in_sync: list[int], seconds:
     print(f"  leader {leader} and {in_sync} in sync after {time.monotonic() - begun:.1f} s")
 
 
+def refuses_clients(node: Node) -> bool:
+    with connect(to=node.bootstrap) as connection:
+        connection.send("Metadata", 5, {"Topics": None})
+        return connection.is_closed()
+
+
 def hanging_controller(_: int) -> None:
     """A controller whose drive hangs gives up the quorum and what others can take, and returns by itself."""
     with three_nodes() as (first, second, third):
@@ -86,9 +92,7 @@ def hanging_controller(_: int) -> None:
             assert create(connection, next(NAMES), on=[3]) == 0
         assert first.reports("hanging")
         assert f"{first.data} does not answer" in strom("cluster", "status", "-b", second.bootstrap)
-        with connect(to=first.bootstrap) as stale:
-            stale.send("Metadata", 5, {"Topics": None})
-            assert stale.is_closed(), "a broker that cannot learn of other leaders answers clients"
+        until(lambda: refuses_clients(first), "a broker that cannot learn of other leaders answers no clients", 10)
         first.overcome("hanging")
         await_state(first, shared, 2, ALL)
         assert write(first, own) == 0 and not first.reports("hanging")

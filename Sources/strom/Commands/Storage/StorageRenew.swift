@@ -11,10 +11,11 @@ struct StorageRenew: ParsableCommand {
         commandName: "renew",
         abstract: "Give a data directory that was restored from a backup a new id.",
         discussion: """
-            Run it on the stopped node, and then start the node. Its replicas lead only after
-            they have caught up with the others. Partitions without another replica lead as
-            they are. A voter loses its vote, as with a new disk, so a majority of the voters
-            must remain without it. Do not renew the nodes if you restore all of them.
+            Run it on the stopped node, and then start the node. Its replicas lead only
+            after they have caught up with the others. Partitions without another replica
+            lead as they are. A voter loses its vote, as with a new disk, so a majority of
+            the voters must remain without it. Do not renew the nodes if you restore all
+            of them.
 
             EXAMPLES
               strom storage renew --data-dir /var/lib/strom
