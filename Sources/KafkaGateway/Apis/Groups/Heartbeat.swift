@@ -17,6 +17,8 @@ package enum Heartbeat: Api {
             try context.namedGroup(request.groupId).heartbeat(
                 memberID: request.memberId, instanceID: request.groupInstanceId,
                 generation: request.generationId, of: request.groupId, now: context.loop.now)
+        } catch .loading {
+            // As in Kafka, the member goes on: some clients take the error for fatal.
         } catch {
             response.errorCode = error.code.rawValue
         }

@@ -1,9 +1,10 @@
-import Cluster
 import Configuration
 import KafkaMessages
 import KafkaProtocol
+import Syscalls
 import Testing
 
+@testable import Cluster
 @testable import KafkaGateway
 
 @Suite struct HeartbeatTests {
@@ -23,6 +24,13 @@ import Testing
     func `a member of a settled group is well`(version: Int16) throws {
         let (world, member) = try ApiWorld.withClassicGroup()
         #expect(try beat(world, member, version: version) == 0)
+    }
+
+    @Test func `a member goes on while its group is being loaded`() throws {
+        let (world, member) = try ApiWorld.withClassicGroup()
+        let partition = try world.broker.groups.partition(of: "g", in: world.broker.image)
+        partition.state.withLock { $0.phase = .loading }
+        #expect(try beat(world, member) == 0)
     }
 
     @Test func `who is no member of the generation is told so`() throws {
