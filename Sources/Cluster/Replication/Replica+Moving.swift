@@ -48,7 +48,7 @@ extension Replica {
         }
         guard let (view, truncations) = ground else { throw .outOfService }
         // The first batch may begin before the first offset that can be read.
-        let first = try view.firstBatchOffset ?? view.endOffset
+        let first = min(try view.firstBatchOffset ?? view.endOffset, view.startOffset)
         try state.withLock { state throws(LogError) in
             guard state.isOnline, let log = state.log else { throw .outOfService }
             // Another move has brought the log there since this one was asked for.

@@ -38,6 +38,7 @@ extension PartitionLog {
             let run = rest.extracting(first: byteCountOfRun(in: rest, now: now))
             if run.isEmpty {
                 let header = try Self.soundHeader(of: rest, for: endOffset)
+                try keepStart(before: header)
                 try append(
                     copyOf: rest.extracting(first: header.byteCount), header: header, now: now)
                 position += header.byteCount
@@ -79,6 +80,20 @@ extension PartitionLog {
             note(header, marker, byteCount: header.byteCount, now: now)
             position += header.byteCount
         }
+    }
+
+    /// Keeps the start of an empty log where it is, although compaction has removed the leader's first batches.
+    ///
+    /// Readers before the first batch would otherwise be out of range here, and not at the leader.
+    private func keepStart(before header: RecordBatchHeader) throws(LogError) {
+        guard isEmpty, header.baseOffset > endOffset,
+            endOffset.distance(to: header.lastOffset) <= Int(Int32.max)
+        else { return }
+        if segmentCount == 0 {
+            try makeDirectory()
+            try roll(to: endOffset)
+        }
+        try noteGap()
     }
 
     private var isEmpty: Bool { closed.isEmpty && active?.isEmpty != false }

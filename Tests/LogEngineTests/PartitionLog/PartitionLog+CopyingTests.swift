@@ -48,6 +48,19 @@ import Testing
         #expect(test.log.endOffset.rawValue == 14)
     }
 
+    @Test func `a copy keeps its start when the leader's first batches were compacted away`() throws {
+        let test = try TestLog()
+        let bytes = [6, 8].flatMap { TestBatch(2, baseOffset: $0, leaderEpoch: 0).bytes }
+        try test.log.append(copiesOf: unsafe bytes.span.bytes, now: test.now)
+        try test.sync()
+        #expect(test.log.startOffset == .zero)
+        test.disk.crash(.powerLoss)
+        test.disk.restart()
+        try test.reopen()
+        #expect((test.log.startOffset.rawValue, test.log.endOffset.rawValue) == (0, 10))
+        #expect(try test.log.brokenInvariants() == [])
+    }
+
     @Test func `a log without gaps has no file that tells of them`() throws {
         let test = try TestLog()
         for base in [5, 7] as [Int64] { try test.replicate(2, at: base, epoch: 1) }
