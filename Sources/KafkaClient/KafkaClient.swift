@@ -18,6 +18,8 @@ package final class KafkaClient {
     private var topics: [String: MetadataResponse.Topics] = [:]
     /// The addresses where a broker has answered before.
     private var reached: Set<String> = []
+    /// How often a connection to each address has failed.
+    private var failures: [BootstrapAddress: Int] = [:]
     /// The operation that is under way.
     var operation: Operation?
     /// Called once for an operation that has been failing for a while and is tried again.
@@ -83,6 +85,7 @@ package final class KafkaClient {
             switch error {
             case .connectionLost, .timedOut, .malformedAnswer, .notSecure:
                 connections[connection.address] = nil
+                failures[connection.address, default: 0] += 1
             default: break
             }
             throw error
@@ -172,11 +175,14 @@ package final class KafkaClient {
     }
 
     /// Any broker: the addresses that were given first, then those that metadata has named since.
+    ///
+    /// A node may take connections and serve no clients, so one whose connection has failed comes later.
     private func anyConnection() throws(ClientError) -> BrokerConnection {
         if let known = connections.values.first { return known }
         let others = brokers.sorted { $0.key < $1.key }.map(\.value)
         var failure: ClientError?
-        for address in bootstrap + others.filter({ !bootstrap.contains($0) }) {
+        let addresses = bootstrap + others.filter { !bootstrap.contains($0) }
+        for address in addresses.sorted(by: { failures[$0] ?? 0 < failures[$1] ?? 0 }) {
             do throws(ClientError) {
                 return try connection(at: address)
             } catch {

@@ -47,7 +47,7 @@ extension PartitionLog {
     /// Begins a segment at `baseOffset`.
     ///
     /// What fails leaves the log as it was.
-    private func roll(to baseOffset: Offset) throws(LogError) {
+    func roll(to baseOffset: Offset) throws(LogError) {
         try writeHeld()
         do throws(Errno) {
             let file = SegmentFile(path(baseOffset, .log), in: files)
