@@ -67,6 +67,7 @@ extension Operator {
             guard let quorum = world.quorum else { return false }
             guard let voter = quorum.voters.first(where: { $0.id == node.id }) else { return true }
             var request = RemoveRaftVoterRequest()
+            request.clusterId = world.nodes.first?.broker?.clusterID
             request.voterId = voter.id
             request.voterDirectoryId = voter.directory
             _ = try world.ask(request, at: random.pick(world.nodes))

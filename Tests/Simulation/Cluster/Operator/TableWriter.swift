@@ -29,10 +29,12 @@ final class TableWriter: @unchecked Sendable {
     }
 
     /// The change with this number.
+    ///
+    /// The first key stays. Otherwise the start of the log could pass a follower, which then begins anew in any case.
     static func change(_ number: Int) -> (key: Int, deletes: Bool) {
         guard number >= keyCount else { return (number, false) }
         let (round, half) = (number - keyCount).quotientAndRemainder(dividingBy: 2)
-        return half == 0 ? (keyCount + round, false) : (round, true)
+        return half == 0 ? (keyCount + round, false) : (round + 1, true)
     }
 
     func begin() {
