@@ -20,18 +20,21 @@ extension Replica {
     }
 
     /// Where a follower goes on whose leader has no records near its end any more; nil if that is not known yet.
-    var startBehindTier: Divergence? {
-        let range = state.withLock { state -> TieredRange? in
+    ///
+    /// `whenLoaded` runs when another call can get further.
+    func startBehindTier(whenLoaded: @escaping @Sendable () -> Void) -> Divergence? {
+        let found = state.withLock { state -> (TieredRange, ObjectIdentifier)? in
             guard let tier = state.tier, let pointer = tier.pointer,
                 state.log?.agrees(with: pointer) == false
             else { return nil }
-            return TieredRange(source: tier.log, pointer: pointer)
+            return (TieredRange(source: tier.log, pointer: pointer), ObjectIdentifier(tier))
         }
-        guard let range else { return nil }
+        guard let (range, id) = found else { return nil }
         do throws(TierPause) {
             return .tiered(
                 end: range.pointer.endOffset,
-                try range.log.producers(atEndOf: range.pointer, for: tierReader))
+                try range.log.producers(
+                    atEndOf: range.pointer, for: TierReader(id, tell: whenLoaded)))
         } catch {
             return nil
         }

@@ -104,12 +104,13 @@ extension ReplicaFetcher {
             truncate(key, followed, from: position, at: .outOfRange(leaderStart: start))
             return nil
         case .offsetMovedToTieredStorage:
-            // What it must know of the end of the tier may have to be loaded first.
-            if let start = followed.replica.startBehindTier {
-                truncate(key, followed, from: position, at: start)
-            } else {
-                rest(key, followed)
+            // What it must know of the end of the tier may have to be loaded first. It asks again at once
+            // then, or the tier may have another end each time.
+            rest(key, followed)
+            let start = followed.replica.startBehindTier { [weak self, epoch = followed.epoch] in
+                self?.resume(key, in: epoch)
             }
+            if let start { truncate(key, followed, from: position, at: start) }
             return nil
         default:
             // The leader has a newer image than this broker, or an older one.
