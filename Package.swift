@@ -103,6 +103,10 @@ let unchecked = SwiftSetting.unsafeFlags(
 /// The gateway's sockets are a target above its APIs.
 let excluded = ["KafkaMessages": ["Schema"], "KafkaGateway": ["Network"]]
 
+/// Targets that are optimized for size, like the commands: a broker runs none of their code for each record.
+let smallTargets = ["KafkaClient", "Admin", "Server"]
+let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
+
 let libraries = layers.map { layer in
     Target.target(
         name: layer.target,
@@ -113,7 +117,8 @@ let libraries = layers.map { layer in
         // are hashed thousands of times.
         swiftSettings: strict
             + (["Raft", "Security"].contains(layer.target) ? [.unsafeFlags(["-O"])] : [])
-            + (uncheckedTargets.contains(layer.target) ? [unchecked] : []))
+            + (uncheckedTargets.contains(layer.target) ? [unchecked] : [])
+            + (smallTargets.contains(layer.target) ? [small] : []))
 }
 
 let systemLibraries: [Target] = [
@@ -154,7 +159,7 @@ let programs: [Target] = [
             "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
             "Security", "Telemetry", "Server", "Syscalls", "Bytes")
             + [.product(name: "ArgumentParser", package: "swift-argument-parser")],
-        swiftSettings: strict,
+        swiftSettings: strict + [small],
         linkerSettings: [
             // The C and C++ libraries are linked statically where scripts/static-libraries has put
             // them: there is less to load (docs/performance.md), and a broker needs nothing but libc.
