@@ -8,6 +8,8 @@ extension ClusterWorld {
     func settle() throws {
         note("all faults end")
         try recover()
+        // The request is sent once, so not to a clone or to a node that was removed.
+        for machine in machines where !machine.isMember { stage.stopListening(machine.index) }
         let before = checkers.topics.present.count
         createTopic()
         try wait("a topic is not made") {
