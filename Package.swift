@@ -174,6 +174,11 @@ let programs: [Target] = [
                     "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs",
                 ],
                 .when(configuration: .release)),
+            // Regex is linked with the standard library, and brings half a megabyte of Unicode's names of
+            // characters. Nothing here asks for such a name; a call would stop the program.
+            .unsafeFlags(
+                ["-Xlinker", "--defsym=_swift_stdlib_getScalarName=swift_deletedMethodError"],
+                .when(configuration: .release)),
             // The functions that every broker runs lie side by side: scripts/order-functions says why.
             .unsafeFlags(
                 [

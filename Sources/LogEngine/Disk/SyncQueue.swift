@@ -156,7 +156,12 @@ package final class SyncQueue: Sendable {
     /// - Returns: whether anything waited.
     @discardableResult
     package func runRound() -> Bool {
-        run(state.withLock { state in state.lines.indices.flatMap { state.takeShare(of: $0) } })
+        let logs = state.withLock { state in
+            var logs = state.takeShare(of: 0)
+            for line in 1..<state.lines.count { logs += state.takeShare(of: line) }
+            return logs
+        }
+        return run(logs)
     }
 
     /// Runs `body` while no thread syncs the log.
