@@ -22,7 +22,9 @@ extension LogWorld {
     // MARK: Retention
 
     /// Only what the settings let go is gone (ST11, ST15).
-    func checkRetention(from oldStart: Int64) throws {
+    ///
+    /// `bases` are where the segments began before.
+    func checkRetention(from oldStart: Int64, bases: [Int64]) throws {
         let newStart = log.startOffset.rawValue
         try hold("ST15", newStart >= oldStart, "the start went back to \(newStart)")
         try hold(
@@ -30,30 +32,45 @@ extension LogWorld {
             "retention went beyond the high watermark")
         let gone = model.entries.filter { $0.endOffset > oldStart && $0.endOffset <= newStart }
         let limit = configuration.retentionMs
-        let allTooOld = limit >= 0 && gone.indices.allSatisfy { isTooOld(gone[$0...], limit) }
+        let allTooOld =
+            limit >= 0 && gone.indices.allSatisfy { isTooOld(gone[$0...], limit, bases) }
         let leftEnough =
             configuration.retentionBytes >= 0 && Int64(log.size) >= configuration.retentionBytes
         try hold(
             "ST11", gone.isEmpty || allTooOld || leftEnough,
-            "offsets \(oldStart) to \(newStart) went, and no rule let them")
+            "offsets \(oldStart) to \(newStart) went, and no rule let them; limit \(limit) at \(now), "
+                + "timestamps and writes \(gone.map { ($0.header.maxTimestamp, $0.time) })")
     }
 
     /// Whether the first of these batches is too old.
     ///
-    /// One without a time counts from the last write to its file, which one behind it may have been.
-    private func isTooOld(_ entries: ArraySlice<LogModel.Entry>, _ limit: Int64) -> Bool {
-        let time = entries.first?.header.maxTimestamp ?? 0
+    /// One without a time has the largest timestamp of its segment, as in Kafka. If there is none, it counts from the
+    /// last write to its file, which one behind it may have been.
+    private func isTooOld(
+        _ entries: ArraySlice<LogModel.Entry>, _ limit: Int64, _ bases: [Int64]
+    ) -> Bool {
+        guard let first = entries.first else { return false }
+        let time = first.header.maxTimestamp
         guard time < 0 else { return now - time > limit }
+        let segment = { (entry: LogModel.Entry) in bases.count { $0 < entry.endOffset } }
+        let largest = model.entries.filter { segment($0) == segment(first) }
+            .map(\.header.maxTimestamp).max()
+        if let largest, largest >= 0, now - largest > limit { return true }
         return hasJumped || entries.contains { now - $0.time > limit }
+    }
+
+    /// Where the segments on the disk begin.
+    var segmentBases: [Int64] {
+        disk.files.keys.compactMap { path in
+            path.split(separator: "/").last.flatMap { SegmentName.parse(String($0)) }
+        }.filter { $0.kind == .log }.map(\.baseOffset.rawValue)
     }
 
     /// Where the broker stamps the records, no segment is appended to for longer than `segment.ms`, whatever
     /// the producers' clocks say.
     func checkAge() throws {
         guard configuration.messageTimestampType == .logAppendTime else { return }
-        let bases = disk.files.keys.compactMap { path in
-            path.split(separator: "/").last.flatMap { SegmentName.parse(String($0)) }
-        }.filter { $0.kind == .log }.map(\.baseOffset.rawValue)
+        let bases = segmentBases
         guard let base = bases.max(), let first = model.entry(holding: base),
             first.baseOffset == base, let stamp = first.logAppendTime
         else { return }

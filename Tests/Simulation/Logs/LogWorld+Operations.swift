@@ -196,13 +196,13 @@ extension LogWorld {
 
     func retain() throws {
         let oldStart = log.startOffset.rawValue
-        let sizeBefore = log.size
+        let (sizeBefore, bases) = (log.size, segmentBases)
         note("retention from \(oldStart), \(sizeBefore) bytes")
         defer { model.furthestStart = max(model.furthestStart, log.startOffset.rawValue) }
         let expired = try log.view().expired(after: configuration.retentionMs, now: timestamp)
         _ = try log.applyRetention(
             now: timestamp, highWatermark: Offset(rawValue: model.acknowledged), expired: expired)
-        try checkRetention(from: oldStart)
+        try checkRetention(from: oldStart, bases: bases)
     }
 
     func removeExpiredFiles() throws {
