@@ -48,7 +48,8 @@ import Testing
         #expect(test.log.endOffset.rawValue == 14)
     }
 
-    @Test func `a copy keeps its start when the leader's first batches were compacted away`() throws {
+    @Test func `a copy keeps its start when the leader's first batches were compacted away`() throws
+    {
         let test = try TestLog()
         let bytes = [6, 8].flatMap { TestBatch(2, baseOffset: $0, leaderEpoch: 0).bytes }
         try test.log.append(copiesOf: unsafe bytes.span.bytes, now: test.now)
