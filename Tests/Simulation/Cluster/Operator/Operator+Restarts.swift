@@ -1,4 +1,6 @@
 internal import Cluster
+internal import LogEngine
+internal import KafkaProtocol
 
 /// Procedures that leave every disk as it is.
 extension Operator {
@@ -60,10 +62,27 @@ extension Operator {
         let absent = random.pick(holders)
         try halt(absent)
         try awaitWrites(2 * TableWriter.keyCount, of: writer)
-        try world.pass(random.happens(0.85) ? 5_000 : 500)
+        if random.happens(0.85) {
+            try awaitPurge(in: writer.topic, at: holders.filter { $0 !== absent })
+        } else {
+            try world.pass(500)
+        }
         try start(absent)
         try riskFaults()
         try finish(writer)
+    }
+
+    /// Waits until these nodes have purged a tombstone of all that the topic has now.
+    private func awaitPurge(in topic: SharedTopic, at nodes: [ClusterNode]) throws {
+        var request = ReadRequest()
+        request.allowsFollower = true
+        func results() -> [ReadResult] {
+            nodes.compactMap { $0.broker?.replica(of: topic.id, 0)?.read(at: .zero, request) }
+        }
+        let end = results().map(\.highWatermark).max() ?? .zero
+        try world.wait("\(topic.name) keeps its tombstones", breaking: "OP5") {
+            results().allSatisfy { $0.purge.end >= end }
+        }
     }
 
     /// A copy of a node's directories is started on another machine while the node runs.
