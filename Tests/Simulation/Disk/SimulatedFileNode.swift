@@ -35,7 +35,7 @@ final class SimulatedFileNode: @unchecked Sendable {
         modified = now
         let end = offset + new.count
         if end > bytes.count {
-            bytes.append(contentsOf: Self.zeros(end - bytes.count))
+            bytes.append(contentsOf: repeatElement(0, count: end - bytes.count))
             sizes.append(end)
         }
         bytes.replaceSubrange(offset..<end, with: new)
@@ -48,7 +48,7 @@ final class SimulatedFileNode: @unchecked Sendable {
             bytes.removeLast(bytes.count - size)
             reserved = min(reserved, size)
         } else {
-            bytes.append(contentsOf: Self.zeros(size - bytes.count))
+            bytes.append(contentsOf: repeatElement(0, count: size - bytes.count))
         }
         sizes.append(size)
         if size % Self.pageSize != 0 { dirty.insert(size / Self.pageSize) }
@@ -131,19 +131,12 @@ final class SimulatedFileNode: @unchecked Sendable {
     }
 
     private func clear(_ range: Range<Int>) {
-        platter.replaceSubrange(range, with: Self.zeros(range.count))
-    }
-
-    /// Made by doubling: without optimization, filling an array byte by byte takes most of a seed's time.
-    private static func zeros(_ count: Int) -> ArraySlice<UInt8> {
-        var zeros: [UInt8] = [0]
-        while zeros.count < count { zeros += zeros }
-        return zeros[..<count]
+        platter.replaceSubrange(range, with: repeatElement(0, count: range.count))
     }
 
     private func grow(to size: Int) {
         let whole = Self.roundedUp(size)
         guard whole > platter.count else { return }
-        platter.append(contentsOf: Self.zeros(whole - platter.count))
+        platter.append(contentsOf: repeatElement(0, count: whole - platter.count))
     }
 }
