@@ -48,17 +48,34 @@ package struct FolderStore: ObjectStore {
         return bytes
     }
 
-    package func delete(_ keys: [String]) throws(ObjectStoreError) {
-        for key in keys {
-            try ObjectKey.check(key)
-            try attempt(key) { () throws(Errno) in
-                do throws(Errno) {
-                    try FileSystem.remove("\(folder)/\(key)")
-                } catch .notDirectory, .isDirectory {}
-            }
-            deleteEmptyFolders(above: key)
-            counted.withLock { $0.count() }
+    package func size(of key: String) throws(ObjectStoreError) -> Int {
+        try ObjectKey.check(key)
+        let size = try attempt(key) { () throws(Errno) in
+            let path = "\(folder)/\(key)"
+            guard try !FileSystem.isDirectory(path) else { throw .isDirectory }
+            return Int(try FileDescriptor.open(path).status().size)
         }
+        counted.withLock { $0.count() }
+        return size
+    }
+
+    package func delete(_ keys: [String]) throws(ObjectStoreError) {
+        var refusals = Refusals()
+        for key in keys {
+            try refusals.note { () throws(ObjectStoreError) in try delete(key) }
+        }
+        try refusals.check()
+    }
+
+    private func delete(_ key: String) throws(ObjectStoreError) {
+        try ObjectKey.check(key)
+        try attempt(key) { () throws(Errno) in
+            do throws(Errno) {
+                try FileSystem.remove("\(folder)/\(key)")
+            } catch .notDirectory, .isDirectory {}
+        }
+        deleteEmptyFolders(above: key)
+        counted.withLock { $0.count() }
     }
 
     package func list(
@@ -70,7 +87,7 @@ package struct FolderStore: ObjectStore {
         return walk.found
     }
 
-    package func deleteUploads(before time: Timestamp) throws(ObjectStoreError) {
+    package func deleteUploads(under _: String, before time: Timestamp) throws(ObjectStoreError) {
         try attempt(folder) { () throws(Errno) in
             for (name, _) in try FileSystem.list(incoming) {
                 let path = "\(incoming)/\(name)"

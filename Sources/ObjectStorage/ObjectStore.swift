@@ -13,7 +13,12 @@ package protocol ObjectStore: Sendable {
     /// Returns all bytes of the range.
     func read(_ key: String, in range: Range<Int>) throws(ObjectStoreError) -> [UInt8]
 
+    /// Asks the store how many bytes an object has. Unlike a list, the answer is never out of date.
+    func size(of key: String) throws(ObjectStoreError) -> Int
+
     /// Deletes objects. Objects that do not exist are no error.
+    ///
+    /// A refusal is thrown after the other objects have been deleted.
     func delete(_ keys: [String]) throws(ObjectStoreError)
 
     /// Returns the objects whose keys begin with `prefix`, at most 1,000, in the order of the bytes of their keys.
@@ -22,14 +27,16 @@ package protocol ObjectStore: Sendable {
     func list(_ prefix: String, after key: String?) throws(ObjectStoreError) -> [StoredObject]
 
     /// Deletes what is left of uploads that began before this time and never ended.
-    func deleteUploads(before time: Timestamp) throws(ObjectStoreError)
+    ///
+    /// Uploads of keys without the prefix stay, if the store knows their keys. A refusal is thrown at the end.
+    func deleteUploads(under prefix: String, before time: Timestamp) throws(ObjectStoreError)
 
     /// What has been asked of the store since it was opened.
     var traffic: StoreTraffic { get }
 }
 
 extension ObjectStore {
-    package func deleteUploads(before time: Timestamp) throws(ObjectStoreError) {}
+    package func deleteUploads(under _: String, before _: Timestamp) throws(ObjectStoreError) {}
     package var traffic: StoreTraffic { StoreTraffic() }
 
     /// Returns all objects whose keys begin with `prefix`, in the order of their keys.
@@ -39,6 +46,29 @@ extension ObjectStore {
             objects += page
         }
         return objects
+    }
+}
+
+/// Remembers the first refusal, so that one locked object does not keep the others from being deleted.
+package struct Refusals {
+    private var first: ObjectStoreError?
+
+    package init() {}
+
+    /// Runs `body`, and throws its errors except refusals.
+    package mutating func note(_ body: () throws(ObjectStoreError) -> Void) throws(ObjectStoreError)
+    {
+        do throws(ObjectStoreError) {
+            try body()
+        } catch {
+            guard case .refused = error else { throw error }
+            first = first ?? error
+        }
+    }
+
+    /// Throws the first refusal.
+    package func check() throws(ObjectStoreError) {
+        if let first { throw first }
     }
 }
 

@@ -49,7 +49,7 @@ package struct OrphanSweep: Sendable {
                 found.insert(key)
             }
         }
-        try store.deleteUploads(before: limit)
+        try store.deleteUploads(under: prefix, before: limit)
         suspects = found
         return deleted
     }

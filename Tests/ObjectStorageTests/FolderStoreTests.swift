@@ -91,7 +91,7 @@ import Testing
                     "\(folder)/.incoming/\(name)", [.write, .create])
                 try file.setModified(Timestamp(rawValue: now - age))
             }
-            try store.deleteUploads(before: Timestamp(rawValue: now - 8000))
+            try store.deleteUploads(under: "", before: Timestamp(rawValue: now - 8000))
             #expect(try FileSystem.list("\(folder)/.incoming").map(\.name) == ["new"])
         }
     }

@@ -32,13 +32,26 @@ package struct S3Store: ObjectStore {
         return reply.body
     }
 
-    package func delete(_ keys: [String]) throws(ObjectStoreError) {
-        for key in keys {
-            try ObjectKey.check(key)
-            do throws(ObjectStoreError) {
-                _ = try client.send(S3Client.Request(method: "DELETE", key: key))
-            } catch .notFound {}
+    package func size(of key: String) throws(ObjectStoreError) -> Int {
+        try ObjectKey.check(key)
+        let reply = try client.send(S3Client.Request(method: "HEAD", key: key))
+        guard let size = reply.header("content-length").flatMap({ Int($0) }) else {
+            throw .unavailable("the server does not tell the size of \(key)")
         }
+        return size
+    }
+
+    package func delete(_ keys: [String]) throws(ObjectStoreError) {
+        var refusals = Refusals()
+        for key in keys {
+            try refusals.note { () throws(ObjectStoreError) in
+                try ObjectKey.check(key)
+                do throws(ObjectStoreError) {
+                    _ = try client.send(S3Client.Request(method: "DELETE", key: key))
+                } catch .notFound {}
+            }
+        }
+        try refusals.check()
     }
 
     package func list(
@@ -56,9 +69,13 @@ package struct S3Store: ObjectStore {
         }
     }
 
-    package func deleteUploads(before time: Timestamp) throws(ObjectStoreError) {
+    package func deleteUploads(under prefix: String, before time: Timestamp)
+        throws(ObjectStoreError)
+    {
         // A thousand at most: the rest waits for the next time.
-        let query = [(name: "uploads", value: ""), (name: "prefix", value: client.bucket.prefix)]
+        let query = [
+            (name: "uploads", value: ""), (name: "prefix", value: client.bucket.prefix + prefix),
+        ]
         let request = S3Client.Request(method: "GET", query: query, room: 8 << 20)
         let text = XmlText(String(decoding: try client.send(request).body, as: UTF8.self))
         for upload in text.elements("Upload") {

@@ -71,9 +71,9 @@ import Testing
         _ = try store.client.send(
             S3Client.Request(method: "POST", key: "a/b", query: [(name: "uploads", value: "")]))
         let begun = try #require(Timestamp(iso8601: "2026-12-22T10:00:00Z"))
-        try store.deleteUploads(before: begun)
+        try store.deleteUploads(under: "", before: begun)
         #expect(bucket.openUploads == 1)
-        try store.deleteUploads(before: Timestamp(rawValue: begun.rawValue + 1))
+        try store.deleteUploads(under: "a/", before: Timestamp(rawValue: begun.rawValue + 1))
         #expect(bucket.openUploads == 0)
     }
 

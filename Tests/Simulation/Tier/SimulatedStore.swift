@@ -11,6 +11,14 @@ package final class SimulatedStore: ObjectStore {
         package var lostAnswers = 0.0
         /// An object is stored after some other calls, and the caller is told that it failed.
         package var lateWrites = 0.0
+        /// An upload is reported as a success, but the object is missing or has lost its end.
+        package var emptyAnswers = 0.0
+        /// A page of a list ends early, as it does among many deleted objects.
+        package var shortPages = 0.0
+        /// The credentials have expired and cannot be renewed, so a call is refused.
+        package var expiredCredentials = 0.0
+        /// The key that encrypts the objects is disabled: they can be listed and deleted, but not written or read.
+        package var isKeyDisabled = false
         /// Nothing answers.
         package var isGone = false
 
@@ -36,6 +44,7 @@ package final class SimulatedStore: ObjectStore {
         var calls = 0
         var failingCall: Int?
         var misuse: String?
+        var lockedKeys: Set<String> = []
     }
 
     private let state: Lock<State>
@@ -62,6 +71,12 @@ package final class SimulatedStore: ObjectStore {
     package var objects: [String: [UInt8]] {
         get { state.withLock { $0.objects } }
         set { state.withLock { $0.objects = newValue } }
+    }
+
+    /// Objects whose deletion is refused.
+    package var lockedKeys: Set<String> {
+        get { state.withLock { $0.lockedKeys } }
+        set { state.withLock { $0.lockedKeys = newValue } }
     }
 
     /// Sets the time that new objects get.
@@ -94,9 +109,14 @@ package final class SimulatedStore: ObjectStore {
         let stored = bytes
         try state.withLock { state throws(ObjectStoreError) in
             let isLost = try state.begin()
+            try state.useKey()
             state.times[key] = state.now
             if let known = state.objects[key], known != stored {
                 state.misuse = "\(key) was stored with other bytes"
+            }
+            if state.happens(state.faults.emptyAnswers) {
+                if state.happens(0.5) { state.objects[key] = Array(stored.dropLast()) }
+                return
             }
             if state.random.happens(state.faults.lateWrites) {
                 state.late.append((key, stored))
@@ -113,6 +133,7 @@ package final class SimulatedStore: ObjectStore {
         try state.withLock { state throws(ObjectStoreError) in
             guard try !state.begin() else { throw .unavailable("the answer was lost") }
             guard let object = state.objects[key] else { throw .notFound }
+            try state.useKey()
             guard range.upperBound <= object.count else {
                 throw .damaged("\(key) ends before byte \(range.upperBound)")
             }
@@ -120,11 +141,22 @@ package final class SimulatedStore: ObjectStore {
         }
     }
 
+    package func size(of key: String) throws(ObjectStoreError) -> Int {
+        try state.withLock { state throws(ObjectStoreError) in
+            guard try !state.begin() else { throw .unavailable("the answer was lost") }
+            guard let object = state.objects[key] else { throw .notFound }
+            return object.count
+        }
+    }
+
     package func delete(_ keys: [String]) throws(ObjectStoreError) {
         try state.withLock { state throws(ObjectStoreError) in
             let isLost = try state.begin()
-            for key in keys { state.objects[key] = nil }
+            for key in keys where !state.lockedKeys.contains(key) { state.objects[key] = nil }
             if isLost { throw .unavailable("the answer was lost") }
+            if keys.contains(where: state.lockedKeys.contains) {
+                throw .refused("403 AccessDenied")
+            }
         }
     }
 
@@ -133,8 +165,9 @@ package final class SimulatedStore: ObjectStore {
     ) throws(ObjectStoreError) -> [StoredObject] {
         try state.withLock { state throws(ObjectStoreError) in
             guard try !state.begin() else { throw .unavailable("the answer was lost") }
+            let most = state.happens(state.faults.shortPages) ? 1 : 1000
             return state.objects.keys.filter { $0.hasPrefix(prefix) && $0 > key ?? "" }.sorted()
-                .prefix(1000).map { key in
+                .prefix(most).map { key in
                     StoredObject(
                         key: key, size: state.objects[key]?.count ?? 0,
                         modified: Timestamp(rawValue: state.times[key] ?? 0))
@@ -155,6 +188,16 @@ extension SimulatedStore.State {
             objects[key] = bytes
         }
         guard !random.happens(faults.refusals) else { throw .unavailable("503 Slow Down") }
+        guard !happens(faults.expiredCredentials) else { throw .refused("400 ExpiredToken") }
         return calls == failingCall
+    }
+
+    /// Draws a number only for a fault that is switched on.
+    fileprivate mutating func happens(_ chance: Double) -> Bool {
+        chance > 0 && random.happens(chance)
+    }
+
+    fileprivate func useKey() throws(ObjectStoreError) {
+        if faults.isKeyDisabled { throw .refused("400 KMS.DisabledException") }
     }
 }
