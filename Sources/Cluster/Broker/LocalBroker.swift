@@ -48,6 +48,7 @@ package final class LocalBroker: Sendable {
     let producerIDs = ProducerIDs()
     /// What producers have to send again.
     package let refusedBatches: Lock<RefusedBatches>
+    package let reusedNames: ReusedNames
     let notices: Notices
     let upkeep: Monitor<Upkeep>
     let retentionClock: Lock<RetentionClock>
@@ -86,6 +87,7 @@ package final class LocalBroker: Sendable {
         transactions = parts.hosting.transactions
         hosting = parts.hosting
         syncs = parts.hosting.syncs
+        reusedNames = parts.hosting.reusedNames
         notices = parts.hosting.notices
         retentionClock = Lock(parts.retentionClock)
         refusedBatches = Lock(

@@ -3,6 +3,7 @@ import Configuration
 import KafkaProtocol
 import LogEngine
 import Syscalls
+import Telemetry
 
 /// Logs that a shortage of room or descriptors has taken out of service return by themselves.
 extension ReplicaHosting {
@@ -31,10 +32,12 @@ extension ReplicaHosting {
         let replica = Replica(
             unopened: partition, of: topic.id, configuration: configuration,
             files: directory.files, syncs: syncs, because: .disk(.inProgress))
+        reusedNames.waitingLogs.add(1)
         replicas.add(replica)
         directory.retirements.whenFree(partition) { [weak self, weak directory] in
             guard let self, let directory else { return }
             reopen(replica, in: directory, of: topic, now: fetchers.surroundings.wallTime)
+            reusedNames.waitingLogs.add(-1)
         }
         return replica
     }

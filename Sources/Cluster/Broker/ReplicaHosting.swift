@@ -29,6 +29,7 @@ final class ReplicaHosting: Sendable {
     /// The replicas whose logs are to be opened again.
     let interrupted = Lock<[Replica]>([])
     let damagedLogs = DamagedLogs()
+    let reusedNames = ReusedNames()
     /// Why the broker cannot go on with the directories that are left.
     let failure = Lock<ClusterError?>(nil)
     let notices: Notices
@@ -133,6 +134,7 @@ final class ReplicaHosting: Sendable {
         }
         fetchers.follow(image)
         assignments.withLock { $0.imageOffset = image.offset }
+        for topic in changes.removed { reusedNames.noteDeletion(of: topic.name) }
         for replica in departing(with: changes, to: image) { retire(replica) }
         let configurations = TopicConfigurations(image, on: node, given: given)
         messages.makeRoom(forMessagesOf: configurations.common.maxMessageBytes)

@@ -41,6 +41,8 @@ enum ReplicaPlace: Equatable {
         case (0, nil):
             self = clues.assigned.isReservedForDirectories ? .anywhere : .nowhere(.lostRecords)
         case (_, let known?) where clues.found.contains(known): self = .directory(known)
+        // The replica began anew before its directory came back. Nobody counts on the records of either log.
+        case _ where clues.assigned == .lostDirectory: self = .directory(clues.found[0])
         default: self = .nowhere(.severalLogs)
         }
     }

@@ -1,5 +1,6 @@
 import Bytes
 import Configuration
+package import EventLoop
 import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -8,6 +9,17 @@ import Syscalls
 extension Replica {
     /// Whether ``reopen(on:tierEnd:now:clearPlace:)`` is due.
     var isInterrupted: Bool { state.withLock { $0.isInterrupted } }
+
+    /// Has the loop told when a log that this broker leads no longer waits for its place.
+    ///
+    /// - Returns: whether it waits.
+    package func watchOpening(tell mailbox: Mailbox<LoopLetter>) -> Bool {
+        state.withLock { state in
+            guard state.isLeading, state.service.failure == .disk(.inProgress) else { return false }
+            state.watch(mailbox)
+            return true
+        }
+    }
 
     /// Opens the log as a start after a crash would; a follower's leader then says again where their logs part.
     ///
@@ -18,6 +30,7 @@ extension Replica {
         on broker: Int32, tierEnd: Offset = .zero, now: Timestamp,
         clearPlace: () throws(Errno) -> Void = {}
     ) throws(LogError) -> Truncation? {
+        defer { tell(state.withLock { $0.takeAllWatchers() }) }
         let beginning = try state.withLock { state throws(LogError) -> EpochBeginning? in
             guard state.isInterrupted else { return nil }
             do throws(LogError) {

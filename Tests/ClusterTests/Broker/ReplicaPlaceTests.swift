@@ -39,4 +39,9 @@ import Testing
         #expect(place(found: [0, 1]) == .nowhere(.severalLogs))
         #expect(place(found: [0, 1], known: 2) == .nowhere(.severalLogs))
     }
+
+    @Test func `a replica that counts as lost takes one of its logs`() {
+        #expect(place(found: [0, 1], .lostDirectory) == .directory(0))
+        #expect(place(found: [0, 1], known: 1, .lostDirectory) == .directory(1))
+    }
 }

@@ -158,7 +158,8 @@ final class ApiWorld {
         context.wallTime = Timestamp(rawValue: context.wallTime.rawValue + milliseconds)
     }
 
-    private func readLetters() {
+    /// Takes the images and moves that were mailed to the loop.
+    func readLetters() {
         for letter in mailbox.drain() {
             switch letter {
             case .advanced(let object): moves.append(object)

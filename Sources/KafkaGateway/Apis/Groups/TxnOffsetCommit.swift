@@ -56,7 +56,7 @@ package enum TxnOffsetCommit: Api {
             append.verificationGuard = renewed
             return true
         }
-        var awaited = AwaitedEnrollment(enrollment, keptByteCount: byteCount) { answer, loop in
+        var awaited = DelayedWrite(after: enrollment, keptByteCount: byteCount) { answer, loop in
             if let refusal = answer[0] {
                 return .reply(commit.reply(commit.producer.client.code(of: refusal)))
             }

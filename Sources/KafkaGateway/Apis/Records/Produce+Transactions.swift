@@ -1,4 +1,3 @@
-import Bytes
 import Cluster
 import KafkaMessages
 import KafkaProtocol
@@ -66,12 +65,9 @@ extension Produce {
         }
         // Who wants no answer does not learn that the transaction could not take the records.
         guard request.acks != 0 else { return .close }
-        let kept = KeptFrame(frame.bytes)
         return .wait(
-            AwaitedEnrollment(enrollment, keptByteCount: frame.byteCount) { answer, _ in
+            DelayedWrite(after: enrollment, keeping: frame.bytes) { answer, bytes in
                 admission.take(answer)
-                var buffer = kept.take()
-                var bytes = buffer.mutableBytes
                 return append(request, on: .each(admission.terms), frame: &bytes, in: context)
             })
     }
@@ -172,23 +168,6 @@ extension Produce {
                 terms[question.number] = .refused(
                     ProduceRefusal(producer.client.produceCode(of: refusal)))
             }
-        }
-    }
-
-    /// A request's frame, kept until its records may be appended.
-    private final class KeptFrame {
-        private var bytes: ByteBuffer?
-
-        init(_ frame: RawSpan) {
-            var copy = ByteBuffer(capacity: frame.byteCount)
-            copy.append(frame)
-            bytes = consume copy
-        }
-
-        /// Gives it away, once.
-        func take() -> ByteBuffer {
-            guard let taken = bytes.take() else { preconditionFailure("written twice") }
-            return taken
         }
     }
 }

@@ -28,6 +28,18 @@ package enum Produce: Api {
     ) -> Outcome {
         let count = request.topicData.reduce(0) { $0 + $1.partitionData.count }
         guard context.hasRoom(for: count, each: 800) else { return .close }
+        guard context.loop.broker.reusedNames.hasWaitingLogs, request.acks != 0,
+            let logs = UnopenedLogs(of: request, in: context)
+        else { return write(request, frame: &frame, in: context) }
+        return .wait(
+            DelayedWrite(after: logs, keeping: frame.bytes) { _, bytes in
+                write(request, frame: &bytes, in: context)
+            })
+    }
+
+    private static func write(
+        _ request: ProduceRequest, frame: inout MutableRawSpan, in context: RequestContext
+    ) -> Outcome {
         do throws(ProduceRefusal) {
             guard -1...1 ~= request.acks else { throw ProduceRefusal(.invalidRequiredAcks) }
             guard let producer = try transactionalProducer(of: request, frame.bytes, context)

@@ -8,11 +8,11 @@ import Syscalls
 /// are appended there (KIP-890).
 ///
 /// For clients of the newer protocol the coordinator adds them; for older ones it tells whether they were
-/// added. A ``Waiting`` asks ``proceed(in:)`` until it has an answer (``AwaitedEnrollment`` does). The
+/// added. A ``Waiting`` asks ``proceed(in:)`` until it has an answer (``DelayedWrite`` does). The
 /// guards that the logs gave out before go with the appends: a marker that comes between makes them void.
 /// Those of the transaction before may come late enough for that: so guards are renewed before the coordinator
 /// is asked again, and it is asked again where they did not outlast its answer.
-struct Enrollment {
+struct Enrollment: Prerequisite {
     private let partitions: [TopicPartition]
     private let renewGuards: (Timestamp) -> Bool
     private let producer: TransactionalProducer

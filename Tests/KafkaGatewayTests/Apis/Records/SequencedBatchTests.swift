@@ -67,4 +67,16 @@ import Testing
         #expect(try send(world, 1) == (cameHere ? .outOfOrderSequenceNumber : .notEnoughReplicas))
         for sequence in 0..<2 as Range<Int32> { #expect(try send(world, sequence) == .none) }
     }
+
+    @Test func `a batch that went to the leader of a deleted topic is not overtaken`() throws {
+        let world = try ApiWorld()
+        _ = try create(on: [2], in: world)
+        let (controller, now) = (world.broker.controller, world.context.wallTime)
+        _ = try controller.deleteTopics([.init(name: "t")], now: now)
+        let topic = NewTopic(name: "t", assignments: [(partition: 0, brokers: [1])])
+        _ = try controller.createTopics([topic], now: now).value[0].result.get()
+        world.settle()
+        #expect(try send(world, 8) == .notEnoughReplicas)
+        for sequence in 7..<9 as Range<Int32> { #expect(try send(world, sequence) == .none) }
+    }
 }

@@ -1,0 +1,32 @@
+import Cluster
+import Configuration
+import KafkaMessages
+import Syscalls
+
+/// The logs of a Produce that cannot be opened before those of a deleted topic have left their places.
+///
+/// That takes one sync. After `request.timeout.ms` they refuse the records.
+struct UnopenedLogs: Prerequisite {
+    let deadline: Instant
+    private var replicas: [Replica] = []
+
+    /// Nil if the request need not wait.
+    init?(of request: ProduceRequest, in context: RequestContext) {
+        let loop = context.loop
+        deadline = loop.now.advanced(byMilliseconds: loop.configuration.requests.timeoutMs)
+        for topic in request.topicData {
+            let found = loop.find(context.version >= 13 ? .id(topic.topicId) : .name(topic.name))
+            replicas += topic.partitionData.compactMap {
+                try? Produce.replica(of: found, $0.index, context)
+            }
+        }
+        guard proceed(in: loop) == nil else { return nil }
+    }
+
+    var watched: [ObjectIdentifier] { replicas.map(ObjectIdentifier.init) }
+
+    mutating func proceed(in loop: LoopContext) -> Void? {
+        replicas.removeAll { !$0.watchOpening(tell: loop.mailbox) }
+        return replicas.isEmpty || loop.isDue(deadline) ? () : nil
+    }
+}
