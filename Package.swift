@@ -11,12 +11,16 @@ let layers: [(target: String, imports: [String])] = [
     ("Security", ["Telemetry", "CRE2"]),
     ("Configuration", ["Security"]),
     ("TLS", ["Syscalls", "Configuration", "Security", "COpenSSL"]),
-    ("OAuth", ["Syscalls", "Telemetry", "Configuration", "Security", "TLS"]),
+    ("Web", ["Syscalls", "TLS", "COpenSSL", "CCurl"]),
+    ("OAuth", ["Syscalls", "Telemetry", "Configuration", "Security", "TLS", "Web"]),
     ("Raft", []),
     ("KafkaProtocol", ["Bytes", "CShims", "CZlib", "CSnappy", "CLZ4", "CZstd"]),
     ("KafkaMessages", ["Bytes", "KafkaProtocol"]),
     ("EventLoop", ["Bytes", "Syscalls", "Telemetry", "CShims"]),
-    ("ObjectStorage", ["Syscalls", "Telemetry", "Security", "Configuration", "COpenSSL", "CCurl"]),
+    (
+        "ObjectStorage",
+        ["Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "COpenSSL", "Web"]
+    ),
     (
         "LogEngine",
         ["Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "ObjectStorage"]
@@ -104,7 +108,7 @@ let unchecked = SwiftSetting.unsafeFlags(
 let excluded = ["KafkaMessages": ["Schema"], "KafkaGateway": ["Network"]]
 
 /// Targets that are optimized for size, like the commands: a broker runs none of their code for each record.
-let smallTargets = ["KafkaClient", "Admin", "Server"]
+let smallTargets = ["Web", "OAuth", "KafkaClient", "Admin", "Server"]
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
 let libraries = layers.map { layer in
@@ -137,7 +141,7 @@ let http = Target.target(name: "CHttp")
 /// OpenSSL is loaded when TLS is asked for: nothing is linked.
 let tls = Target.target(name: "COpenSSL")
 
-/// libcurl is loaded when an object store is asked for: nothing is linked.
+/// libcurl is loaded when an object store or an identity provider is asked for: nothing is linked.
 let web = Target.target(name: "CCurl")
 
 /// Counts what the microbenchmarks allocate: a program that links it has another malloc.
@@ -234,7 +238,11 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
     ("RaftPaperTests", ["Raft", "Simulation"], []),
     ("SecurityTests", ["Security", "Telemetry"], []),
     ("OAuthTests", ["OAuth", "TLS", "Configuration", "Security", "Telemetry", "Syscalls"], []),
-    ("ObjectStorageTests", ["ObjectStorage", "Configuration", "Telemetry", "Syscalls"], []),
+    (
+        "ObjectStorageTests",
+        ["ObjectStorage", "Web", "Configuration", "Security", "Telemetry", "Syscalls"], []
+    ),
+    ("WebTests", ["Web"], []),
     ("SyscallsTests", ["Syscalls"], []),
     ("TLSTests", ["TLS", "Configuration", "Syscalls"], []),
     ("TelemetryTests", ["Telemetry", "Syscalls"], []),

@@ -12,12 +12,14 @@
 typedef void CURL;
 struct curl_slist;
 
-enum { INIT_ALL = 3, HTTP_AND_HTTPS = 3, HTTP_1_1 = 2, RESPONSE_CODE = 0x200002 };
+enum { INIT_ALL = 3, HTTP_AND_HTTPS = 3, HTTP_1_1 = 2, TLS_1_2 = 6, RESPONSE_CODE = 0x200002 };
 enum { LONG = 0, POINTER = 10000, FUNCTION = 20000, OFFSET = 30000 };
 enum {
     WRITEDATA = POINTER + 1, URL = POINTER + 2, READDATA = POINTER + 9, ERRORBUFFER = POINTER + 10,
     HTTPHEADER = POINTER + 23, HEADERDATA = POINTER + 29, CUSTOMREQUEST = POINTER + 36,
     CAINFO = POINTER + 65, SEEKDATA = POINTER + 168, NOPROXY = POINTER + 177,
+    CAPATH = POINTER + 97, SSL_CTX_DATA = POINTER + 109, SSL_CTX_FUNCTION = FUNCTION + 108,
+    SSLVERSION = LONG + 32, SSL_VERIFYPEER = LONG + 64, SSL_VERIFYHOST = LONG + 81,
     WRITEFUNCTION = FUNCTION + 11, READFUNCTION = FUNCTION + 12, HEADERFUNCTION = FUNCTION + 79,
     SEEKFUNCTION = FUNCTION + 167,
     LOW_SPEED_LIMIT = LONG + 19, LOW_SPEED_TIME = LONG + 20, NOBODY = LONG + 44, UPLOAD = LONG + 46,
@@ -31,6 +33,7 @@ enum { OK = 0, WRITE_ERROR = 23, SSL_CIPHER = 59, PEER_FAILED_VERIFICATION = 60,
 /// The functions of the library, once it is loaded; set before any session exists, and never again.
 static struct {
     int (*global_init)(long flags);
+    const char *(*version)(void);
     CURL *(*init)(void);
     void (*reset)(CURL *handle);
     void (*cleanup)(CURL *handle);
@@ -40,10 +43,11 @@ static struct {
     struct curl_slist *(*append)(struct curl_slist *list, const char *text);
     void (*free_all)(struct curl_slist *list);
 } curl;
+static void *library;
 static const char *load_problem;
 
 static void load(void) {
-    void *library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_LOCAL);
+    library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_LOCAL);
     if (!library) library = dlopen("libcurl-gnutls.so.4", RTLD_NOW | RTLD_LOCAL);
     if (!library) {
         load_problem = "libcurl.so.4 cannot be loaded";
@@ -54,7 +58,7 @@ static void load(void) {
         {&curl.reset, "curl_easy_reset"}, {&curl.cleanup, "curl_easy_cleanup"},
         {&curl.setopt, "curl_easy_setopt"}, {&curl.perform, "curl_easy_perform"},
         {&curl.strerror, "curl_easy_strerror"}, {&curl.append, "curl_slist_append"},
-        {&curl.free_all, "curl_slist_free_all"},
+        {&curl.free_all, "curl_slist_free_all"}, {&curl.version, "curl_version"},
     };
     for (size_t i = 0; i < sizeof functions / sizeof *functions; i++)
         if (!(*(void **)functions[i].place = dlsym(library, functions[i].name)))
@@ -69,6 +73,8 @@ int web_load(const char **problem) {
     return !load_problem;
 }
 
+void *web_library_with_openssl(void) { return strstr(curl.version(), " OpenSSL/") ? library : NULL; }
+
 enum { TEXT = 8192 };
 
 struct web_session {
@@ -81,6 +87,9 @@ struct web_session {
     size_t body_count, sent;
     char *authorities;
     int ignores_proxy;
+    web_tls_setup tls_setup;
+    void *tls;
+    int checks_server, checks_host;
 };
 
 web_session *web_session_new(void) {
@@ -98,6 +107,13 @@ void web_session_free(web_session *session) {
 
 void web_trust(web_session *session, const char *authorities) {
     if (authorities && !session->authorities) session->authorities = strdup(authorities);
+}
+
+void web_use_tls(web_session *session, web_tls_setup setup, void *ours, int checks_server, int checks_host) {
+    session->tls_setup = setup;
+    session->tls = ours;
+    session->checks_server = checks_server;
+    session->checks_host = checks_host;
 }
 
 void web_ignore_proxy(web_session *session, int is_ignored) { session->ignores_proxy = is_ignored; }
@@ -157,17 +173,36 @@ static int seek_body(void *context, int64_t offset, int origin) {
     return 0;
 }
 
+static int set_up_tls(CURL *handle, void *theirs, void *context) {
+    (void)handle;
+    web_session *session = context;
+    return session->tls_setup(session->tls, theirs) ? OK : SSL_CIPHER;
+}
+
 // MARK: Requests
 
 static struct curl_slist *list_headers(const char *lines) {
     // Without it, libcurl waits up to a second for "100 Continue" before it sends a body.
     struct curl_slist *list = curl.append(NULL, "Expect:");
-    char line[TEXT];
     for (const char *end; (end = strchr(lines, '\n')); lines = end + 1) {
-        snprintf(line, sizeof line, "%.*s", (int)(end - lines), lines);
-        list = curl.append(list, line);
+        char *line = strndup(lines, (size_t)(end - lines));
+        if (line) list = curl.append(list, line);
+        free(line);
     }
     return list;
+}
+
+static void prepare_tls(web_session *session) {
+    CURL *handle = session->handle;
+    curl.setopt(handle, SSLVERSION, (long)TLS_1_2);
+    if (session->authorities) curl.setopt(handle, CAINFO, session->authorities);
+    if (!session->tls_setup) return;
+    curl.setopt(handle, SSL_CTX_FUNCTION, set_up_tls);
+    curl.setopt(handle, SSL_CTX_DATA, session);
+    curl.setopt(handle, SSL_VERIFYPEER, (long)session->checks_server);
+    curl.setopt(handle, SSL_VERIFYHOST, session->checks_host ? 2L : 0L);
+    curl.setopt(handle, CAINFO, NULL);
+    curl.setopt(handle, CAPATH, NULL);
 }
 
 static void prepare(web_session *session, web_patience patience, const char *method, const char *url) {
@@ -190,7 +225,7 @@ static void prepare(web_session *session, web_patience patience, const char *met
     curl.setopt(handle, HEADERDATA, session);
     curl.setopt(handle, WRITEFUNCTION, take_body);
     curl.setopt(handle, WRITEDATA, session);
-    if (session->authorities) curl.setopt(handle, CAINFO, session->authorities);
+    prepare_tls(session);
     if (session->ignores_proxy) curl.setopt(handle, NOPROXY, "*");
     if (!strcmp(method, "HEAD")) curl.setopt(handle, NOBODY, 1L);
     if (strcmp(method, "PUT") && strcmp(method, "POST")) return;

@@ -143,6 +143,14 @@ typedef int PASSWORD(char *room, int size, int is_writing, void *context);
     F(int, EVP_DigestVerify, \
       (EVP_MD_CTX *context, const unsigned char *signature, size_t signature_count, \
        const unsigned char *message, size_t count)) \
+    F(int, EVP_DigestSignInit, \
+      (EVP_MD_CTX *context, EVP_PKEY_CTX **options, const EVP_MD *digest, void *engine, \
+       EVP_PKEY *key)) \
+    F(int, EVP_DigestSign, \
+      (EVP_MD_CTX *context, unsigned char *room, size_t *size, const unsigned char *message, \
+       size_t count)) \
+    F(int, SSL_CTX_get_verify_mode, (const SSL_CTX *context)) \
+    F(void *, SSL_CTX_get_verify_callback, (const SSL_CTX *context)) \
     F(int, EVP_PKEY_CTX_set_rsa_padding, (EVP_PKEY_CTX *options, int padding)) \
     F(int, EVP_PKEY_CTX_set_rsa_pss_saltlen, (EVP_PKEY_CTX *options, int count)) \
     F(int, EVP_Digest, \

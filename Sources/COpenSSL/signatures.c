@@ -15,7 +15,8 @@ void tls_key_free(tls_key *key) { openssl.EVP_PKEY_free(key); }
 int tls_verify(tls_key *key, int hash_bits, int is_pss, const void *message, size_t count,
                const void *signature, size_t signature_count) {
     enum { PSS = 6, SALT_AS_HASH = -1 };
-    const EVP_MD *digest = hash_bits == 256   ? openssl.EVP_sha256()
+    const EVP_MD *digest = hash_bits == 0     ? NULL
+                           : hash_bits == 256 ? openssl.EVP_sha256()
                            : hash_bits == 384 ? openssl.EVP_sha384()
                                               : openssl.EVP_sha512();
     EVP_MD_CTX *context = openssl.EVP_MD_CTX_new();
@@ -29,4 +30,19 @@ int tls_verify(tls_key *key, int hash_bits, int is_pss, const void *message, siz
                                                         count) == 1;
     openssl.EVP_MD_CTX_free(context);
     return is_valid;
+}
+
+size_t tls_sign(const char *pem, const void *message, size_t count, unsigned char *room, size_t size) {
+    BIO *stream = openssl.BIO_new_mem_buf(pem, -1);
+    // With an empty password, OpenSSL does not ask for one at the terminal.
+    EVP_PKEY *key = stream ? openssl.PEM_read_bio_PrivateKey(stream, NULL, NULL, "") : NULL;
+    EVP_MD_CTX *context = openssl.EVP_MD_CTX_new();
+    int is_signed = key && context &&
+                    openssl.EVP_DigestSignInit(context, NULL, openssl.EVP_sha256(), NULL, key) == 1 &&
+                    openssl.EVP_DigestSign(context, room, &size, message, count) == 1;
+    openssl.EVP_MD_CTX_free(context);
+    openssl.EVP_PKEY_free(key);
+    openssl.BIO_free(stream);
+    openssl.ERR_clear_error();
+    return is_signed ? size : 0;
 }

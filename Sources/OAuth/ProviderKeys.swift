@@ -13,6 +13,8 @@ final class ProviderKeys: Sendable {
         var keys: [VerifyingKey] = []
         /// Why the keys could not be read the last time.
         var problem: WebError?
+        /// The keys of the last document that cannot be used.
+        var leftOut: [JSONWebKeySet.LeftOut] = []
         var hasLooked = false
         /// Whether a token has a key that is not there.
         var isIncomplete = false
@@ -28,6 +30,10 @@ final class ProviderKeys: Sendable {
 
     /// Clients can send any number of tokens with unknown keys.
     private static let lookPauseMs: Int64 = 10_000
+    /// So many signatures are checked for one token, which may not name its key.
+    private static let mostCandidates = 100
+    /// Kubernetes has only the first type (RFC 7517, section 8.5.1), and most providers only the second.
+    private static let types = "application/jwk-set+json, application/json, */*;q=0.1"
     /// How often a file is looked at, if clients log in.
     private static let stampPauseMs: Int64 = 1_000
     /// How long the first keys may take before the broker starts without them.
@@ -66,7 +72,7 @@ final class ProviderKeys: Sendable {
     func candidates(_ id: String?, now: Instant) -> [VerifyingKey] {
         if source.address.scheme == .file { readFile(now: now) }
         return state.withLock { state in
-            state.keys.filter { id == nil || $0.id == id }
+            Array(state.keys.lazy.filter { id == nil || $0.id == id }.prefix(Self.mostCandidates))
         }
     }
 
@@ -81,8 +87,28 @@ final class ProviderKeys: Sendable {
         if isDue { state.wakeAll() }
     }
 
-    private static func parse(_ document: [UInt8]) throws(WebError) -> [VerifyingKey] {
-        let keys = JSONWebKey.all(in: document)?.compactMap(VerifyingKey.init) ?? []
+    /// Returns the keys of a document, and warns once of each that cannot be used.
+    private static func parse(
+        _ document: [UInt8], _ state: Monitor<State>, _ log: Log
+    ) throws(WebError) -> [VerifyingKey] {
+        let set = JSONWebKeySet(document)
+        var (keys, leftOut) = ([VerifyingKey](), set?.leftOut ?? [])
+        for key in set?.keys ?? [] {
+            if let usable = VerifyingKey(key) {
+                keys.append(usable)
+            } else {
+                leftOut.append(.init(id: key.id, reason: "OpenSSL refuses it"))
+            }
+        }
+        let known = state.withLock { [leftOut] state in
+            defer { state.leftOut = leftOut }
+            return state.leftOut
+        }
+        for key in leftOut.lazy.filter({ !known.contains($0) }).prefix(20) {
+            log.warning(
+                "a key of the identity provider cannot verify tokens",
+                ["key": String(key.id?.prefix(100) ?? "no id"), "reason": key.reason])
+        }
         guard !keys.isEmpty else { throw WebError("it has no keys that can verify tokens") }
         return keys
     }
@@ -100,7 +126,7 @@ final class ProviderKeys: Sendable {
         }
         guard isChanged else { return }
         do throws(WebError) {
-            let keys = try Self.parse(try Self.contents(of: path))
+            let keys = try Self.parse(try Self.contents(of: path), state, log)
             state.withLock { ($0.keys, $0.problem, $0.hasLooked) = (keys, nil, true) }
         } catch {
             state.withLock { ($0.problem, $0.hasLooked) = (error, true) }
@@ -120,6 +146,18 @@ final class ProviderKeys: Sendable {
 
     // MARK: The web
 
+    /// Reads the token for each request, because Kubernetes replaces it.
+    private static func authorization(
+        _ source: BearerConfiguration.Keys
+    ) throws(WebError) -> String? {
+        guard let path = source.tokenFile else { return nil }
+        do throws(WebError) {
+            return "Bearer " + trimmed(String(decoding: try contents(of: path), as: UTF8.self))
+        } catch {
+            throw WebError("cannot read \(path): \(error.reason)")
+        }
+    }
+
     private static func keepReading(
         _ source: BearerConfiguration.Keys, _ state: Monitor<State>, _ log: Log
     ) {
@@ -128,7 +166,9 @@ final class ProviderKeys: Sendable {
         while true {
             var pauseMs = source.refreshMs
             do throws(WebError) {
-                let keys = try parse(try client.get())
+                let document = try client.get(
+                    accepting: types, authorization: try authorization(source))
+                let keys = try parse(document, state, log)
                 state.withLock { ($0.keys, $0.problem) = (keys, nil) }
                 failures = 0
                 log.debug("read the keys that verify tokens", ["keys": "\(keys.count)"])

@@ -1,5 +1,6 @@
 package import Configuration
 import Syscalls
+import Web
 
 /// Opens the store that the settings name.
 package enum ObjectStores {
@@ -9,6 +10,7 @@ package enum ObjectStores {
     package static func open(
         _ configuration: TierConfiguration, environment: [String: String] = Environment.all()
     ) throws(SettingError) -> any ObjectStore {
+        let environment = environment.filter { !$0.value.isEmpty }
         switch configuration.place {
         case .folder(let path):
             do throws(ObjectStoreError) {
@@ -17,8 +19,28 @@ package enum ObjectStores {
                 throw .conflict(["strom.tier"], "strom.tier: \(error.reason)")
             }
         case .bucket(let name, let prefix):
-            return try s3(name, prefix, configuration, environment.filter { !$0.value.isEmpty })
+            return try s3(name, prefix, configuration, environment)
+        case .googleBucket(let name, let prefix):
+            return try google(name, prefix, configuration, environment)
         }
+    }
+
+    /// Google's XML API is that of S3, with an access token in the place of the signature.
+    private static func google(
+        _ name: String, _ prefix: String, _ configuration: TierConfiguration,
+        _ environment: [String: String]
+    ) throws(SettingError) -> S3Store {
+        let http = try client(authorities: configuration.authorities)
+        let credentials = try CredentialSource.findForGoogle(configuration, environment, http)
+        let bucket = S3Bucket(
+            name: name, prefix: prefix,
+            endpoint: configuration.endpoint ?? "https://storage.googleapis.com",
+            usesPath: configuration.usesPath)
+        return S3Store(
+            client: S3Client(
+                bucket, region: configuration.region ?? "auto", http: http,
+                credentials: CredentialCache(credentials)),
+            encryption: ServerEncryption(configuration))
     }
 
     private static func s3(
@@ -44,7 +66,8 @@ package enum ObjectStores {
             usesPath: configuration.usesPath)
         return S3Store(
             client: S3Client(
-                bucket, region: region, http: http, credentials: CredentialCache(credentials)))
+                bucket, region: region, http: http, credentials: CredentialCache(credentials)),
+            encryption: ServerEncryption(configuration))
     }
 
     /// The endpoint of Amazon's variables or of the profile.
@@ -70,12 +93,9 @@ package enum ObjectStores {
             throw .conflict([key], "\(key): the file \(authorities) cannot be read")
         }
         do throws(HttpFailure) {
-            return try HttpClient(authorities: authorities)
+            return try HttpClient(trust: authorities.map { .authorities($0) } ?? .system)
         } catch {
-            throw .conflict(
-                ["strom.tier"],
-                "strom.tier: S3 cannot be used, because libcurl.so.4 cannot be loaded. "
-                    + "Debian has the library as libcurl4")
+            throw .conflict(["strom.tier"], "strom.tier: a bucket cannot be used: \(error.reason)")
         }
     }
 }

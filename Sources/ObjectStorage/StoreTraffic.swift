@@ -1,3 +1,5 @@
+import Web
+
 /// What has been asked of an object store since it was opened.
 package struct StoreTraffic: Equatable, Sendable {
     /// Requests with an answer that is final.

@@ -16,12 +16,13 @@ extension Startup {
         let verifiers = TokenVerifiers(log: log)
         for (listener, login) in configuration.logins.sorted(by: { $0.key < $1.key }) {
             guard let bearer = login.bearer else { continue }
-            guard let address = bearer.keys?.address else {
+            guard let keys = bearer.keys else {
                 log.warning(
                     "clients can log in as every user, because tokens need no signature",
                     ["listener": listener])
                 continue
             }
+            let address = keys.address
             if let endpoint = configuration.listeners.first(where: { $0.name == listener }),
                 !endpoint.isLoopback, endpoint.security == .saslPlaintext
             {
@@ -34,6 +35,7 @@ extension Startup {
             } catch {
                 throw Failure(error, given)
             }
+            try check(address, keys.access, of: "sasl.oauthbearer.jwks.endpoint.url")
             if address.scheme == .http, !isLoopback(address.host) {
                 log.warning(
                     "the keys that verify tokens are read without encryption",
@@ -47,6 +49,17 @@ extension Startup {
                     about: "sasl.oauthbearer.jwks.endpoint.url"))
         }
         return verifiers
+    }
+
+    /// Stops the start if a library or a certificate is missing without which the provider cannot be asked.
+    private func check(
+        _ address: ResourceAddress, _ access: WebAccess, of setting: String
+    ) throws(Failure) {
+        do throws(WebError) {
+            try WebClient.check(address, access)
+        } catch {
+            throw Failure(explained("\(setting) cannot be used: \(error.reason)", about: setting))
+        }
     }
 
     private func isLoopback(_ host: String) -> Bool {
@@ -64,20 +77,23 @@ extension Startup {
                 about: address, now: .now(), "cannot log in to another node",
                 ["address": address, "reason": reason])
         }
-        let tokens = try Self.tokens(from: brokers?.tokens, warnings)
+        let tokens = try self.tokens(from: brokers?.tokens, warnings)
         logins.brokerToken = { tokens?.heldToken(now: .now()) }
         logins.controllerToken = logins.brokerToken
         if controllers?.tokens != brokers?.tokens {
-            let tokens = try Self.tokens(from: controllers?.tokens, warnings)
+            let tokens = try self.tokens(from: controllers?.tokens, warnings)
             logins.controllerToken = { tokens?.heldToken(now: .now()) }
         }
         return logins
     }
 
-    private static func tokens(
+    private func tokens(
         from source: TokenSource?, _ warnings: ClientWarnings
     ) throws(Failure) -> ClientTokens? {
         guard let source else { return nil }
+        if case .endpoint(let address, _) = source.origin {
+            try check(address, source.access, of: "sasl.oauthbearer.token.endpoint.url")
+        }
         let tokens = ClientTokens(source)
         do throws(Errno) {
             try tokens.keepReady { reason in

@@ -60,7 +60,9 @@ final class TestProvider: Sendable {
     private static func serve(_ client: consuming Socket, _ state: Lock<State>) {
         var request = ""
         var chunk = [UInt8](repeating: 0, count: 4096)
-        while !request.contains("\r\n\r\n") || request.hasSuffix("Length: 29\r\n\r\n") {
+        while !request.contains("\r\n\r\n")
+            || (request.hasPrefix("POST") && request.hasSuffix("\r\n\r\n"))
+        {
             var room = chunk.mutableSpan
             var bytes = unsafe room.mutableBytes
             guard let count = try? client.receive(into: &bytes) else {

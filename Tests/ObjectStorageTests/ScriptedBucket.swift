@@ -1,4 +1,5 @@
 import Syscalls
+import Web
 
 @testable import ObjectStorage
 
@@ -69,7 +70,7 @@ final class ScriptedBucket: Sendable {
                 return .text(200, "", "ETag: \"\(part)\"")
             }
             state.objects[key] = request.body
-            return ScriptedServer.Reply()
+            return .text(200, "", "ETag: \"1\"")
         case "POST":
             guard let upload else {
                 state.uploads["up&\(key)"] = [:]
@@ -81,19 +82,22 @@ final class ScriptedBucket: Sendable {
             state.objects[key] = parts.sorted { $0.key < $1.key }.reduce(into: []) {
                 $0 += $1.value
             }
-            return .text(200, "<CompleteMultipartUploadResult/>")
+            return .text(
+                200, "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>"
+            )
         case "DELETE":
             if let upload { state.uploads[upload] = nil } else { state.objects[key] = nil }
             return ScriptedServer.Reply(status: 204)
         case "HEAD":
             guard let object = state.objects[key] else { return .error(404, "") }
-            return .text(200, "", "content-length: \(object.count)")
+            return .text(200, "", "content-length: \(object.count)", "ETag: \"1\"")
         case "GET" where request.query("uploads") != nil:
             let uploads = state.uploads.keys.map {
                 "<Upload><Key>\($0.dropFirst(3))</Key><UploadId>up&amp;\($0.dropFirst(3))</UploadId>"
                     + "<Initiated>2026-12-22T10:00:00.000Z</Initiated></Upload>"
             }
-            return .text(200, uploads.joined())
+            return .text(
+                200, "<ListMultipartUploadsResult>\(uploads.joined())</ListMultipartUploadsResult>")
         default:
             return key.isEmpty ? list(request, state.objects) : get(request, state.objects[key])
         }
@@ -108,8 +112,10 @@ final class ScriptedBucket: Sendable {
         }
         guard let range else { return ScriptedServer.Reply(body: object) }
         guard range[0] < object.count else { return .error(416, "InvalidRange") }
+        let last = min(range[1], object.count - 1)
         return ScriptedServer.Reply(
-            status: 206, body: Array(object[range[0]...min(range[1], object.count - 1)]))
+            status: 206, headers: ["Content-Range: bytes \(range[0])-\(last)/\(object.count)"],
+            body: Array(object[range[0]...last]))
     }
 
     private static func list(

@@ -13,7 +13,7 @@ private let parsers: [String: @Sendable ([UInt8]) -> Void] = [
         precondition(again?.options == entry.options, "an entry is not read as it was written")
     },
     "jwks": { bytes in
-        for key in JSONWebKey.all(in: bytes) ?? [] { _ = VerifyingKey(key) }
+        for key in JSONWebKeySet(bytes)?.keys ?? [] { _ = VerifyingKey(key) }
     },
     "jwt": { bytes in
         let token = String(decoding: bytes, as: UTF8.self)
@@ -66,9 +66,6 @@ private let parsers: [String: @Sendable ([UInt8]) -> Void] = [
         _ = try? ScramUser.list(String(decoding: bytes, as: UTF8.self))
     },
     "web": { bytes in
-        let part = try? HttpResponse.read(bytes, isAll: false)
-        let all = try? HttpResponse.read(bytes, isAll: true)
-        precondition(part == nil || part?.body == all?.body, "an answer changes when it ends")
         _ = ResourceAddress(String(decoding: bytes, as: UTF8.self))
     },
 ]

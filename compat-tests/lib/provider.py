@@ -70,6 +70,8 @@ class Provider:
     def __init__(self, certificate=None):
         self.home = tempfile.mkdtemp(prefix="strom-provider-")
         self.keys, self.requests, self.lifetime = [Key(self.home, "first")], [], 3600
+        # The only type in which it has its keys, and the token that it wants for them.
+        self.media_type, self.reader = "application/json", None
         self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), self._handler())
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -107,7 +109,11 @@ class Provider:
 
             def do_GET(self):
                 provider.requests.append(self.path)
-                self.answer(*((200, provider.document()) if self.path == "/keys" else (404, {})))
+                if provider.reader and self.headers["Authorization"] != f"Bearer {provider.reader}":
+                    return self.answer(401, {})
+                if provider.media_type not in self.headers.get("Accept", provider.media_type):
+                    return self.answer(406, {})
+                return self.answer(*((200, provider.document()) if self.path == "/keys" else (404, {})))
 
             def do_POST(self):
                 provider.requests.append(self.path)

@@ -9,6 +9,9 @@ extern "C" {
 /// Whether requests can be made; why not in `problem`. Loads the library once.
 int web_load(const char **problem);
 
+/// The handle that dlopen(3) has returned for the library; null if it uses another library than OpenSSL for TLS.
+void *web_library_with_openssl(void);
+
 /// Keeps connections open between requests. It belongs to one thread at a time.
 typedef struct web_session web_session;
 
@@ -43,6 +46,12 @@ int web_perform(web_session *session, web_patience patience, const char *method,
 
 /// Trusts the authorities in this PEM file in later requests, not those that the system trusts. Null changes nothing.
 void web_trust(web_session *session, const char *authorities);
+
+/// Changes the context of OpenSSL with which libcurl is about to connect. Returns 0 if it cannot.
+typedef int (*web_tls_setup)(void *ours, void *theirs);
+
+/// Has `setup` decide whom later requests trust. libcurl must use OpenSSL. `ours` must outlive the session.
+void web_use_tls(web_session *session, web_tls_setup setup, void *ours, int checks_server, int checks_host);
 
 /// Whether later requests go to the server itself, even if there is a proxy.
 void web_ignore_proxy(web_session *session, int is_ignored);

@@ -176,10 +176,24 @@ void tls_key_free(tls_key *key);
 
 /// Whether the owner of the key has signed the message.
 ///
-/// `hash_bits` is the size of the SHA-2 hash: 256, 384 or 512. `is_pss` is for RSA keys, and chooses the padding PSS
+/// `hash_bits` is the size of the SHA-2 hash: 256, 384 or 512; 0 for EdDSA. `is_pss` is for RSA keys, and chooses the padding PSS
 /// with a salt as long as the hash.
 int tls_verify(tls_key *key, int hash_bits, int is_pss, const void *message, size_t count,
                const void *signature, size_t signature_count);
+
+/// Signs with SHA-256 and a private key in PEM. Returns the size of the signature; 0 if the key cannot be used.
+size_t tls_sign(const char *key, const void *message, size_t count, unsigned char *room, size_t size);
+
+// MARK: Connections of other libraries
+
+/// Whether the library with this handle of dlopen(3) uses the OpenSSL that we have loaded.
+int tls_is_used_by(void *library);
+
+/// Whether the context checks the certificates of servers.
+int tls_checks_server(const tls_context *context);
+
+/// Gives a context of another library the trust, certificate, versions and ciphers of ours. Returns 0 if OpenSSL refuses.
+int tls_lend(tls_context *ours, void *theirs);
 
 // MARK: Hashes
 

@@ -124,6 +124,12 @@ int shims_set_thread_name(const char *name);
 /// Lowers the priority of the calling thread.
 void shims_give_way(void);
 
+// Other programs.
+
+/// Runs a command of /bin/sh without input, and writes its output to `room`. Returns the exit code, or 128 plus the
+/// number of a signal. After so many milliseconds (ETIMEDOUT), or with a full room (EFBIG), it ends the command and returns -1.
+int shims_run(const char *command, int milliseconds, void *room, size_t size, size_t *count);
+
 // Checksums.
 
 /// CRC-32C of the bytes, going on from `crc`, that of the bytes before them (0 for none).

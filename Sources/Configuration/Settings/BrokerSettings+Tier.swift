@@ -5,11 +5,11 @@ extension BrokerSettings {
     static let tier: [Setting] = [
         Setting(
             "strom.tier", .string, "",
-            "Object store for the old segments of topics with remote.storage.enable=true: s3://BUCKET/PREFIX or file:///FOLDER. An empty value turns tiered storage off."
+            "Object store for the old segments of topics with remote.storage.enable=true: s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER. An empty value turns tiered storage off."
         ),
         Setting(
             "strom.tier.endpoint", .string, "",
-            "Address of a server that speaks the protocol of S3, such as https://storage.googleapis.com or http://localhost:9000. An empty value means AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or the profile, and otherwise Amazon S3."
+            "Address of a server that speaks the protocol of S3, such as https://storage.googleapis.com or http://localhost:9000. An empty value means AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or the profile, and otherwise Amazon S3. For gs:// it means Google Cloud Storage."
         ),
         Setting(
             "strom.tier.region", .string, "",
@@ -25,7 +25,7 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.tier.access.key", .string, "",
-            "Access key of S3. Without it, the broker uses the first of these: the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a web identity token (AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN), a profile."
+            "Access key of S3. Without it, the broker uses the first of these: the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, a web identity token (AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN), a profile, the role of its container. For gs:// it is an HMAC key."
         ),
         Setting(
             "strom.tier.secret.key", .password, nil,
@@ -39,7 +39,20 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.tier.metadata.endpoint", .string, "",
-            "Address of the metadata service of this machine, such as http://169.254.169.254. The broker gets the keys of the machine's role there. It asks no such service if the value is empty."
+            "Address of the metadata service of this machine, such as http://169.254.169.254. The broker gets the keys of the machine's role there, or for gs:// the tokens of its service account. It asks no such service if the value is empty, unless GCE_METADATA_HOST names one for gs://."
+        ),
+        Setting(
+            "strom.tier.credentials.location", .string, "",
+            "JSON file for gs:// with the key of a service account, or with the settings of workload identity federation. An empty value means GOOGLE_APPLICATION_CREDENTIALS."
+        ),
+        Setting(
+            "strom.tier.encryption", .string, "auto",
+            in: .oneOf(["auto", "sse-s3", "sse-kms", "dsse-kms"]),
+            "How the object store encrypts new objects. auto means sse-kms if strom.tier.kms.key is set, and otherwise the default of the bucket."
+        ),
+        Setting(
+            "strom.tier.kms.key", .string, "",
+            "Key with which the object store encrypts new objects: the id, alias or ARN of a key in AWS KMS, or for gs:// the resource name of a key in Cloud KMS."
         ),
         Setting(
             "strom.tier.busy.fetch.bytes.per.second", .long, "0", in: .atLeast(0),

@@ -9,6 +9,8 @@ package struct BearerConfiguration: Equatable, Sendable {
         /// How often they are read from the web.
         package var refreshMs: Int64 = 3_600_000
         package var access = WebAccess()
+        /// A file with the token that the provider wants for its keys, as Kubernetes does.
+        package var tokenFile: String?
 
         package init(_ address: ResourceAddress) { self.address = address }
     }
@@ -100,6 +102,13 @@ extension BearerConfiguration.Keys {
             1,
             settings["sasl.oauthbearer.jwks.endpoint.refresh.ms"].flatMap { Int64($0) } ?? refreshMs
         )
+        let option = "oauth.server.bearer.token.location"
+        tokenFile = options[option]
+        guard tokenFile == nil || address.scheme == .https else {
+            throw .conflict(
+                [settings.name(of: "sasl.jaas.config")],
+                "the option \(option) needs a URL of https in sasl.oauthbearer.jwks.endpoint.url")
+        }
         access = try WebAccess(
             value: { settings[$0] }, options: options,
             retry: (

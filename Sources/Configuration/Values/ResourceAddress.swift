@@ -41,6 +41,15 @@ package struct ResourceAddress: Equatable, Sendable, CustomStringConvertible {
         self.path = path.hasPrefix("/") ? String(path) : "/\(path)"
     }
 
+    /// Host and port as the header `Host` has them: without the scheme's own port.
+    package var authority: String {
+        let name = host.contains(":") ? "[\(host)]" : host
+        return port == (scheme == .https ? 443 : 80) ? name : "\(name):\(port)"
+    }
+
+    /// The address on the web in its usual spelling.
+    package var url: String { "\(scheme.rawValue)://\(authority)\(path)" }
+
     /// Reads `host:port`, or `[address]:port` for IPv6.
     private static func place(
         _ authority: Substring, _ defaultPort: UInt16

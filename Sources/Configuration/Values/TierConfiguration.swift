@@ -5,6 +5,18 @@ package struct TierConfiguration: Sendable, Equatable {
         case folder(String)
         /// The prefix has no slash at its ends, and may be empty.
         case bucket(String, prefix: String)
+        /// A bucket of Google Cloud Storage.
+        case googleBucket(String, prefix: String)
+    }
+
+    /// How the store encrypts new objects.
+    package enum Encryption: String, Sendable {
+        /// With keys of its own.
+        case s3 = "sse-s3"
+        /// With a key of the cloud's key management service.
+        case kms = "sse-kms"
+        /// The same in two layers.
+        case doubleKMS = "dsse-kms"
     }
 
     package let place: Place
@@ -19,11 +31,16 @@ package struct TierConfiguration: Sendable, Equatable {
     package var sessionToken: String?
     package var profile: String?
     package var metadataEndpoint: String?
+    package var credentialsFile: String?
+    package var encryption: Encryption?
+    package var kmsKey: String?
 
     /// The place that `url` names; `setting` is the setting or flag that has it.
     package init(_ url: String, setting: String = "strom.tier") throws(SettingError) {
         guard let place = Place(url) else {
-            throw .badValue(setting, value: url, allowed: "s3://BUCKET/PREFIX or file:///FOLDER")
+            throw .badValue(
+                setting, value: url,
+                allowed: "s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER")
         }
         self.place = place
     }
@@ -56,6 +73,29 @@ package struct TierConfiguration: Sendable, Equatable {
             let names = ["strom.tier.access.key", "strom.tier.secret.key"]
             throw .conflict(names, "\(names[0]) and \(names[1]) must be set together")
         }
+        credentialsFile = text("strom.tier.credentials.location")
+        kmsKey = text("strom.tier.kms.key")
+        encryption =
+            text("strom.tier.encryption").flatMap(Encryption.init) ?? kmsKey.map { _ in .kms }
+        try checkEncryption()
+    }
+
+    /// Refuses settings for encryption that would have no effect.
+    private func checkEncryption() throws(SettingError) {
+        guard let encryption else { return }
+        let (kind, key) = ("strom.tier.encryption", "strom.tier.kms.key")
+        let problem: String
+        switch place {
+        case .folder: problem = "\(kind) and \(key) need a bucket: a folder is not encrypted"
+        case .bucket where encryption == .s3 && kmsKey != nil:
+            problem = "\(key) cannot be used with \(kind)=sse-s3"
+        case .googleBucket where encryption != .kms || kmsKey == nil:
+            problem = "for gs://, \(kind) can only be sse-kms, and needs \(key)"
+        case .googleBucket where accessKey != nil:
+            problem = "for gs://, \(key) needs a service account, not strom.tier.access.key"
+        case .bucket, .googleBucket: return
+        }
+        throw .conflict([kind, key], problem)
     }
 
     private static func address(
@@ -83,17 +123,18 @@ package struct TierConfiguration: Sendable, Equatable {
 }
 
 extension TierConfiguration.Place {
-    /// Reads `s3://BUCKET/PREFIX` or `file:///FOLDER`.
+    /// Reads `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `file:///FOLDER`.
     init?(_ url: String) {
         if url.hasPrefix("file:///"), url.count > 8 {
             self = .folder(String(url.dropFirst(7)))
-        } else if url.hasPrefix("s3://") {
+        } else if url.hasPrefix("s3://") || url.hasPrefix("gs://") {
+            let isGoogle = url.hasPrefix("gs://")
             let parts = url.dropFirst(5).split(
                 separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
             let prefix =
                 parts.count < 2 ? "" : parts[1].split(separator: "/").joined(separator: "/")
             let isBucket =
-                3...63 ~= parts[0].utf8.count
+                3...(isGoogle ? 222 : 63) ~= parts[0].utf8.count
                 && parts[0].utf8.allSatisfy { byte in
                     switch byte {
                     case UInt8(ascii: "a")...UInt8(ascii: "z"),
@@ -106,7 +147,8 @@ extension TierConfiguration.Place {
                 }
             // S3 allows 1,024 bytes for a key; see ObjectKey.longest.
             guard isBucket, prefix.utf8.count <= 200 else { return nil }
-            self = .bucket(String(parts[0]), prefix: prefix)
+            let name = String(parts[0])
+            self = isGoogle ? .googleBucket(name, prefix: prefix) : .bucket(name, prefix: prefix)
         } else {
             return nil
         }

@@ -59,6 +59,15 @@ struct AwsProfile: Sendable {
 
     subscript(_ key: String) -> String? { values[key] }
 
+    /// Whether the profile says who the user is, also in a way that is not supported.
+    var namesIdentity: Bool {
+        [
+            "aws_access_key_id", "credential_process", "role_arn", "sso_session", "sso_start_url",
+            "login_session",
+        ]
+        .contains { self[$0] != nil }
+    }
+
     /// Keys that stand in the profile.
     var credentials: Credentials? {
         guard let accessKey = self["aws_access_key_id"],

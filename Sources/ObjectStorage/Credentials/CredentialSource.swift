@@ -1,5 +1,4 @@
 import Syscalls
-import Telemetry
 
 /// Where keys come from.
 indirect enum CredentialSource: Sendable {
@@ -12,6 +11,13 @@ indirect enum CredentialSource: Sendable {
     case role(SecurityTokenService, CredentialSource)
     /// The role of the machine.
     case instance(InstanceMetadata)
+    /// The role of the container.
+    case container(ContainerCredentials)
+    case process(CredentialProcess)
+    /// A file of Google's that describes an account.
+    case googleAccount(GoogleAccount)
+    /// The service account of a machine or a pod in Google's cloud.
+    case googleMetadata(GoogleMetadata)
 
     /// Returns new keys.
     func fetch(at now: Timestamp) throws(ObjectStoreError) -> Credentials {
@@ -23,15 +29,14 @@ indirect enum CredentialSource: Sendable {
             }
             return credentials
         case .webIdentity(let service, let path):
-            // The file is replaced from time to time.
-            guard let bytes = try? FileSystem.contents(of: path) else {
-                throw .refused("the web identity token \(path) cannot be read")
-            }
-            let token = String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
-            return try service.credentials(forToken: token)
+            return try service.credentials(forToken: try token(inFile: path))
         case .role(let service, let source):
             return try service.credentials(for: try source.fetch(at: now), at: now)
         case .instance(let metadata): return try metadata.credentials()
+        case .container(let agent): return try agent.credentials()
+        case .process(let program): return try program.credentials()
+        case .googleAccount(let account): return try account.credentials(at: now)
+        case .googleMetadata(let metadata): return try metadata.credentials(at: now)
         }
     }
 }

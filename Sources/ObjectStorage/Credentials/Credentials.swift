@@ -1,4 +1,5 @@
 import Syscalls
+import Telemetry
 
 /// Keys for an object store.
 ///
@@ -10,7 +11,33 @@ struct Credentials: Equatable, Sendable, CustomStringConvertible, CustomReflecta
     var token: String?
     /// When temporary keys end; nil if that is unknown or never.
     var expiry: Timestamp?
+    /// Google's, which is sent as it is.
+    ///
+    /// There are no keys then.
+    var accessToken: String?
 
-    var description: String { "credentials of \(accessKey)" }
+    var description: String {
+        accessToken == nil ? "credentials of \(accessKey)" : "an access token"
+    }
     var customMirror: Mirror { Mirror(self, children: [:]) }
+}
+
+extension Credentials {
+    init(accessToken: String, expiry: Timestamp?) {
+        self.init(accessKey: "", secretKey: "", expiry: expiry, accessToken: accessToken)
+    }
+
+    /// Reads the JSON in which Amazon's services and a `credential_process` hand out keys; nil if it has none.
+    init?(_ json: JSON?) {
+        func text(_ name: String) -> String? {
+            json?[name]?.string.flatMap { $0.isEmpty ? nil : $0 }
+        }
+        guard let accessKey = text("AccessKeyId"), let secretKey = text("SecretAccessKey") else {
+            return nil
+        }
+        self.init(
+            accessKey: accessKey, secretKey: secretKey,
+            token: text("Token") ?? text("SessionToken"),
+            expiry: text("Expiration").flatMap(Timestamp.init(rfc3339:)))
+    }
 }

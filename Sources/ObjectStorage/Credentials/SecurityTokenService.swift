@@ -1,16 +1,20 @@
+import Configuration
 import Security
 import Syscalls
-import Telemetry
+import Web
 
 /// Amazon's service that gives temporary keys for a role (STS).
 struct SecurityTokenService: Sendable {
     let http: HttpClient
     /// Such as `https://sts.eu-central-1.amazonaws.com`.
-    let endpoint: String
+    let endpoint: ResourceAddress
     let region: String
     let role: String
     /// Names the user of the role in Amazon's logs.
     let session: String
+
+    /// Errors with the status 400 that are not the request's fault.
+    private static let passing = ["Throttling", "IDPCommunicationError"]
 
     /// Asks for keys with a web identity token.
     func credentials(forToken token: String) throws(ObjectStoreError) -> Credentials {
@@ -27,10 +31,9 @@ struct SecurityTokenService: Sendable {
         for user: Credentials, at now: Timestamp
     ) throws(ObjectStoreError) -> Credentials {
         let signature = Signature(credentials: user, region: region, service: "sts")
-        let host = endpoint.firstRange(of: "://").map { String(endpoint[$0.upperBound...]) }
         return try ask([(name: "Action", value: "AssumeRole")]) { body in
             signature.headers(
-                "POST", host: host ?? endpoint, path: "/", query: [],
+                "POST", host: endpoint.authority, path: endpoint.path, query: [],
                 payload: HashFunction.sha256.hash(body).hexadecimal, at: now)
         }
     }
@@ -43,21 +46,21 @@ struct SecurityTokenService: Sendable {
             (name: "Version", value: "2011-06-15"), (name: "RoleArn", value: role),
             (name: "RoleSessionName", value: session),
         ]
-        let body = Array((question + form).encoded.utf8)
-        let type = (name: "content-type", value: "application/x-www-form-urlencoded")
-        let reply = try http.exchange(
-            HttpRequest(
-                method: "POST", url: endpoint + "/", headers: [type] + signed(body), body: body))
-        let text = XmlText(String(decoding: reply.body, as: UTF8.self))
-        guard let accessKey = text["AccessKeyId"], let secretKey = text["SecretAccessKey"] else {
+        var request = HttpRequest(url: endpoint.url, form: question + form)
+        request.headers += signed(request.body)
+        let reply = try http.exchange(request)
+        let text = XmlText(reply.body)
+        guard text.root != nil, let accessKey = text["AccessKeyId"],
+            let secretKey = text["SecretAccessKey"]
+        else {
             let error = XmlText(reply.errorBody)
             let problem =
                 "no keys for the role \(role): \(endpoint) answers \(reply.status) \(error["Message"] ?? "")"
-            throw reply.status >= 500 || reply.status == 429
-                ? .unavailable(problem) : .refused(problem)
+            let isBusy = reply.status == 429 || Self.passing.contains(error["Code"] ?? "")
+            throw 300..<500 ~= reply.status && !isBusy ? .refused(problem) : .unavailable(problem)
         }
         return Credentials(
             accessKey: accessKey, secretKey: secretKey, token: text["SessionToken"],
-            expiry: text["Expiration"].flatMap(Timestamp.init(iso8601:)))
+            expiry: text["Expiration"].flatMap(Timestamp.init(rfc3339:)))
     }
 }

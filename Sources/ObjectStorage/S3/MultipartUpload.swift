@@ -1,3 +1,5 @@
+import Web
+
 /// Uploads a large object in parts, of which one lies in memory at a time.
 struct MultipartUpload {
     /// Larger objects are uploaded in parts of this size.
@@ -5,21 +7,26 @@ struct MultipartUpload {
     /// S3 allows 10,000 parts.
     private static let mostParts = 10_000
 
-    private let client: S3Client
+    private let store: S3Store
     private let key: String
     private let body: any ObjectBody
+    private var client: S3Client { store.client }
 
-    init(_ client: S3Client, _ key: String, _ body: any ObjectBody) {
-        self.client = client
+    init(_ store: S3Store, _ key: String, _ body: any ObjectBody) {
+        self.store = store
         self.key = key
         self.body = body
     }
 
     /// Stores the object, or gives up the parts that were uploaded.
     func run() throws(ObjectStoreError) {
-        let upload = try begin()
+        let begun = try client.send(
+            S3Client.Request(
+                method: "POST", key: key, query: [(name: "uploads", value: "")],
+                headers: store.encryption.headers, expected: .document("UploadId")))
+        let upload = XmlText(begun.body)["UploadId"] ?? ""
         do throws(ObjectStoreError) {
-            try complete(upload, try uploadParts(upload))
+            try complete(upload, try uploadParts(upload, begun))
         } catch {
             // What remains of it costs money until the sweeper finds it.
             _ = try? client.send(request("DELETE", upload))
@@ -27,28 +34,20 @@ struct MultipartUpload {
         }
     }
 
-    private func begin() throws(ObjectStoreError) -> String {
-        let request = S3Client.Request(
-            method: "POST", key: key, query: [(name: "uploads", value: "")])
-        let reply = try client.send(request)
-        guard let upload = XmlText(String(decoding: reply.body, as: UTF8.self))["UploadId"] else {
-            throw .refused("the server does not support uploads in parts")
-        }
-        return upload
-    }
-
     /// Returns the tags by which the server knows the parts.
-    private func uploadParts(_ upload: String) throws(ObjectStoreError) -> [String] {
+    private func uploadParts(_ upload: String, _ begun: HttpReply) throws(ObjectStoreError)
+        -> [String]
+    {
         let size = max(Self.leastPart, (body.count + Self.mostParts - 1) / Self.mostParts)
         var tags: [String] = []
         for start in stride(from: 0, to: body.count, by: size) {
             var part = request("PUT", upload)
             part.query.append((name: "partNumber", value: "\(tags.count + 1)"))
             part.body = try body.piece(start..<min(start + size, body.count))
-            guard let tag = try client.send(part).header("etag") else {
-                throw .refused("the server does not name the parts of an upload")
-            }
-            tags.append(tag)
+            part.expected = .tag
+            let reply = try client.send(part)
+            if tags.isEmpty { try store.encryption.check(begun, reply) }
+            tags.append(reply.header("etag") ?? "")
         }
         return tags
     }
@@ -60,18 +59,13 @@ struct MultipartUpload {
         var request = request("POST", upload)
         request.body = Array(
             "<CompleteMultipartUpload>\(parts.joined())</CompleteMultipartUpload>".utf8)
+        request.expected = .document("ETag")
         do throws(ObjectStoreError) {
             _ = try client.send(request)
         } catch {
             // The answer to an earlier attempt may have been lost. The key is new, so the object is this one.
-            guard (try? size()) == body.count else { throw error }
+            guard (try? store.size(of: key)) == body.count else { throw error }
         }
-    }
-
-    /// The size of the object that is in the store.
-    private func size() throws(ObjectStoreError) -> Int? {
-        try client.send(S3Client.Request(method: "HEAD", key: key)).header("content-length")
-            .flatMap { Int($0) }
     }
 
     private func request(_ method: String, _ upload: String) -> S3Client.Request {

@@ -1,3 +1,5 @@
+import Configuration
+
 /// Where the objects of an S3 store are.
 struct S3Bucket: Sendable {
     let name: String
@@ -19,9 +21,10 @@ struct S3Bucket: Sendable {
     /// The host that is signed, and the path in front of a key; the scheme comes with them.
     func address(in region: String) -> (scheme: String, host: String, path: String) {
         let endpoint = endpoint ?? Self.amazon("s3", in: region)
-        let colon = endpoint.firstRange(of: "://")
-        let scheme = colon.map { String(endpoint[..<$0.lowerBound]) } ?? "https"
-        let host = colon.map { String(endpoint[$0.upperBound...]) } ?? endpoint
+        let scheme = endpoint.hasPrefix("http://") ? "http" : "https"
+        // Proxies may drop the scheme's own port, so it is neither sent nor signed.
+        let host =
+            ResourceAddress(endpoint)?.authority ?? String(endpoint.dropFirst(scheme.count + 3))
         return usesPath ? (scheme, host, "/\(urlEncoded(name))") : (scheme, "\(name).\(host)", "")
     }
 

@@ -1,6 +1,8 @@
+import Bytes
 import COpenSSL
 import Security
 import Syscalls
+import Web
 
 /// Sends signed requests to a bucket, and repeats them where that helps.
 final class S3Client: Sendable {
@@ -28,6 +30,7 @@ final class S3Client: Sendable {
         var headers: [(name: String, value: String)] = []
         var body: [UInt8] = []
         var room = 64 << 10
+        var expected = S3Answer.status
     }
 
     init(_ bucket: S3Bucket, region: String, http: HttpClient, credentials: CredentialCache) {
@@ -53,11 +56,11 @@ final class S3Client: Sendable {
     ///
     /// Earlier attempts may have been carried out too.
     func send(_ request: Request) throws(ObjectStoreError) -> HttpReply {
-        let payload = hash(request.body)
+        var payload: String?
         var attempts = Attempts()
         var corrections = 0
         while true {
-            let (verdict, reply) = try attempt(request, payload)
+            let (verdict, reply) = try attempt(request, &payload)
             var (problem, pause) = ("", Int64?.none)
             switch verdict {
             case .done:
@@ -95,36 +98,53 @@ final class S3Client: Sendable {
     }
 
     private func attempt(
-        _ request: Request, _ payload: String
+        _ request: Request, _ payload: inout String?
     ) throws(ObjectStoreError) -> (S3Verdict, HttpReply) {
         let none = HttpReply(status: 0, head: "")
         let (region, ahead) = state.withLock { ($0.region, $0.ahead) }
         let time = Timestamp(rawValue: Timestamp.now().rawValue + ahead)
         do throws(ObjectStoreError) {
-            let signature = Signature(
-                credentials: try credentials.current(), region: region, service: "s3")
-            let reply = try exchange(request, signature, payload, time)
-            return (S3Verdict(reply, to: request.method, signedAt: time, region: region), reply)
+            let reply = try exchange(request, &payload, region, time)
+            let verdict = S3Verdict(
+                reply, expecting: request.expected, signedAt: time, region: region)
+            return (verdict, reply)
         } catch .unavailable(let problem) {
             return (.again(problem, pause: nil), none)
         }
     }
 
+    /// `payload` keeps the hash of the body for the next attempt.
     private func exchange(
-        _ request: Request, _ signature: Signature, _ payload: String, _ time: Timestamp
+        _ request: Request, _ payload: inout String?, _ region: String, _ time: Timestamp
     ) throws(ObjectStoreError) -> HttpReply {
-        let (scheme, host, base) = bucket.address(in: signature.region)
+        let (scheme, host, base) = bucket.address(in: region)
         let key = request.key.map { "/" + urlEncoded(bucket.prefix + $0, keepsSlashes: true) }
         let path = base + (key ?? (base.isEmpty ? "/" : ""))
         let query = request.query.encoded
-        let proof = signature.headers(
-            request.method, host: host, path: path, query: request.query, payload: payload, at: time
-        )
+        var headers = request.headers
+        let keys = try credentials.current()
+        if let token = keys.accessToken {
+            headers.append((name: "authorization", value: "Bearer \(token)"))
+            if request.method == "PUT" {
+                headers.append((name: "x-goog-hash", value: Self.checksum(request.body)))
+            }
+        } else {
+            let hash = payload ?? hash(request.body)
+            payload = hash
+            headers = Signature(credentials: keys, region: region, service: "s3").headers(
+                request.method, host: host, path: path, query: request.query, others: headers,
+                payload: hash, at: time)
+        }
+        // Not signed, because some proxies change it.
+        if case .bytes(let range) = request.expected {
+            headers.append(
+                (name: "range", value: "bytes=\(range.lowerBound)-\(range.upperBound - 1)"))
+        }
         return try http.exchange(
             HttpRequest(
                 method: request.method,
                 url: "\(scheme)://\(host)\(path)\(query.isEmpty ? "" : "?\(query)")",
-                headers: request.headers + proof, body: request.body, room: request.room))
+                headers: headers, body: request.body, room: request.room))
     }
 
     /// Waits before the next attempt, or gives up.
@@ -144,6 +164,12 @@ final class S3Client: Sendable {
         if hasOpenSSL, unsafe tls_sha256(body, body.count, &hash) != 0 { return hash.hexadecimal }
         return HashFunction.sha256.hash(body).hexadecimal
     }
+
+    /// What Google compares with the body that it receives.
+    private static func checksum(_ body: [UInt8]) -> String {
+        let sum = CRC32C.checksum(unsafe body.span.bytes)
+        return "crc32c=" + Base64.text([24, 16, 8, 0].map { UInt8(truncatingIfNeeded: sum >> $0) })
+    }
 }
 
 extension HttpClient {
@@ -152,11 +178,8 @@ extension HttpClient {
         do throws(HttpFailure) {
             return try perform(request)
         } catch {
-            switch error {
-            case .unreachable(let problem): throw .unavailable(problem)
-            case .untrusted(let problem), .missingLibrary(let problem): throw .refused(problem)
-            case .tooLarge: throw .refused("the server sends more than was asked for")
-            }
+            guard case .unreachable = error else { throw .refused(error.reason) }
+            throw .unavailable(error.reason)
         }
     }
 }

@@ -1,5 +1,6 @@
 import Syscalls
 import Telemetry
+import Web
 
 /// What a reply of S3 means for the request.
 enum S3Verdict: Equatable {
@@ -15,15 +16,19 @@ enum S3Verdict: Equatable {
     case failed(ObjectStoreError)
 
     /// Reads a reply to a request that was signed at `time` for `region`.
-    init(_ reply: HttpReply, to method: String, signedAt time: Timestamp, region: String) {
-        // The end of an upload in parts takes long, and may fail after the server has begun its reply.
-        let text = method == "POST" ? String(decoding: reply.body, as: UTF8.self) : ""
-        let isLateError = XmlText(text)["Error"] != nil
-        guard reply.status >= 300 || isLateError else {
+    init(_ reply: HttpReply, expecting expected: S3Answer, signedAt time: Timestamp, region: String)
+    {
+        // A server may fail after it has sent the status 200. The body then has an error, or lacks what was asked for.
+        let isLateError = reply.status < 300
+        guard !isLateError || !expected.isWhole(reply) else {
             self = .done
             return
         }
-        let error = XmlText(isLateError ? text : reply.errorBody)
+        let error = isLateError ? XmlText(Array(reply.body.prefix(8192))) : XmlText(reply.errorBody)
+        guard !isLateError || error.root == "Error" else {
+            self = expected.verdict(onIncomplete: reply)
+            return
+        }
         let code = error["Code"] ?? ""
         let problem = Self.describe(reply.status, code, error["Message"])
         if let other = Self.region(in: reply, error), other != region {
@@ -32,7 +37,7 @@ enum S3Verdict: Equatable {
             abs(clock.rawValue - time.rawValue) > Self.mostSkew
         {
             self = .otherClock(clock)
-        } else if Self.oldCredentials.contains(code) {
+        } else if reply.status == 401 || Self.oldCredentials.contains(code) {
             self = .oldCredentials(problem)
         } else if isLateError || Self.mayPass(reply.status, code) {
             self = .again(problem, pause: reply.header("retry-after").flatMap { Int64($0) })
@@ -54,6 +59,7 @@ enum S3Verdict: Equatable {
         "RequestTimeout", "BadDigest", "XAmzContentSHA256Mismatch", "IncompleteBody",
         "OperationAborted",
         "SlowDown", "Throttling", "ThrottlingException", "RequestLimitExceeded", "TooManyRequests",
+        "KMS.ThrottlingException", "CrcMismatch",
     ]
 
     private static func mayPass(_ status: Int, _ code: String) -> Bool {
@@ -78,7 +84,8 @@ enum S3Verdict: Equatable {
     ) -> ObjectStoreError {
         switch status {
         case 404 where code == "NoSuchUpload": .unavailable(problem)
-        case 404 where code != "NoSuchBucket": .notFound
+        // Some servers answer so if the key that encrypts the object is missing.
+        case 404 where code != "NoSuchBucket" && !code.lowercased().contains("kms"): .notFound
         case 416: .damaged(problem)
         default: .refused(problem)
         }

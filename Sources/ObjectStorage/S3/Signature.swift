@@ -11,10 +11,11 @@ struct Signature {
 
     /// Returns the headers that prove who makes the request, and when.
     ///
-    /// `path` is encoded already. `payload` is the SHA-256 of the body in hexadecimal.
+    /// `path` is encoded already. `payload` is the SHA-256 of the body in hexadecimal. `others` are further headers, with
+    /// names in small letters. All are signed and returned, also the host, which libcurl might spell in another way.
     func headers(
         _ method: String, host: String, path: String, query: [(name: String, value: String)],
-        payload: String, at time: Timestamp
+        others: [(name: String, value: String)] = [], payload: String, at time: Timestamp
     ) -> [(name: String, value: String)] {
         let stamp = time.iso8601.prefix(19).filter { $0 != "-" && $0 != ":" } + "Z"
         let day = String(stamp.prefix(8))
@@ -25,6 +26,7 @@ struct Signature {
         if let token = credentials.token {
             headers.append((name: "x-amz-security-token", value: token))
         }
+        headers = (headers + others).sorted { $0.name < $1.name }
         let names = headers.map(\.name).joined(separator: ";")
         let canonical =
             [method, path, query.encoded]
@@ -36,7 +38,7 @@ struct Signature {
         let authorization =
             "AWS4-HMAC-SHA256 Credential=\(credentials.accessKey)/\(scope), "
             + "SignedHeaders=\(names), Signature=\(signature.hexadecimal)"
-        return headers.dropFirst() + [(name: "authorization", value: authorization)]
+        return headers + [(name: "authorization", value: authorization)]
     }
 
     private func key(for day: String) -> [UInt8] {

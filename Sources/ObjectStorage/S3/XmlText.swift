@@ -6,6 +6,22 @@ struct XmlText {
         self.text = Substring(text)
     }
 
+    init(_ bytes: [UInt8]) {
+        self.init(String(decoding: bytes, as: UTF8.self))
+    }
+
+    /// The name of the outermost element; nil unless the text has both its beginning and its end.
+    var root: String? {
+        let tags = text.utf8.split(separator: UInt8(ascii: "<"), maxSplits: 4)
+        let names = tags.map { $0.prefix { $0 > 0x20 && $0 != UInt8(ascii: ">") } }
+        // Before it there may be blanks, `<?xml ...?>` and comments.
+        let letters = UInt8(ascii: "A")...UInt8(ascii: "z")
+        guard let name = names.first(where: { letters ~= $0.first ?? 0 }) else { return nil }
+        let root = String(decoding: name, as: UTF8.self)
+        let end = text.utf8.reversed().drop { $0 <= 0x20 }
+        return end.starts(with: "</\(root)>".utf8.reversed()) ? root : nil
+    }
+
     /// The content of the first element with this name.
     subscript(_ name: String) -> String? {
         elements(name).first { _ in true }.map { Self.decoded($0.text) }

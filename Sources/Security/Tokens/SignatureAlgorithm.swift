@@ -12,6 +12,8 @@ package enum SignatureAlgorithm: String, CaseIterable, Sendable {
     case es256 = "ES256"
     case es384 = "ES384"
     case es512 = "ES512"
+    /// Ed25519 or Ed448, as the key says (RFC 8037).
+    case edDSA = "EdDSA"
 
     /// The kinds of keys.
     package enum Family: Sendable {
@@ -21,6 +23,8 @@ package enum SignatureAlgorithm: String, CaseIterable, Sendable {
         case rsaPSS
         /// A key on an elliptic curve.
         case ellipticCurve
+        /// A key on an Edwards curve.
+        case edwardsCurve
     }
 
     package var family: Family {
@@ -28,15 +32,17 @@ package enum SignatureAlgorithm: String, CaseIterable, Sendable {
         case .rs256, .rs384, .rs512: .rsa
         case .ps256, .ps384, .ps512: .rsaPSS
         case .es256, .es384, .es512: .ellipticCurve
+        case .edDSA: .edwardsCurve
         }
     }
 
-    /// The bits of the SHA-2 hash.
+    /// The bits of the SHA-2 hash; 0 if the message itself is signed.
     package var hashBits: Int {
         switch self {
         case .rs256, .ps256, .es256: 256
         case .rs384, .ps384, .es384: 384
         case .rs512, .ps512, .es512: 512
+        case .edDSA: 0
         }
     }
 }

@@ -15,6 +15,7 @@ import Testing
         ("s3://bucket", TierConfiguration.Place.bucket("bucket", prefix: "")),
         ("s3://bucket/", .bucket("bucket", prefix: "")),
         ("s3://my.bucket/a//b c/", .bucket("my.bucket", prefix: "a/b c")),
+        ("gs://bucket/a/", .googleBucket("bucket", prefix: "a")),
         ("file:///srv/tier", .folder("/srv/tier")),
     ])
     func `a URL names the place`(url: String, place: TierConfiguration.Place) throws {
@@ -51,6 +52,27 @@ import Testing
         #expect(tier?.accessKey == "a")
         #expect(tier?.secretKey == "b")
         #expect(tier?.region == nil)
+    }
+
+    @Test(arguments: [
+        ["strom.tier": "file:///srv/tier", "strom.tier.kms.key": "k"],
+        [
+            "strom.tier": "s3://bucket", "strom.tier.encryption": "sse-s3",
+            "strom.tier.kms.key": "k",
+        ],
+        ["strom.tier": "gs://bucket", "strom.tier.encryption": "sse-kms"],
+        [
+            "strom.tier": "gs://bucket", "strom.tier.encryption": "dsse-kms",
+            "strom.tier.kms.key": "k",
+        ],
+        [
+            "strom.tier": "gs://bucket", "strom.tier.kms.key": "k", "strom.tier.access.key": "a",
+            "strom.tier.secret.key": "b",
+        ],
+    ])
+    func `encryption that would have no effect stops the start`(values: [String: String]) {
+        let error = #expect(throws: SettingError.self) { try read(values) }
+        #expect(error?.names.contains("strom.tier.kms.key") == true)
     }
 
     @Test func `a broker with keys for S3 holds secrets`() throws {

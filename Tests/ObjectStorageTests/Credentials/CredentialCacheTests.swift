@@ -2,6 +2,7 @@ import Configuration
 import Syscalls
 import Telemetry
 import Testing
+import Web
 
 @testable import ObjectStorage
 

@@ -1,6 +1,7 @@
 import Syscalls
 import Telemetry
 import Testing
+import Web
 
 @testable import ObjectStorage
 
@@ -79,6 +80,14 @@ import Testing
         #expect(
             bucket.server.requests[0].headers["x-amz-content-sha256"]
                 == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad")
+    }
+
+    @Test(arguments: [
+        ("https://host:443", "host"), ("http://host:80", "host"), ("http://host:443", "host:443"),
+        ("http://host:09000", "host:9000"), ("http://[::1]:9000", "[::1]:9000"),
+    ])
+    func `the host is signed in its usual spelling`(endpoint: String, host: String) {
+        #expect(S3Bucket(name: "bkt", prefix: "", endpoint: endpoint).address(in: "r").host == host)
     }
 
     private static func httpDate(_ time: Timestamp) -> String {

@@ -19,13 +19,15 @@ import Testing
         #expect(try store.read("a/b", in: 0..<0).isEmpty)
         #expect(try store.list("a/", after: nil).map(\.key) == ["a/b", "a/c"])
         #expect(try store.list("a/", after: "a/c").map(\.key) == ["a/d"])
-        try store.delete(["a/b", "no"])
-        #expect(throws: ObjectStoreError.notFound) { try store.read("a/b", in: 0..<1) }
-        #expect(throws: ObjectStoreError.damaged("a/c ends before byte 1")) {
-            try ScriptedBucket.short().read("a/c", in: 0..<1)
+        #expect(throws: ObjectStoreError.damaged("a/b ends before byte 4")) {
+            try store.read("a/b", in: 1..<4)
         }
+        #expect(try store.size(of: "a/b") == 3 && store.size(of: "b") == 0)
+        try store.delete(["a/b", "no"])
+        #expect(throws: ObjectStoreError.notFound) { try store.size(of: "a/b") }
+        #expect(throws: ObjectStoreError.notFound) { try store.read("a/b", in: 0..<1) }
         let traffic = store.traffic
-        #expect(traffic.bytesUploaded == 3 && traffic.requests == 10 && traffic.errors == 0)
+        #expect(traffic.bytesUploaded == 3 && traffic.requests == 14 && traffic.errors == 0)
     }
 
     @Test func `objects of others are skipped in lists`() throws {
@@ -34,7 +36,7 @@ import Testing
                 return .served
             }
             let foreign = "<Contents><Key>p/folder/</Key></Contents>"
-            return .refused(.text(200, "<IsTruncated>true</IsTruncated>\(foreign)"))
+            return .refused(.text(200, "<R><IsTruncated>true</IsTruncated>\(foreign)</R>"))
         }
         let store = try bucket.store()
         try store.put("x", [1])
@@ -87,11 +89,25 @@ import Testing
         #expect(bucket.openUploads == 0)
         #expect(bucket.objects.isEmpty)
     }
-}
 
-extension ScriptedBucket {
-    /// A store whose server sends less than was asked for.
-    fileprivate static func short() throws -> S3Store {
-        try ScriptedBucket { _, _ in .refused(ScriptedServer.Reply(status: 206)) }.store()
+    @Test func `a refusal does not keep the other objects from being deleted`() throws {
+        let bucket = try ScriptedBucket { request, _ in
+            request.method == "DELETE" && request.path.hasSuffix("/a")
+                ? .refused(.error(403, "AccessDenied")) : .served
+        }
+        let store = try bucket.store()
+        for key in ["a", "b"] { try store.put(key, [1]) }
+        #expect(throws: ObjectStoreError.self) { try store.delete(["a", "b"]) }
+        #expect(Array(bucket.objects.keys) == ["p/a"])
+    }
+
+    @Test func `an upload that the server only pretends to store fails`() throws {
+        let bucket = try ScriptedBucket { request, _ in
+            request.method == "PUT" ? .refused(.text(200, "")) : .served
+        }
+        #expect(throws: ObjectStoreError.unavailable("the server answers 200, but does not have a"))
+        {
+            try bucket.store().put("a", [1])
+        }
     }
 }

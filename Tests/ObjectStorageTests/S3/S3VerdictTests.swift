@@ -1,19 +1,20 @@
 import Syscalls
 import Telemetry
 import Testing
+import Web
 
 @testable import ObjectStorage
 
 @Suite struct S3VerdictTests {
     private func verdict(
-        _ status: Int, _ code: String = "", _ head: String = "", method: String = "GET"
+        _ status: Int, _ code: String = "", _ head: String = ""
     ) throws -> S3Verdict {
         let error = code.isEmpty ? "" : "<Error><Code>\(code)</Code></Error>"
         let reply = HttpReply(
             status: status, head: head, body: status < 300 ? Array(error.utf8) : [],
             errorBody: error)
         let time = try #require(Timestamp(iso8601: "2026-12-22T11:54:38Z"))
-        return S3Verdict(reply, to: method, signedAt: time, region: "us-east-1")
+        return S3Verdict(reply, expecting: .status, signedAt: time, region: "us-east-1")
     }
 
     @Test(arguments: [
@@ -60,10 +61,16 @@ import Testing
                 == .oldCredentials("the server answers 400 ExpiredToken"))
     }
 
-    @Test func `an upload in parts can fail with status 200`() throws {
+    @Test func `a request can fail with status 200`() throws {
         #expect(
-            try verdict(200, "InternalError", method: "POST")
+            try verdict(200, "InternalError")
                 == .again("the server answers 200 InternalError", pause: nil))
-        #expect(try verdict(200, "InternalError") == .done)
+        #expect(try verdict(200) == .done)
+    }
+
+    @Test func `a missing key for encryption is no missing object`() throws {
+        #expect(
+            try verdict(404, "kms:KeyNotFound")
+                == .failed(.refused("the server answers 404 kms:KeyNotFound")))
     }
 }

@@ -28,7 +28,8 @@ import Testing
                 "GET", host: "examplebucket.s3.amazonaws.com", path: "/", query: query,
                 payload: "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
                 at: time)
-        #expect(headers.map(\.name) == ["x-amz-content-sha256", "x-amz-date", "authorization"])
+        #expect(
+            headers.map(\.name) == ["host", "x-amz-content-sha256", "x-amz-date", "authorization"])
         #expect(
             headers.last?.value
                 == "AWS4-HMAC-SHA256 Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request, "

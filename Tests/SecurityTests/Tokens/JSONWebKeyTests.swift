@@ -13,7 +13,11 @@ struct JSONWebKeyTests {
     ]
 
     private func key(_ members: [String: JSON], _ changes: [String: JSON] = [:]) -> JSONWebKey? {
-        JSONWebKey(.object(members.merging(changes) { $1 }.map { ($0.key, $0.value) }))
+        set([.object(members.merging(changes) { $1 }.map { ($0.key, $0.value) })])?.keys.first
+    }
+
+    private func set(_ keys: [JSON]) -> JSONWebKeySet? {
+        JSONWebKeySet(Array(JSON.object([("keys", .array(keys))]).text.utf8))
     }
 
     @Test func `a key has the algorithms of its kind`() {
@@ -34,16 +38,41 @@ struct JSONWebKeyTests {
         ] as [[String: JSON]] {
             #expect(key(Self.rsa, change) == nil, "\(change)")
         }
-        for change in [["crv": "secp256k1"], ["x": "AQ"], ["y": .null]] as [[String: JSON]] {
+        for change in [["crv": "secp256k1"], ["x": .string(Self.modulus)], ["y": .null]]
+            as [[String: JSON]]
+        {
             #expect(key(Self.curve, change) == nil, "\(change)")
         }
     }
 
-    @Test func `a document has a list of keys`() {
-        let keys = JSON.array([.object(Self.rsa.map { ($0.key, $0.value) }), "x", .null])
-        let document = JSON.object([("keys", keys)]).text
-        #expect(JSONWebKey.all(in: Array(document.utf8))?.count == 1)
-        #expect(JSONWebKey.all(in: Array("{}".utf8)) == nil)
-        #expect(JSONWebKey.all(in: Array("<html>".utf8)) == nil)
+    @Test func `numbers are read in every spelling that Kafka reads`() throws {
+        let bytes = [UInt8](repeating: 0xFF, count: 256)
+        let usual = try #require(key(Self.rsa))
+        let spellings = [
+            Self.modulus + "==", Base64.text(bytes), Base64.address([0] + bytes),
+            Self.modulus.prefix(76) + "\r\n" + Self.modulus.dropFirst(76),
+            Self.modulus.dropLast() + "x",
+        ]
+        for text in spellings { #expect(key(Self.rsa, ["n": .string(text)]) == usual, "\(text)") }
+        for change in [["e": "AAAAAAAAAAAAAQAB"], ["alg": "SHA256withRSA"]] as [[String: JSON]] {
+            #expect(key(Self.rsa, change) == usual, "\(change)")
+        }
+        let points = [0, 1, 2].map { zeros in
+            let x = [UInt8](repeating: 0, count: zeros) + [UInt8](repeating: 1, count: 31)
+            return key(Self.curve, ["x": .string(Base64.address(x))])
+        }
+        #expect(points[0] != nil && points[0] == points[1] && points[1] == points[2])
+    }
+
+    @Test func `a document has a list of keys, and says why it leaves one out`() {
+        let usable = JSON.object(Self.rsa.map { ($0.key, $0.value) })
+        let found = set(
+            Array(repeating: usable, count: 150) + [
+                .object([("use", "enc")]), .object([("kty", "RSA"), ("kid", "bare")]),
+            ])
+        #expect(found?.keys.count == 150)
+        #expect(found?.leftOut == [.init(id: "bare", reason: "its n is missing or no base64")])
+        #expect(JSONWebKeySet(Array("{}".utf8)) == nil)
+        #expect(JSONWebKeySet(Array("<html>".utf8)) == nil)
     }
 }

@@ -29,7 +29,8 @@ struct ClusterRestore: ParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "s3://BUCKET/PREFIX or file:///FOLDER. (default: strom.tier)", valueName: "url"))
+            "s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER. (default: strom.tier)",
+            valueName: "url"))
     var from: String?
 
     @Option(

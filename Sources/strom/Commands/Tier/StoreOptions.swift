@@ -34,6 +34,7 @@ struct StoreOptions: ParsableArguments {
         let given = GivenSettings(
             flags: overrides.map { .init("--override \($0.key)", $0.key, $0.value) } + named,
             environment: Environment.all().map { ($0.key, $0.value) }, file: file)
+        var isNamed = false
         do throws(SettingError) {
             let layers = BrokerLayers(given: given.values)
             guard let configuration = try TierConfiguration(layers) else {
@@ -42,12 +43,14 @@ struct StoreOptions: ParsableArguments {
             if case .folder(let path) = configuration.place, !mayCreate, !FileSystem.exists(path) {
                 throw SettingError.conflict(["strom.tier"], "the folder \(path) does not exist")
             }
+            isNamed = true
             return try ObjectStores.open(configuration)
         } catch {
             throw Failure(
                 given.explained(error),
-                advice: error.names == ["strom.tier"]
-                    ? "Name the store, such as s3://BUCKET/PREFIX or file:///FOLDER." : nil)
+                advice: !isNamed && error.names == ["strom.tier"]
+                    ? "Name the store, such as s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER."
+                    : nil)
         }
     }
 }

@@ -20,7 +20,8 @@ struct TierTest: ParsableCommand {
 
     @Argument(
         help: ArgumentHelp(
-            "s3://BUCKET/PREFIX or file:///FOLDER. (default: strom.tier)", valueName: "url"))
+            "s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER. (default: strom.tier)",
+            valueName: "url"))
     var url: String?
 
     @OptionGroup var options: StoreOptions

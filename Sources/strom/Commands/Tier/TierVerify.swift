@@ -23,7 +23,8 @@ struct TierVerify: ParsableCommand {
 
     @Argument(
         help: ArgumentHelp(
-            "s3://BUCKET/PREFIX or file:///FOLDER. (default: strom.tier)", valueName: "url"))
+            "s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or file:///FOLDER. (default: strom.tier)",
+            valueName: "url"))
     var url: String?
 
     @Option(

@@ -1,20 +1,51 @@
 import CCurl
+import COpenSSL
 import Syscalls
+package import TLS
 
 /// Makes HTTP requests with libcurl, from any thread.
 ///
-/// Connections stay open for the next request.
-final class HttpClient: Sendable {
-    private let authorities: String?
+/// Connections stay open for the next request. It follows no redirection.
+package final class HttpClient: Sendable {
+    /// Which servers are trusted at https.
+    package enum Trust: Sendable {
+        /// Those that libcurl trusts by itself.
+        case system
+        /// Those of the authorities in a PEM file.
+        case authorities(String)
+        /// As the context says, which also has versions, ciphers and a client's certificate.
+        case context(TLSContext)
+    }
+
+    private let trust: Trust
     private let patience: HttpPatience
     private let idle = Lock<[Session]>([])
     /// More connections are closed when they are idle.
     private static let mostIdle = 16
 
-    /// `authorities` names a PEM file with the certificates that are trusted; nil means those that the system trusts.
-    init(authorities: String? = nil, patience: HttpPatience = HttpPatience()) throws(HttpFailure) {
-        self.authorities = authorities
+    /// Loads libcurl if that has not been done.
+    package init(
+        trust: Trust = .system, patience: HttpPatience = HttpPatience()
+    ) throws(HttpFailure) {
+        self.trust = trust
         self.patience = patience
+        try Self.load()
+        if case .context = trust, try !Self.sharesOpenSSL() {
+            throw .missingLibrary("this libcurl does not use OpenSSL 3")
+        }
+    }
+
+    /// Whether libcurl can take a ``Trust/context(_:)``.
+    ///
+    /// Some systems build it with another library for TLS.
+    package static func sharesOpenSSL() throws(HttpFailure) -> Bool {
+        try load()
+        return unsafe tls_is_used_by(web_library_with_openssl()) != 0
+    }
+
+    private static func load() throws(HttpFailure) {
+        // Before libcurl starts OpenSSL, which then takes no options any more.
+        try? TLSContext.load()
         var problem: UnsafePointer<CChar>? = nil
         guard unsafe web_load(&problem) == 0 else { return }
         throw .missingLibrary(unsafe problem.map { unsafe String(cString: $0) } ?? "")
@@ -23,9 +54,14 @@ final class HttpClient: Sendable {
     /// Makes a request.
     ///
     /// An HTTP error is a reply too.
-    func perform(_ request: HttpRequest) throws(HttpFailure) -> HttpReply {
+    package func perform(_ request: HttpRequest) throws(HttpFailure) -> HttpReply {
+        // Tokens come from files and from other servers.
+        for (name, value) in request.headers
+        where (name + value).utf8.contains(where: { $0 < 0x20 }) {
+            throw .badHeader(name)
+        }
         let kept = idle.withLock { $0.popLast() }
-        guard let session = kept ?? Session(authorities) else {
+        guard let session = kept ?? Session(trust) else {
             throw .unreachable("there is no memory")
         }
         defer {
@@ -58,10 +94,19 @@ final class HttpClient: Sendable {
     @safe private final class Session: @unchecked Sendable {
         let pointer: OpaquePointer
 
-        init?(_ authorities: String?) {
+        init?(_ trust: Trust) {
             guard let pointer = unsafe web_session_new() else { return nil }
             unsafe self.pointer = pointer
-            unsafe web_trust(pointer, authorities)
+            switch trust {
+            case .system: break
+            case .authorities(let path): unsafe web_trust(pointer, path)
+            case .context(let context):
+                let loan = unsafe context.loan
+                unsafe web_use_tls(
+                    pointer, { unsafe tls_lend(OpaquePointer($0), $1) },
+                    UnsafeMutableRawPointer(loan.context), loan.checksServer ? 1 : 0,
+                    loan.checksHost ? 1 : 0)
+            }
         }
 
         deinit {
@@ -71,17 +116,21 @@ final class HttpClient: Sendable {
 }
 
 /// How long a request may take.
-struct HttpPatience: Sendable {
-    var connectMilliseconds = 10_000
+package struct HttpPatience: Sendable {
+    package var connectMilliseconds = 10_000
     /// A request ends if hardly anything moves for so long.
-    var stallSeconds = 30
+    package var stallSeconds = 30
     /// For requests with hardly any bytes.
-    var leastMilliseconds = 60_000
+    package var leastMilliseconds = 60_000
+    /// Whether a request that may move more bytes gets more time.
+    package var growsWithSize = true
+
+    package init() {}
 
     /// The limits for a request that moves so many bytes: it may not be slower than 64 KiB/s.
     func limits(for count: Int) -> web_patience {
         web_patience(
             connect_ms: connectMilliseconds, stall_seconds: stallSeconds,
-            total_ms: leastMilliseconds + count / 65)
+            total_ms: leastMilliseconds + (growsWithSize ? count / 65 : 0))
     }
 }
