@@ -48,14 +48,16 @@ package struct HttpAnswer: Sendable {
     /// Connections at a time; who comes to read figures needs one.
     private static let connections: UInt32 = 16
 
-    /// A private key and its certificates, both in PEM and without a password.
+    /// A private key and its certificates, both in PEM and without a password, and how they may be used.
     package struct Identity: Sendable {
         package let key: String
         package let certificates: String
+        package let priorities: TLSPriorities
 
-        package init(key: String, certificates: String) {
+        package init(key: String, certificates: String, priorities: TLSPriorities) {
             self.key = key
             self.certificates = certificates
+            self.priorities = priorities
         }
     }
 
@@ -72,7 +74,7 @@ package struct HttpAnswer: Sendable {
         let context = unsafe Unmanaged.passUnretained(self).toOpaque()
         let started = unsafe http_start(
             socket.release(), Self.connections, Self.handle, context, identity?.key,
-            identity?.certificates, &problem)
+            identity?.certificates, identity?.priorities.description, &problem)
         guard let started = unsafe started else {
             throw Failure(reason: unsafe problem.map { unsafe String(cString: $0) } ?? "")
         }

@@ -20,7 +20,8 @@ typedef int (*access_handler)(void *context, struct MHD_Connection *connection, 
 
 enum { TLS = 2, INTERNAL_POLLING_THREAD = 8, POLL = 64, ITC = 1024 };
 enum { OPTION_END = 0, OPTION_CONNECTION_LIMIT = 2, OPTION_CONNECTION_TIMEOUT = 3,
-       OPTION_HTTPS_KEY = 8, OPTION_HTTPS_CERTIFICATES = 9, OPTION_LISTEN_SOCKET = 12 };
+       OPTION_HTTPS_KEY = 8, OPTION_HTTPS_CERTIFICATES = 9, OPTION_HTTPS_PRIORITIES = 11,
+       OPTION_LISTEN_SOCKET = 12 };
 enum { MUST_FREE = 1 };
 enum { HEADER_KIND = 1 };
 enum { UNAUTHORIZED = 401 };
@@ -107,7 +108,8 @@ int http_load(const char **problem) {
 }
 
 http_server *http_start(int listener, unsigned connections, http_answer answer, void *context,
-                        const char *key, const char *certificates, const char **problem) {
+                        const char *key, const char *certificates, const char *priorities,
+                        const char **problem) {
     http_server *server = calloc(1, sizeof *server);
     if (!server) {
         *problem = "there is no memory for it";
@@ -122,9 +124,9 @@ http_server *http_start(int listener, unsigned connections, http_answer answer, 
             OPTION_CONNECTION_TIMEOUT, (unsigned)TIMEOUT_SECONDS,
             // What follows the end is not read.
             key ? OPTION_HTTPS_KEY : OPTION_END, key, OPTION_HTTPS_CERTIFICATES, certificates,
-            OPTION_END);
+            OPTION_HTTPS_PRIORITIES, priorities, OPTION_END);
         if (server->daemon) return server;
-        *problem = key ? "libmicrohttpd does not start with this certificate"
+        *problem = key ? "libmicrohttpd does not start with this certificate and these cipher suites"
                        : "libmicrohttpd does not start";
     }
     free(server);

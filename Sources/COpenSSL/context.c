@@ -32,6 +32,7 @@ tls_context *tls_context_new(int is_server) {
     // Clients keep their sessions themselves (tickets): here they would take memory for each.
     openssl.SSL_CTX_ctrl(context, CTRL_SET_SESSION_CACHE, 0, NULL);
     openssl.SSL_CTX_set_num_tickets(context, 1);
+    if (is_server) tls_limit_tickets(context);
     openssl.SSL_CTX_set_session_id_context(context, (const unsigned char *)"strom", 5);
     // Many clients just close the socket. Frames have a size, so none can be cut short unnoticed.
     openssl.SSL_CTX_set_options(context, IGNORE_UNEXPECTED_END | NO_COMPRESSION |
@@ -68,6 +69,19 @@ int64_t tls_expiry(const X509 *certificate) {
 
 int64_t tls_own_expiry(const tls_context *context) {
     return tls_expiry(openssl.SSL_CTX_get0_certificate(context));
+}
+
+size_t tls_subject(const X509 *certificate, void *room, size_t size) {
+    if (!certificate) return 0;
+    X509_NAME *name = openssl.X509_get_subject_name(certificate);
+    int count = openssl.i2d_X509_NAME(name, NULL);
+    unsigned char *end = room;
+    if (count > 0 && (size_t)count <= size) openssl.i2d_X509_NAME(name, &end);
+    return count > 0 ? (size_t)count : 0;
+}
+
+size_t tls_own_subject(const tls_context *context, void *room, size_t size) {
+    return tls_subject(openssl.SSL_CTX_get0_certificate(context), room, size);
 }
 
 // MARK: Ciphers

@@ -5,6 +5,7 @@
 
 typedef struct ssl_ctx_st SSL_CTX;
 typedef struct ssl_st SSL;
+typedef struct ssl_session_st SSL_SESSION;
 typedef struct ssl_method_st SSL_METHOD;
 typedef struct ssl_cipher_st SSL_CIPHER;
 typedef struct bio_st BIO;
@@ -51,6 +52,15 @@ typedef int PASSWORD(char *room, int size, int is_writing, void *context);
     F(int, SSL_CTX_set_session_id_context, \
       (SSL_CTX *context, const unsigned char *id, unsigned count)) \
     F(int, SSL_CTX_set_num_tickets, (SSL_CTX *context, size_t count)) \
+    F(int, SSL_CTX_set_session_ticket_cb, \
+      (SSL_CTX *context, int (*made)(SSL *, void *), \
+       int (*shown)(SSL *, SSL_SESSION *, const unsigned char *, size_t, int, void *), \
+       void *argument)) \
+    F(int, SSL_SESSION_set1_ticket_appdata, \
+      (SSL_SESSION *session, const void *bytes, size_t count)) \
+    F(int, SSL_SESSION_get0_ticket_appdata, (SSL_SESSION *session, void **bytes, size_t *count)) \
+    F(SSL_SESSION *, SSL_get_session, (const SSL *session)) \
+    F(STACK *, SSL_get0_verified_chain, (const SSL *session)) \
     F(int, SSL_CTX_use_cert_and_key, \
       (SSL_CTX *context, X509 *certificate, EVP_PKEY *key, STACK *chain, int replaces)) \
     F(X509 *, SSL_CTX_get0_certificate, (const SSL_CTX *context)) \
@@ -203,6 +213,11 @@ int tls_make_socket_method(void);
 
 /// When a certificate expires, in seconds since 1970; 0 for null.
 int64_t tls_expiry(const X509 *certificate);
+/// Writes a certificate's subject in DER if it fits, and returns its size; 0 for null.
+size_t tls_subject(const X509 *certificate, void *room, size_t size);
+
+/// Lets no client resume a session when a certificate that it has shown has expired.
+void tls_limit_tickets(SSL_CTX *context);
 
 /// Has OpenSSL allocate by the functions of memory.c; to be called before anything else.
 void tls_use_own_memory(void);

@@ -362,13 +362,9 @@ void tls_end(tls_session *session) {
 
 size_t tls_peer_subject(const tls_session *session, void *room, size_t size) {
     X509 *certificate = openssl.SSL_get1_peer_certificate(session->ssl);
-    if (!certificate) return 0;
-    X509_NAME *name = openssl.X509_get_subject_name(certificate);
-    int count = openssl.i2d_X509_NAME(name, NULL);
-    unsigned char *end = room;
-    if (count > 0 && (size_t)count <= size) openssl.i2d_X509_NAME(name, &end);
+    size_t count = tls_subject(certificate, room, size);
     openssl.X509_free(certificate);
-    return count > 0 ? (size_t)count : 0;
+    return count;
 }
 
 int64_t tls_peer_expiry(const tls_session *session) {

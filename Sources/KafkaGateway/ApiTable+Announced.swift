@@ -45,10 +45,11 @@ extension ConnectionInfo {
     /// Who is at the other end, as far as ApiVersions must know.
     fileprivate var audience: ApiTable.Audience {
         if isForControllers { return .controllers }
-        return clientSoftwareName == Peers.softwareName ? .peers : .clients
+        return isFromPeer ? .peers : .clients
     }
 
-    var isFromStrom: Bool {
-        clientSoftwareName == Peers.softwareName || clientSoftwareName == "strom"
-    }
+    /// Whether the client calls itself a node of Strom.
+    var isFromPeer: Bool { clientSoftwareName == Peers.softwareName }
+
+    var isFromStrom: Bool { isFromPeer || clientSoftwareName == "strom" }
 }

@@ -10,7 +10,7 @@ extension ApiTable {
     package static let answered = ApiTable([
         Row(Produce.self, needs: [.write(.topic), .write(.transactionalID)]),
         Row(Fetch.self, needs: [.read(.topic), .clusterAction]),
-        Row(ListOffsets.self, needs: [.describe(.topic), .clusterAction]),
+        Row(ListOffsets.self, needs: [.describe(.topic)]),
         Row(Metadata.self, needs: [.describe(.topic), .create(.topic), .create(.cluster)]),
         Row(OffsetCommit.self, needs: [.read(.group), .read(.topic)]),
         Row(OffsetFetch.self, needs: [.describe(.group), .describe(.topic)]),

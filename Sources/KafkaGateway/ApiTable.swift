@@ -89,16 +89,6 @@ package struct ApiTable: Sendable {
     }
 }
 
-extension ApiTable.Row {
-    /// Whether the API belongs to the listener by which the request came, and to the node's role.
-    ///
-    /// Controllers without a listener of their own use that of the brokers.
-    fileprivate func isServed(on connection: ConnectionInfo, in loop: LoopContext) -> Bool {
-        guard !connection.isForControllers else { return isForControllers }
-        return isForBrokers || loop.broker.configuration.roles.isController
-    }
-}
-
 extension RequestHeader {
     /// Stands for the header that a token does not have.
     fileprivate static let bare = RequestHeader(
@@ -119,7 +109,7 @@ extension ApiTable {
                 in: RequestContext(loop: loop, header: .bare, connection: connection))
         }
         guard let (header, position) = header(of: frame.bytes), let row = row(header.apiKey),
-            connection.login?.allows(header.apiKey, now: loop.now) ?? true
+            loop.isLoggedIn(connection, for: header.apiKey)
         else {
             return .close
         }
@@ -127,9 +117,10 @@ extension ApiTable {
         guard row.versions.contains(header.apiVersion) else {
             return header.apiKey == .apiVersions ? .reply(refusal(in: context)) : .close
         }
-        guard loop.isServing || row.isForNodes, row.isServed(on: connection, in: loop) else {
-            return .close
-        }
+        guard loop.isServing || row.isForNodes, row.isServed(on: connection, in: loop),
+            loop.hasMetadata || row.rights.isEmpty
+                || loop.canAuthorizeEarly(connection, for: row.key)
+        else { return .close }
         let outcome =
             loop.image.quotas.isEmpty
             ? row.begin(&frame, position, context) : row.beginMeasured(&frame, position, context)

@@ -51,7 +51,7 @@ package struct Broker {
         self.gateway = gateway
         let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
         admin = try adminListener.map { listener throws(Failure) in
-            try Self.admin(on: listener, pages, AdminLogin(startup))
+            try Self.admin(on: listener, pages, startup)
         }
         watch.wait(for: "this node to answer at its advertised address")
         if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }
@@ -293,6 +293,7 @@ extension Broker {
         let quotas = QuotaLedger(configuration)
         let log = logs.log("network")
         let warnings = ClientWarnings(log)
+        let principal = NodePrincipal.find(configuration, listeners, log)
         return try starting { () throws(Errno) in
             try Gateway(
                 .answered, configuration: configuration, memory: broker.memory,
@@ -302,7 +303,7 @@ extension Broker {
             ) { mailbox in
                 LoopContext(
                     broker: broker, sessions: sessions, quotas: quotas, levels: logs.levels,
-                    warnings: warnings, tokens: tokens, mailbox: mailbox,
+                    warnings: warnings, tokens: tokens, nodePrincipal: principal, mailbox: mailbox,
                     image: broker.enlist(mailbox))
             }
         }
@@ -335,12 +336,17 @@ extension Broker {
     }
 
     private static func admin(
-        on listener: BoundListener, _ pages: AdminPages, _ login: AdminLogin
+        on listener: BoundListener, _ pages: AdminPages, _ startup: Startup
     ) throws(Failure) -> AdminServer {
+        let login = AdminLogin(startup)
+        // The settings were checked when the certificates were read.
+        let tls = try? startup.configuration.adminListener.flatMap(startup.configuration.tls)
         do {
             let own = listener.tls.flatMap { IssuedCertificate(of: $0.context) }
             let identity = own.map {
-                HttpServer.Identity(key: $0.key, certificates: $0.certificate)
+                HttpServer.Identity(
+                    key: $0.key, certificates: $0.certificate,
+                    priorities: TLSPriorities(tls ?? TLSConfiguration()))
             }
             return try AdminServer(on: listener, as: identity, accepts: login.accepts) {
                 method, path in

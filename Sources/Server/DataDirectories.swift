@@ -29,6 +29,11 @@ package struct DataDirectories {
         }
         try OnlyVoterCheck.refuseCopy(first, startup)
         let path = first.path
+        if first.disk is PosixDisk, let (file, reason) = PrivateFiles.close(in: path) {
+            log.warning(
+                "other users of this machine may be able to read the secrets in the metadata",
+                ["file": file, "reason": "its mode cannot be changed: \(reason)"])
+        }
         let names = configuration.dataDirectories
         firstHoldsPartitions = names.contains { FileSystem.absolutePath($0) == path }
         var (others, unusable): ([DataDirectory], [String]) = ([], [])

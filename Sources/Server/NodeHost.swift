@@ -66,8 +66,9 @@ package struct PosixHost: NodeHost {
         do throws(ClientError) {
             var request = DescribeClusterRequest()
             request.endpointType = 2
-            let code = try QuorumPlace.connect(to: address, access).ask(request).errorCode
-            return "\(address) answers with \(ErrorCode(rawValue: code))"
+            let answer = try QuorumPlace.connect(to: address, access).ask(request)
+            return "\(address) answers with \(ErrorCode(rawValue: answer.errorCode))"
+                + (answer.errorMessage.map { ": \($0)" } ?? "")
         } catch {
             return error.message
         }

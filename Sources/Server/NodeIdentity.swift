@@ -41,6 +41,7 @@ package enum NodeIdentity {
         case .refused(.clusterAuthorizationFailed, _, _):
             "Add the principal with which this node connects to super.users on all nodes: "
                 + "User:ANONYMOUS if the listener has no login."
+        case .refused(.invalidConfig, _, _): "Then start this node again."
         case .loginFailed:
             "Check sasl.mechanism.inter.broker.protocol, and the user and password in the "
                 + "listener's sasl.jaas.config."

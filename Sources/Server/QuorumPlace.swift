@@ -1,3 +1,4 @@
+import Cluster
 package import Configuration
 import KafkaClient
 import KafkaMessages
@@ -116,7 +117,8 @@ extension ClientIdentity {
     /// What a node calls itself that asks for a cluster before it takes part.
     static func ofJoining(_ listener: SaslConfiguration?) -> ClientIdentity {
         ClientIdentity(
-            id: "strom-join", software: "strom", version: Version.number, login: listener?.own,
+            id: Peers.joiningClientID, software: "strom", version: Version.number,
+            login: listener?.own,
             token: listener?.tokens.map { ClientTokens($0).forClient })
     }
 }

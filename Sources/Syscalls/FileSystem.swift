@@ -47,9 +47,9 @@ package enum FileSystem {
     /// Makes a directory; its parent must exist.
     ///
     /// One that is there already is fine.
-    package static func makeDirectory(_ path: String) throws(Errno) {
+    package static func makeDirectory(_ path: String, permissions: UInt32 = 0o755) throws(Errno) {
         do {
-            _ = try call { unsafe mkdir(path, 0o755) }
+            _ = try call { unsafe mkdir(path, permissions) }
         } catch .fileExists {
             guard try isDirectory(path) else { throw .notDirectory }
         }
@@ -187,6 +187,14 @@ package enum FileSystem {
         try file.synchronize()
         try rename(temporary, to: path)
         try syncDirectory(parent(of: path))
+    }
+
+    /// Leaves rights on a file or a directory to its owner only.
+    package static func makePrivate(_ path: String) throws(Errno) {
+        var status = stat()
+        _ = try call { unsafe stat(path, &status) }
+        guard status.st_mode & 0o077 != 0 else { return }
+        _ = try call { unsafe chmod(path, status.st_mode & 0o7700) }
     }
 
     /// The path from the root of the file system, whether there is a file or not.

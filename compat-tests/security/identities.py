@@ -17,15 +17,16 @@ def challenge(connection, user, extension=""):
     return connection.call("SaslAuthenticate", 2, {"AuthBytes": f"n,,n={user},r=nonce{extension}".encode()})["AuthBytes"].decode()
 
 
-def salted(user):
-    return hashlib.pbkdf2_hmac("sha256", f"{user}-secret".encode(), b"salt", 4096)
+def salted(user, salt=b"salt"):
+    return hashlib.pbkdf2_hmac("sha256", f"{user}-secret".encode(), salt, 4096)
 
 
 def scram(connection, user, password_of=None, nonce=None):
     """Logs in, and returns the error code."""
     first = challenge(connection, user)
     last = f"c=biws,{nonce or first.split(',')[0]}"
-    key = hmac.digest(salted(password_of or user), b"Client Key", "sha256")
+    salt = base64.b64decode(first.split(",")[1].removeprefix("s="))
+    key = hmac.digest(salted(password_of or user, salt), b"Client Key", "sha256")
     signature = hmac.digest(hashlib.sha256(key).digest(), f"n={user},r=nonce,{first},{last}".encode(), "sha256")
     proof = base64.b64encode(bytes(a ^ b for a, b in zip(key, signature))).decode()
     return connection.call("SaslAuthenticate", 2, {"AuthBytes": f"{last},p={proof}".encode()})["ErrorCode"]

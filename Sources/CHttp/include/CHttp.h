@@ -20,10 +20,11 @@ typedef void (*http_answer)(void *context, const char *method, const char *path,
 int http_load(const char **problem);
 
 /// Serves the connections of a listening socket, which is the server's from now on, whatever comes.
-/// With a private key and its certificates, both PEM, it speaks HTTPS. Null where that cannot be, with why in
-/// `problem`.
+/// With a private key and its certificates, both PEM, it speaks HTTPS as GnuTLS's `priorities` allow. Null where
+/// that cannot be, with why in `problem`.
 http_server *http_start(int listener, unsigned connections, http_answer answer, void *context,
-                        const char *key, const char *certificates, const char **problem);
+                        const char *key, const char *certificates, const char *priorities,
+                        const char **problem);
 
 /// Takes no more connections; when it returns nobody is being answered.
 void http_stop(http_server *server);

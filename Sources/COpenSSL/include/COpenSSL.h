@@ -69,6 +69,9 @@ void tls_trust_all(tls_context *context);
 /// When the certificate of this side expires, in seconds since 1970; 0 if there is none.
 int64_t tls_own_expiry(const tls_context *context);
 
+/// Writes the subject of this side's certificate in DER if it fits, and returns its size; 0 if there is none.
+size_t tls_own_subject(const tls_context *context, void *room, size_t size);
+
 /// The private key and the certificates of this side in PEM, each freed with `tls_free_text`. Returns 0 without them.
 int tls_export(const tls_context *context, char **key, char **certificates);
 

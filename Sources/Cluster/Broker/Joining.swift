@@ -33,6 +33,7 @@ package struct Joining {
         isStranger = isNew && broker.configuration.quorum.voters[broker.nodeID] == nil
         waits = WaitLog(of: broker, firstMs: 2_000)
         nextCheck = broker.clock().advanced(byMilliseconds: Self.checkMs)
+        MissingLogin.report(broker)
         broker.quorum.tick(mayWait: true)
     }
 

@@ -32,6 +32,13 @@ extension LocalBroker {
         post(.image(image))
     }
 
+    /// Whether an image of this broker has the users and ACLs that were committed when the node started.
+    ///
+    /// The first users of a new cluster come together with its feature levels.
+    package func isCaughtUp(in image: MetadataImage) -> Bool {
+        !publisher.isHeld && !image.features.isEmpty
+    }
+
     /// Whether there are other nodes.
     var isClustered: Bool {
         quorum.hasOtherVoters || image.brokers.keys.contains { $0 != nodeID }

@@ -124,6 +124,18 @@ extension LocalBroker {
         }
     }
 
+    /// Answers a node that fetches the metadata log at a listener for clients, such as the address of `--join`.
+    ///
+    /// It gets no records, and learns where the leader is.
+    package func redirect(_ request: FetchRequest) -> FetchResponse {
+        guard member.identity.mismatch(request.clusterId) == nil else {
+            return FetchRequest.refusal(.inconsistentClusterId)
+        }
+        let leadership = quorum.state.withLock { $0.node.leadership }
+        return FetchRequest.response(
+            RaftReply(.rejected(.notLeader), leadership: leadership), from: member.identity)
+    }
+
     /// What a follower gets for records that cannot be read: a snapshot that has them.
     ///
     /// If there is none, the image in memory becomes one, and the follower asks again.

@@ -49,7 +49,7 @@ extension LocalBroker {
         diskChores + groupChores(configuration) + transactionChores(configuration)
             + sessionChores(configuration) + tokenChores(configuration) + growthChores
             + inSyncChores(configuration) + leaderChores(configuration) + assignmentChores
-            + electionChores + OverruledSettings.chores
+            + electionChores + OverruledSettings.chores + MissingLogin.chores
     }
 
     /// Waits until there is something to do for a half of upkeep, or it is time to look.

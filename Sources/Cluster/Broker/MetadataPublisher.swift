@@ -46,6 +46,9 @@ final class MetadataPublisher: Sendable {
     /// The image in force, and the offset from which nothing was replayed yet.
     var latest: (image: MetadataImage, next: Offset) { state.withLock { ($0.image, $0.next) } }
 
+    /// Whether the image is still the one that the node has started with.
+    var isHeld: Bool { state.withLock { $0.isHeld } }
+
     var inSyncChanges: InSyncChanges { state.withLock { $0.inSyncChanges } }
 
     /// Why no more images are made, if so.

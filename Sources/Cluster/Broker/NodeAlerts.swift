@@ -16,6 +16,8 @@ package struct NodeAlert: Sendable, Equatable {
         case overruledSetting
         /// The object store lacks objects of a partition, or has damaged them.
         case lostObjects
+        /// The settings of a node in a cluster have no login for the other nodes.
+        case missingLogin
     }
 
     package let kind: Kind

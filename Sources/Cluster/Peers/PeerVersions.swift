@@ -59,6 +59,8 @@ struct PeerVersions: Sendable {
 extension Peers {
     /// What nodes call themselves in ApiVersions (KIP-511), to hear of the APIs between nodes too.
     package static let softwareName = "strom-peer"
+    /// The client id with which a node asks about a cluster before it takes part.
+    package static let joiningClientID = "strom-join"
 }
 
 extension ApiVersionsRequest {

@@ -31,12 +31,16 @@ extension GivenSettings {
                 [SaslConfiguration.fileKey], "\(name) is not in JAAS format: \(error.reason)")
         }
         let section = "KafkaServer"
-        for listener in ListenerAddress.list(values["listeners"] ?? "") ?? [] {
-            let own = file.sections["\(listener.name.lowercased()).\(section)"]
+        // A node that is only a broker logs in at a listener that it does not have.
+        let listeners =
+            (ListenerAddress.list(values["listeners"] ?? "") ?? []).map(\.name)
+            + listItems(values["controller.listener.names"] ?? "")
+        for listener in listeners {
+            let own = file.sections["\(listener.lowercased()).\(section)"]
             for entry in own ?? file.sections[section] ?? [] {
                 for mechanism in SaslMechanism.allCases where mechanism.loginModule == entry.module
                 {
-                    let key = SaslConfiguration.loginKey(mechanism, of: listener.name)
+                    let key = SaslConfiguration.loginKey(mechanism, of: listener)
                     guard values[key] == nil else { continue }
                     values[key] = entry.text
                     origins[key] = .file(name, line: entry.line)

@@ -35,7 +35,7 @@ extension BrokerSettings {
         guard let setting = row(name) else { return }
         guard setting.update != .readOnly else { throw .readOnly(name) }
         let isOfListener = afterListenerPrefix(name) != nil
-        guard isOfListener || !securityNames.contains(name) else {
+        guard isOfListener || !needingPrefix.contains(name) else {
             throw .needsListenerPrefix(name)
         }
         guard reach == .thisBroker || setting.update == .clusterWide else {
@@ -43,6 +43,10 @@ extension BrokerSettings {
         }
     }
 
-    private static let securityNames = Set(
-        security.filter { $0.update == .perBroker }.map(\.name))
+    /// Kafka's key and trust stores, and the login module, which no listener would read without its prefix.
+    private static let needingPrefix = Set(
+        security.map(\.name).filter {
+            $0.hasPrefix("ssl.keystore.") || $0.hasPrefix("ssl.truststore.")
+        }
+            + ["ssl.key.password", "sasl.jaas.config"])
 }

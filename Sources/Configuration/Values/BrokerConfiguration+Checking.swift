@@ -24,6 +24,11 @@ extension BrokerConfiguration {
         for listener in all where listener.security.requiresLogin {
             logins[listener.name] = try SaslConfiguration(listener, values)
         }
+        if !roles.isController, let name = controllerListenerNames.first,
+            let security = protocols[name], security.requiresLogin
+        {
+            logins[name] = try SaslConfiguration(ofControllers: name, security, values)
+        }
     }
 
     /// The listener between brokers: the one with that name, or the first with that protocol.
@@ -111,20 +116,7 @@ extension BrokerConfiguration {
 
     /// Brokers must be able to log in to each other.
     private func checkPeers() throws(SettingError) {
-        guard quorum.hasOthers(than: nodeID) else { return }
-        for name in Set([brokerListenerName, quorumListenerName]).sorted() {
-            guard let login = logins[name], login.own == nil else { continue }
-            let key = SaslConfiguration.loginKey(login.mechanisms[0], of: name)
-            guard login.mechanisms[0] != .oauthBearer else {
-                let url = "sasl.oauthbearer.token.endpoint.url"
-                throw .conflict(
-                    [url], "brokers log in to each other at the listener \(name), and need \(url)")
-            }
-            throw .conflict(
-                [key],
-                "\(key) needs the options username and password, because brokers log in to each "
-                    + "other at the listener \(name)")
-        }
+        if quorum.hasOthers(than: nodeID), let missingLogin { throw missingLogin }
     }
 
     /// Quotes in an env file for containers are part of the value.

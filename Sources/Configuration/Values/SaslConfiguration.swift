@@ -46,6 +46,18 @@ extension SaslConfiguration {
         }
     }
 
+    /// Reads how a node that is only a broker logs in to the controllers, whose listener it does not have.
+    init(
+        ofControllers listener: String, _ security: SecurityProtocol, _ values: SettingValues
+    ) throws(SettingError) {
+        mechanisms = SaslMechanism.allCases
+        try readOwnLogin(
+            of: ListenerEndpoint(name: listener, security: security, host: "", port: 0), values)
+        let named = values.text("sasl.mechanism.controller.protocol", of: listener)
+            .flatMap { SaslMechanism(rawValue: $0.uppercased()) }
+        mechanisms = [own?.mechanism ?? named ?? .scramSHA512]
+    }
+
     private static func mechanisms(
         of listener: ListenerEndpoint, _ values: SettingValues
     ) throws(SettingError) -> [SaslMechanism] {

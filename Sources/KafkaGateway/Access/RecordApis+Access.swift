@@ -68,15 +68,12 @@ extension Fetch {
 extension FetchResponse: CodedResponse {}
 
 extension ListOffsets {
-    /// A follower sees records that consumers do not see yet.
+    /// As in Kafka, a replica id changes nothing: it shows later offsets, but no records.
     package static func authorize(
         _ request: inout ListOffsetsRequest, _ access: Access
     ) -> Refusal<ListOffsetsResponse>? {
-        let isFollower = request.replicaId >= 0
-        let mayFollow = isFollower && access.allows(.clusterAction)
-        guard !mayFollow else { return nil }
-        return access.sort(&request.topics, into: \.topics) { topic in
-            isFollower ? .topicAuthorizationFailed : access.refusal(.topic, topic.name)
+        access.sort(&request.topics, into: \.topics) { topic in
+            access.refusal(.topic, topic.name)
         } answer: { topic, code in
             var answer = ListOffsetsResponse.Topics()
             answer.name = topic.name

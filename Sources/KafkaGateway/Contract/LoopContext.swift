@@ -2,6 +2,7 @@ package import Cluster
 package import Configuration
 package import EventLoop
 package import OAuth
+package import Security
 package import Syscalls
 package import Telemetry
 
@@ -22,12 +23,16 @@ package final class LoopContext {
     package internal(set) var image: MetadataImage
     /// Whether the broker has begun to take part in the cluster.
     private var hasJoined: Bool
+    /// Whether ``image`` has the cluster's users and ACLs, and not only those of the node's last run.
+    private(set) var hasMetadata: Bool
     /// Whether others may lead the partitions of this broker, because it stood still: see ``Cluster/Pulse``.
     package private(set) var isStale = false
     /// This broker's settings in force: what it was started with, and what was changed since.
     package private(set) var configuration: BrokerConfiguration
     /// Decides what clients may do; nil where everybody may do everything.
     let authorizer: Authorizer?
+    /// Whom the authorizer is asked about until ``hasMetadata``.
+    let earlyAccess: EarlyAccess?
     /// Check the tokens of clients that log in by OAUTHBEARER.
     let tokens: TokenVerifiers
     /// What the loop takes of the broker's memory.
@@ -54,6 +59,7 @@ package final class LoopContext {
     package init(
         broker: LocalBroker, sessions: FetchSessions, quotas: QuotaLedger, levels: LogLevels,
         warnings: ClientWarnings = ClientWarnings(), tokens: TokenVerifiers = TokenVerifiers(),
+        nodePrincipal: Principal? = .anonymous,
         random: any RandomNumberGenerator = SystemRandomNumberGenerator(),
         mailbox: Mailbox<LoopLetter>, image: MetadataImage
     ) {
@@ -68,6 +74,8 @@ package final class LoopContext {
         self.image = image
         configuration = broker.configuration(in: image)
         hasJoined = broker.isServing
+        hasMetadata = broker.isCaughtUp(in: image)
+        earlyAccess = broker.configuration.authorization.map { EarlyAccess($0, own: nodePrincipal) }
         authorizer = broker.configuration.authorization.map { Authorizer($0, warnings.log) }
         memory = LoopMemory(broker.memory, loops: Self.loops(of: broker.configuration))
         now = .now()
@@ -139,6 +147,7 @@ package final class LoopContext {
         guard later.offset >= image.offset else { return false }
         let areOthers = settings(in: later) != settings(in: image)
         image = later
+        if !hasMetadata { hasMetadata = broker.isCaughtUp(in: later) }
         if areOthers { configuration = broker.configuration(in: later) }
         return areOthers
     }

@@ -66,7 +66,8 @@ package final class PosixDisk: Disk {
     package func makeDirectory(_ path: String) throws(Errno) {
         let call = calls.begin()
         defer { calls.end(call) }
-        try FileSystem.makeDirectory(absolute(path))
+        try FileSystem.makeDirectory(
+            absolute(path), permissions: PrivateFiles.contain(path) ? 0o700 : 0o755)
     }
 
     package func rename(_ path: String, to newPath: String) throws(Errno) {
@@ -115,8 +116,10 @@ package final class PosixDisk: Disk {
     private func opened(_ path: String, _ options: OpenOptions) throws(Errno) -> PosixFile {
         let call = calls.begin()
         defer { calls.end(call) }
+        let permissions: UInt32 = PrivateFiles.contain(path) ? 0o600 : 0o644
         return PosixFile(
-            try FileDescriptor.open(absolute(path), options), at: path, calls: calls,
+            try FileDescriptor.open(absolute(path), options, permissions: permissions), at: path,
+            calls: calls,
             timeout: timeout, syncs: syncs)
     }
 

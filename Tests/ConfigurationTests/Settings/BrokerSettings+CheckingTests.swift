@@ -12,6 +12,9 @@ struct BrokerSettingsCheckingTests {
             "ssl.keystore.location", .thisBroker,
             .needsListenerPrefix("ssl.keystore.location")
         ),
+        ("ssl.key.password", .thisBroker, .needsListenerPrefix("ssl.key.password")),
+        ("sasl.jaas.config", .thisBroker, .needsListenerPrefix("sasl.jaas.config")),
+        ("sasl.enabled.mechanisms", .allBrokers, .perBroker("sasl.enabled.mechanisms")),
         ("listeners", .thisBroker, .readOnly("listeners")),
         (
             "num.recovery.threads.per.data.dir", .allBrokers,
@@ -28,6 +31,17 @@ struct BrokerSettingsCheckingTests {
         #expect(throws: error) {
             try BrokerSettings.apply([ConfigChange(name, .set, "1")], to: [:], reach: reach)
         }
+    }
+
+    @Test(arguments: [
+        ("sasl.kerberos.min.time.before.relogin", "58000"), ("sasl.enabled.mechanisms", "PLAIN"),
+        ("ssl.client.auth", "required"),
+    ])
+    func `security settings other than the stores need no listener prefix (A-16)`(
+        name: String, value: String
+    ) throws {
+        let changes = [ConfigChange(name, .set, value)]
+        #expect(try BrokerSettings.apply(changes, to: [:], reach: .thisBroker) == [name: value])
     }
 
     @Test func `what was set can be deleted, also where it may not be changed any more`() throws {

@@ -48,6 +48,24 @@ import Testing
         }
     }
 
+    @Test(arguments: [-2, -1, 7] as [Int32])
+    func `offsets require DESCRIBE, whatever the replica id`(replica: Int32) throws {
+        let world = try ApiWorld.withAuthorizer()
+        try world.create("t")
+        try world.allow("alice", .describe(.topic), on: "t")
+        try world.allow("bob", .clusterAction, on: "")
+        let codes = try ["alice", "bob"].map { user in
+            try world.ask(ListOffsets.self, on: world.login(user)) { request in
+                var topic = ListOffsetsRequest.Topics()
+                topic.name = "t"
+                topic.partitions = [.init()]
+                request.replicaId = replica
+                request.topics = [topic]
+            }.topics[0].partitions[0].errorCode
+        }
+        #expect(codes == [0, 29])
+    }
+
     /// A fetch of one topic, in a session or without one.
     private func fetch(
         _ world: ApiWorld, _ topic: String?, session: Int32 = 0, epoch: Int32 = -1,

@@ -39,7 +39,7 @@ package enum ApiVersions: Api {
     private static func response(to context: RequestContext) -> ApiVersionsResponse {
         var response = ApiVersionsResponse()
         response.apiKeys = ApiTable.answered.announced(to: context.connection)
-        if context.connection.clientSoftwareName == Peers.softwareName {
+        if context.connection.isFromPeer {
             response.incarnation = context.broker.incarnation
         }
         let kraft = (SupportedFeature.kraftVersion.name, context.broker.quorumView.kraftVersion)

@@ -32,6 +32,11 @@ package enum DescribeCluster: Api {
                 : "Unsupported endpoint type \(request.endpointType)"
             return .reply(context.reply(response))
         }
+        if let reason = obstacle(toJoining: context) {
+            response.errorCode = ErrorCode.invalidConfig.rawValue
+            response.errorMessage = reason
+            return .reply(context.reply(response))
+        }
         response.clusterId = context.image.clusterID
         if isForControllers {
             response.controllerId = context.broker.quorumView.leaderID ?? -1
@@ -44,6 +49,18 @@ package enum DescribeCluster: Api {
             response.clusterAuthorizedOperations = context.authorizedOperations(on: .cluster)
         }
         return .reply(context.reply(response))
+    }
+
+    /// Why the client, a node that is about to join, must not; nil for all other clients.
+    private static func obstacle(toJoining context: RequestContext) -> String? {
+        guard context.header.clientID == Peers.joiningClientID,
+            let missing = context.broker.missingLogin
+        else { return nil }
+        let reason = "\(missing.problem). \(missing.advice)"
+        context.loop.warnings.warn(
+            about: "joining", now: context.loop.now, "no node can join this one", ["reason": reason]
+        )
+        return reason
     }
 
     /// The registered controllers, with their addresses on the listener of the request (KIP-919).

@@ -22,8 +22,13 @@ package enum Fetch: Api {
         _ request: FetchRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         // Only the nodes of the quorum name the cluster.
-        guard request.clusterId == nil, !context.connection.isForControllers else {
-            return beginForQuorum(request, in: context)
+        if request.clusterId != nil || context.connection.isForControllers {
+            if context.loop.servesQuorum(on: context.connection) {
+                return beginForQuorum(request, in: context)
+            }
+            if context.connection.isFromPeer {
+                return .reply(context.reply(context.broker.redirect(request)))
+            }
         }
         if let follower = context.follower(sending: request) {
             return FollowerFetch.begin(request, by: follower, in: context)

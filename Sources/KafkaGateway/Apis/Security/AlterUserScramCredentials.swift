@@ -1,6 +1,8 @@
 import Cluster
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
+import Security
 
 /// AlterUserScramCredentials (key 51): sets and deletes passwords of users (KIP-554).
 package enum AlterUserScramCredentials: Api {
@@ -9,6 +11,28 @@ package enum AlterUserScramCredentials: Api {
 
     package static func isForController(_ request: AlterUserScramCredentialsRequest) -> Bool {
         true
+    }
+
+    package static func isRefusedByBroker(
+        _ request: AlterUserScramCredentialsRequest, in context: RequestContext
+    ) -> Bool {
+        refusal(of: request, in: context) != nil
+    }
+
+    /// Refuses to delete the user as whom the nodes log in: the password of their settings would take its place.
+    private static func refusal(
+        of request: AlterUserScramCredentialsRequest, in context: RequestContext
+    ) -> ClusterError? {
+        for deletion in request.deletions {
+            guard let mechanism = SaslMechanism(scramNumber: deletion.mechanism),
+                context.image.credential(of: deletion.name, mechanism) != nil,
+                let key = context.loop.configuration.settingWithLogin(of: deletion.name, mechanism)
+            else { continue }
+            return .policyViolation(
+                "No user was changed. Nodes log in as \(deletion.name), so the password in \(key) "
+                    + "would still be accepted. Change or remove the option username there first.")
+        }
+        return nil
     }
 
     package static func begin(
@@ -21,6 +45,7 @@ package enum AlterUserScramCredentials: Api {
             }
             + request.upsertions.map(CredentialAlteration.init)
         do throws(ClusterError) {
+            if let refusal = refusal(of: request, in: context) { throw refusal }
             let decision = try context.broker.controller.alterCredentials(
                 alterations, now: context.loop.wallTime)
             return AwaitedImage.outcome(

@@ -29,6 +29,10 @@ package enum SaslAuthenticate: Api {
             return .reply(context.reply(response))
         } catch {
             tell(error, in: context)
+            // The password may be right by now. Only nodes try again after a refusal.
+            guard login.early == nil || context.connection.isFromPeer else {
+                return SaslFailure.outcome(nil, in: context)
+            }
             response.errorCode = ErrorCode.saslAuthenticationFailed.rawValue
             response.errorMessage = error.message
             return SaslFailure.outcome(context.reply(response), in: context)

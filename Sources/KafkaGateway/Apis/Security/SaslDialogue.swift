@@ -97,24 +97,26 @@ enum SaslDialogue {
     private func user(
         _ name: String, _ mechanism: SaslMechanism, salt: [UInt8], in context: RequestContext
     ) -> Known? {
-        let identity = SaslIdentity(mechanism: mechanism, principal: Principal(name: name))
-        if let credential = context.image.credential(of: name, mechanism) {
-            return (credential, identity)
+        var identity = SaslIdentity(mechanism: mechanism, principal: Principal(name: name))
+        let own = context.loop.configuration.nodeLogin(
+            of: name, mechanism, on: context.connection.listener)
+        // The password of the nodes may have changed while this one was away.
+        if own == nil || context.loop.hasMetadata {
+            identity.credential = context.image.credential(of: name, mechanism)
         }
-        // Brokers must be able to log in before they know the users.
-        let own = context.loop.configuration.logins[context.connection.listener]?.own
-        guard let own, own.mechanism == mechanism, ExactName(own.user) == ExactName(name) else {
-            return nil
-        }
-        return context.loop.derivedCredentials.credential(of: own.password, salt: salt, mechanism)
-            .map { ($0, identity) }
+        let credential =
+            identity.credential
+            ?? own.flatMap {
+                context.loop.derivedCredentials.credential(of: $0.password, salt: salt, mechanism)
+            }
+        return credential.map { ($0, identity) }
     }
 
     /// The owner of a delegation token, whose signature is the password.
     private func owner(
         ofToken id: String, _ mechanism: SaslMechanism, salt: [UInt8], in context: RequestContext
     ) -> Known? {
-        guard let secret = context.loop.configuration.tokens.secret,
+        guard context.loop.hasMetadata, let secret = context.loop.configuration.tokens.secret,
             let token = context.image.token(id), !token.isOver(at: context.loop.wallTime)
         else { return nil }
         let identity = SaslIdentity(

@@ -20,6 +20,11 @@ package enum SaslHandshake: Api {
             response.errorCode = ErrorCode.illegalSaslState.rawValue
             return .reply(context.reply(response))
         }
+        if !context.loop.hasMetadata {
+            // Clients take a refusal as final, and try again after the end of a connection.
+            guard let early = EarlyLogin(in: context) else { return .close }
+            login.early = early
+        }
         let settings = context.loop.configuration.logins[context.connection.listener]
         let mechanisms = settings?.mechanisms ?? []
         response.mechanisms = mechanisms.map(\.rawValue)

@@ -9,4 +9,6 @@ struct SaslIdentity {
     var end: Timestamp?
     /// Whether they are a delegation token.
     var usesToken = false
+    /// What the metadata had of the client's password; nil if something else has let it in.
+    var credential: ScramCredential?
 }

@@ -13,6 +13,8 @@ package final class SaslLogin {
     private var session: Session?
     /// When the client last began to log in again.
     private var renewedAt: Instant?
+    /// What the login rests on, if it began before the node had read the metadata and is not confirmed yet.
+    var early: EarlyLogin?
 
     private enum Phase {
         /// The client chooses a mechanism next.
@@ -53,6 +55,14 @@ package final class SaslLogin {
         case .tokens: api == .saslAuthenticate
         case .complete: api == .saslHandshake || session?.end.map { now <= $0 } ?? true
         }
+    }
+
+    /// Whether the metadata has nothing against an early login; if it has, the connection ends.
+    func isConfirmed(on connection: ConnectionInfo, in loop: LoopContext) -> Bool {
+        guard early != nil, loop.hasMetadata, isComplete else { return true }
+        guard early?.holds(on: connection.listener, in: loop) == true else { return false }
+        early = nil
+        return true
     }
 
     /// Whether the client may choose a mechanism: for its first login, or because its session will end.
@@ -113,6 +123,7 @@ package final class SaslLogin {
             mechanism: identity.mechanism, principal: identity.principal,
             end: lifetimeMs.map { context.loop.now.advanced(byMilliseconds: $0) })
         phase = .complete
+        early?.identity = identity
         connection.principal = identity.principal
         connection.usesToken = identity.usesToken
         return lifetimeMs ?? 0

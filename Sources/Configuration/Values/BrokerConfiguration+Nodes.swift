@@ -1,0 +1,67 @@
+package import Security
+
+/// Which listeners the nodes of a cluster use among themselves, and how they log in there.
+extension BrokerConfiguration {
+    /// Whether the requests of the metadata quorum, and those for the controller, belong on a listener.
+    ///
+    /// Without a listener for controllers they go to the one between brokers. If no setting names that, other
+    /// nodes may have chosen any.
+    package func servesQuorum(on listener: String) -> Bool {
+        if controllerListenerNames.contains(listener) || isAtVoterAddress(listener) { return true }
+        guard roles.isController ? controllerListeners.isEmpty : controllerListenerNames.isEmpty
+        else { return false }
+        return listener == interBrokerListenerName ?? listener
+    }
+
+    /// Whether this node expects other nodes at a listener.
+    package func isBetweenNodes(_ listener: String) -> Bool {
+        listener == brokerListenerName || controllerListenerNames.contains(listener)
+            || isAtVoterAddress(listener)
+    }
+
+    /// Whether `controller.quorum.voters` sends other nodes to this listener for clients.
+    private func isAtVoterAddress(_ listener: String) -> Bool {
+        guard let port = quorum.voters[nodeID]?.port else { return false }
+        let all =
+            controllerListeners + advertisedControllerListeners + listeners
+            + (advertisedListeners ?? [])
+        return all.first { $0.port == port }?.name == listener
+    }
+
+    /// The login of the settings that a listener accepts by SCRAM, although the metadata lacks the user.
+    ///
+    /// Nodes need it before they have any metadata. Other listeners accept none.
+    package func nodeLogin(
+        of user: String, _ mechanism: SaslMechanism, on listener: String
+    ) -> ClientLogin? {
+        guard let own = logins[listener]?.own, own.mechanism == mechanism,
+            ExactName(own.user) == ExactName(user), isBetweenNodes(listener)
+        else { return nil }
+        return own
+    }
+
+    /// The setting that would still let a user in after the deletion of its SCRAM credential; nil if there is none.
+    package func settingWithLogin(of user: String, _ mechanism: SaslMechanism) -> String? {
+        logins.keys.sorted().first { nodeLogin(of: user, mechanism, on: $0) != nil }
+            .map { SaslConfiguration.loginKey(mechanism, of: $0) }
+    }
+
+    /// What this node lacks to log in to others; nil if it lacks nothing.
+    package var missingLogin: SettingError? {
+        for name in Set([brokerListenerName, quorumListenerName]).sorted() {
+            guard let login = logins[name], login.own == nil, let mechanism = login.mechanisms.first
+            else { continue }
+            guard mechanism != .oauthBearer else {
+                let url = "sasl.oauthbearer.token.endpoint.url"
+                return .conflict(
+                    [url], "brokers log in to each other at the listener \(name), and need \(url)")
+            }
+            let key = SaslConfiguration.loginKey(mechanism, of: name)
+            return .conflict(
+                [key],
+                "\(key) needs the options username and password, because brokers log in to each "
+                    + "other at the listener \(name)")
+        }
+        return nil
+    }
+}

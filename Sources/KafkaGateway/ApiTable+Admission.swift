@@ -1,0 +1,65 @@
+import Cluster
+import Configuration
+import KafkaProtocol
+import Security
+import Syscalls
+
+// Which requests end their connection without an answer, although the API is known.
+
+extension ApiTable.Row {
+    /// Whether the API belongs to the listener by which the request came, and to the node's role.
+    func isServed(on connection: ConnectionInfo, in loop: LoopContext) -> Bool {
+        guard !connection.isForControllers else { return isForControllers }
+        // Nodes that only follow the quorum know where its voters are too.
+        if key == .locateNodes { return loop.servesQuorum(on: connection) }
+        return isForBrokers
+            || loop.broker.configuration.roles.isController && loop.servesQuorum(on: connection)
+    }
+}
+
+extension LoopContext {
+    /// Whether the requests of the quorum belong on the listener of a connection.
+    func servesQuorum(on connection: ConnectionInfo) -> Bool {
+        connection.isForControllers || broker.configuration.servesQuorum(on: connection.listener)
+    }
+
+    /// Whether the client has logged in as far as a request requires; the operator is told of one that has not begun.
+    func isLoggedIn(_ connection: ConnectionInfo, for api: ApiKey) -> Bool {
+        guard let login = connection.login else { return true }
+        guard login.allows(api, now: now) else {
+            if !login.hasSession {
+                warn(of: connection, "a client sent a request without a login", "\(api)")
+            }
+            return false
+        }
+        return login.isConfirmed(on: connection, in: self)
+    }
+
+    /// Whether a node without the present ACLs can judge a request.
+    ///
+    /// If not, it gives no answer: clients take a refusal as final.
+    func canAuthorizeEarly(_ connection: ConnectionInfo, for api: ApiKey) -> Bool {
+        let isOfQuorum = servesQuorum(on: connection)
+        guard let earlyAccess,
+            !earlyAccess.admits(
+                connection.principal, onQuorumListener: isOfQuorum,
+                hasOldMetadata: !image.features.isEmpty)
+        else { return true }
+        if isOfQuorum, connection.isForControllers || connection.isFromPeer {
+            warn(
+                of: connection, "until this node has read the ACLs, it answers only super.users",
+                "\(api) of \(connection.principal)")
+        }
+        return false
+    }
+
+    /// Warns the operator, once a minute for each address.
+    private func warn(of connection: ConnectionInfo, _ message: String, _ request: String) {
+        warnings.warn(
+            about: "\(message) from \(connection.peerAddress.ip)", now: now, message,
+            [
+                "peer": "\(connection.peerAddress)", "listener": connection.listener,
+                "request": request,
+            ])
+    }
+}

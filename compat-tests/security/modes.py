@@ -1,0 +1,35 @@
+"""Other users of the machine cannot read the files that hold secrets."""
+import shutil
+from pathlib import Path
+
+from lib.cluster import until
+from lib.strom import Broker
+from logins import strom
+
+SECRET = "a-password-in-the-metadata"
+
+
+def open_to_others(data: Path) -> list[Path]:
+    """The files with the secret, and their folders, on which others have a right."""
+    files = [path for path in data.rglob("*") if path.is_file() and SECRET.encode() in path.read_bytes()]
+    assert {".log", ".checkpoint"} <= {path.suffix for path in files}, files
+    return [path for path in {*files, *(file.parent for file in files)} - {data} if path.stat().st_mode & 0o077]
+
+
+def the_metadata_is_private_also_where_it_was_not() -> None:
+    with Broker(["metadata.log.max.record.bytes.between.snapshots=1"]) as broker:
+        data = Path(broker.data)
+        strom("config", "set", "--broker", "1", f"listener.name.plaintext.ssl.key.password={SECRET}", "-b", broker.bootstrap)
+        assert not until(lambda: [open_to_others(data)], "a snapshot has the password")[0]
+        broker.end()
+        metadata = data / "__cluster_metadata-0"
+        shutil.copytree(metadata, data / "__cluster_metadata-0.1-stray")
+        shutil.copy(max(metadata.glob("*.checkpoint")), data / "bootstrap.checkpoint")
+        for path in data.rglob("*"):
+            path.chmod(0o755 if path.is_dir() else 0o644)
+        broker.start()
+        assert not until(lambda: [open_to_others(data)], "the files hold still")[0]
+        assert (data / "meta.properties").stat().st_mode & 0o044, "other files keep their modes"
+
+
+CASES = [the_metadata_is_private_also_where_it_was_not]
