@@ -5,7 +5,7 @@ import TLS
 extension BrokerConnection {
     /// Connects to the first address of the host that accepts a connection.
     static func connect(
-        to address: BootstrapAddress, timeoutMs: Int32
+        to address: BootstrapAddress, _ silence: Silence
     ) throws(ClientError) -> Socket {
         let candidates: [SocketAddress]
         do {
@@ -16,7 +16,7 @@ extension BrokerConnection {
         var reason = "it has no address"
         for candidate in candidates {
             do {
-                return try Socket.connected(to: candidate, timeoutMs: timeoutMs)
+                return try connect(to: candidate, silence)
             } catch {
                 reason = error.description
             }
@@ -24,17 +24,43 @@ extension BrokerConnection {
         throw .notReachable(address: address.description, reason: reason)
     }
 
+    /// The first attempt ends when it is time to tell the user; the second takes the rest of the time.
+    private static func connect(
+        to address: SocketAddress, _ silence: Silence
+    ) throws(Errno) -> Socket {
+        let begin = Instant.now()
+        var longestMs = Wait.patienceMs
+        while true {
+            let restMs = max(silence.restMs(since: begin), Int64(silence.stepMs))
+            do throws(Errno) {
+                let socket = try Socket.connected(
+                    to: address, timeoutMs: Int32(min(restMs, longestMs)))
+                try socket.setTimeout(milliseconds: silence.stepMs)
+                return socket
+            } catch {
+                guard error == .timedOut, restMs > longestMs,
+                    silence.goesOn(since: begin, for: "\(address) to accept the connection")
+                else { throw error }
+                longestMs = .max
+            }
+        }
+    }
+
     /// Completes the TLS handshake; nil if the client uses no TLS.
     static func secure(
-        _ socket: borrowing Socket, to address: BootstrapAddress, _ security: ClientSecurity
+        _ socket: borrowing Socket, to address: BootstrapAddress, _ security: ClientSecurity,
+        _ silence: Silence
     ) throws(ClientError) -> TLSSession? {
         guard let tls = security.tls else { return nil }
         guard let session = TLSSession(connecting: socket, to: address.host, tls) else {
             throw .notSecure(
                 address: address.description, reason: "OpenSSL refuses the host name", nil)
         }
+        let begin = Instant.now()
         do throws(TLSFailure) {
-            if try session.shakeHands() == .complete { return session }
+            repeat {
+                if try session.shakeHands() == .complete { return session }
+            } while silence.goesOn(since: begin, for: "\(address) to complete the TLS handshake")
         } catch {
             throw .notSecure(
                 address: address.description, reason: error.sentence, error.advice)
@@ -55,10 +81,11 @@ extension BrokerConnection {
 
     /// Completes a TLS handshake, and reads the broker's certificate.
     package static func certificate(
-        of address: BootstrapAddress, security: ClientSecurity, timeoutMs: Int32
+        of address: BootstrapAddress, security: ClientSecurity, timeoutMs: Int32, wait: Wait? = nil
     ) throws(ClientError) -> Certificate {
-        let socket = try connect(to: address, timeoutMs: timeoutMs)
-        guard let session = try secure(socket, to: address, security) else {
+        let silence = Silence(timeoutMs: timeoutMs) { wait }
+        let socket = try connect(to: address, silence)
+        guard let session = try secure(socket, to: address, security, silence) else {
             throw .notSecure(address: address.description, reason: "TLS is off", nil)
         }
         defer { session.end() }

@@ -38,6 +38,22 @@ extension BrokerConnection {
         }
     }
 
+    /// The error for a client without a login at a listener that requires one; nil if that is not the case.
+    ///
+    /// On a new connection such a listener names its mechanisms when the client chooses none.
+    func missingLogin() -> ClientError? {
+        guard client.login == nil, offers(SaslHandshakeRequest.self) else { return nil }
+        let other = try? BrokerConnection(
+            to: address, as: client, security: security, timeoutMs: silence.timeoutMs,
+            wait: silence.wait)
+        guard let answer = try? other?.ask(SaslHandshakeRequest()),
+            answer.errorCode == ErrorCode.unsupportedSaslMechanism.rawValue
+        else { return nil }
+        return .loginRequired(
+            address: address.description, mechanisms: answer.mechanisms,
+            usesTLS: security.tls != nil)
+    }
+
     private func choose(_ mechanism: SaslMechanism) throws(ClientError) {
         var request = SaslHandshakeRequest()
         request.mechanism = mechanism.rawValue

@@ -14,10 +14,14 @@ package final class BrokerConnection {
     /// What encrypts the connection; nil without TLS.
     private let session: TLSSession?
     let client: ClientIdentity
+    let security: ClientSecurity
+    private(set) var silence: Silence
     /// The versions of each API that the broker offers, by the API's number.
     package private(set) var offered: [Int16: ClosedRange<Int16>] = [:]
     /// Whether the node has said that it serves no clients; it closes the connection at their requests.
     private var isWaiting = false
+    /// Whether the broker has answered a request that a listener with a login would have refused.
+    private var isAdmitted = false
     private var lastCorrelationID: Int32 = 0
     /// Until when the broker reads nothing, because this client has exceeded a quota (KIP-219).
     private var quotaEnd = Instant.now()
@@ -29,16 +33,21 @@ package final class BrokerConnection {
 
     /// Connects, and asks what the broker offers.
     ///
-    /// All that the name stands for is tried; afterwards each answer may take `timeoutMs`.
+    /// All that the name stands for is tried; afterwards each answer may take `timeoutMs`, or the rest of the
+    /// wait that `wait` returns at that moment.
     package init(
         to address: BootstrapAddress, as client: ClientIdentity,
-        security: ClientSecurity = ClientSecurity(), timeoutMs: Int32
+        security: ClientSecurity = ClientSecurity(), timeoutMs: Int32,
+        wait: @escaping () -> Wait? = { nil }
     ) throws(ClientError) {
         self.address = address
         self.client = client
-        socket = try Self.connect(to: address, timeoutMs: timeoutMs)
-        session = try Self.secure(socket, to: address, security)
+        self.security = security
+        silence = Silence(timeoutMs: timeoutMs, wait: wait)
+        socket = try Self.connect(to: address, silence)
+        session = try Self.secure(socket, to: address, security, silence)
         try negotiate()
+        silence.shortestMs = 1000
         if let login = client.login { try logIn(try withToken(login)) }
     }
 
@@ -58,6 +67,11 @@ package final class BrokerConnection {
     /// Whether the broker answers the API in a version that we know.
     package func offers<Request: RequestMessage>(_: Request.Type) -> Bool {
         version(of: Request.self) != nil
+    }
+
+    /// Whether the listener is one for controllers: it describes the cluster, but no topics (KIP-919).
+    package var isOfController: Bool {
+        offered[MetadataRequest.apiKey] == nil && offers(DescribeClusterRequest.self)
     }
 
     /// The newest version of the API that both know.
@@ -106,7 +120,10 @@ package final class BrokerConnection {
         _: Request.Type, atMost limit: Int16
     ) throws(ClientError) -> Int16 {
         guard let version = version(of: Request.self, atMost: limit) else {
-            throw .notSupported(address: address.description, api: ApiKey(rawValue: Request.apiKey))
+            let api = ApiKey(rawValue: Request.apiKey)
+            throw isOfController && offered[Request.apiKey] == nil
+                ? .notABroker(address: address.description, api: api)
+                : .notSupported(address: address.description, api: api)
         }
         return version
     }
@@ -172,6 +189,7 @@ package final class BrokerConnection {
         _ bytes: RawSpan, api: ApiKey, more: Bool = false
     ) throws(ClientError) {
         var sentCount = 0
+        var silent: Instant?
         while sentCount < bytes.byteCount {
             let sent: Int?
             do throws(Errno) {
@@ -185,9 +203,22 @@ package final class BrokerConnection {
             } catch {
                 throw lost(error)
             }
-            guard let sent else { throw .timedOut(address: address.description, api: api) }
-            sentCount += sent
+            silent = sent == nil ? try bear(silenceSince: silent, api) : nil
+            sentCount += sent ?? 0
         }
+    }
+
+    /// Decides after a call on the socket has waited in vain; returns when the silence began.
+    private func bear(silenceSince known: Instant?, _ api: ApiKey) throws(ClientError) -> Instant {
+        let begin = known ?? Instant.now().advanced(byMilliseconds: -Int64(silence.stepMs))
+        let subject =
+            api == .joinGroup || api == .syncGroup
+            ? "the other members of the group, at \(address)"
+            : "\(address) to answer the \(api) request"
+        guard silence.goesOn(since: begin, for: subject) else {
+            throw .timedOut(address: address.description, api: api)
+        }
+        return begin
     }
 
     /// Why the connection has ended: what the broker said over TLS, or else the kernel's error.
@@ -202,9 +233,22 @@ package final class BrokerConnection {
     private func receive<Request: RequestMessage>(
         _: Request.Type, version: Int16
     ) throws(ClientError) -> Answer<Request.Response> {
-        let frame = try receiveFrame(ApiKey(rawValue: Request.apiKey))
+        let frame = try receiveAnswer(ApiKey(rawValue: Request.apiKey))
         let response = try decode(Request.self, version: version, frame: frame)
         return Answer(response: response, frame: frame)
+    }
+
+    /// A listener that requires a login only closes the connection at other requests, so it is asked why.
+    private func receiveAnswer(_ api: ApiKey) throws(ClientError) -> ByteBuffer {
+        let needsLogin = api != .apiVersions && api != .saslHandshake
+        do throws(ClientError) {
+            let frame = try receiveFrame(api)
+            isAdmitted = isAdmitted || needsLogin
+            return frame
+        } catch {
+            guard case .connectionLost = error, needsLogin, !isAdmitted else { throw error }
+            throw missingLogin() ?? error
+        }
     }
 
     private func decode<Request: RequestMessage>(
@@ -243,7 +287,7 @@ package final class BrokerConnection {
         try receive(into: &head, upTo: 4, api: api)
         let size = Int(head.bytes.integer(at: 0, as: Int32.self))
         guard session != nil || size >> 16 != Self.alert else {
-            throw .notSecure(address: address.description, reason: "the broker uses TLS", nil)
+            throw .notSecure(address: address.description, reason: "the broker uses TLS", .plain)
         }
         guard size >= 4, size <= Self.largestAnswer else {
             throw .malformedAnswer(address: address.description, api: api)
@@ -257,6 +301,7 @@ package final class BrokerConnection {
     private func receive(
         into buffer: inout ByteBuffer, upTo count: Int, api: ApiKey
     ) throws(ClientError) {
+        var silent: Instant?
         while buffer.count < count {
             let received: Int?
             do throws(Errno) {
@@ -276,14 +321,20 @@ package final class BrokerConnection {
             } catch {
                 throw lost(error)
             }
-            guard let received else { throw .timedOut(address: address.description, api: api) }
-            guard received > 0 else {
-                throw .connectionLost(
-                    address: address.description,
-                    reason: isWaiting
-                        ? "the node serves no clients while it waits for its cluster; its log says for whom"
-                        : "the broker closed it")
+            silent = received == nil ? try bear(silenceSince: silent, api) : nil
+            guard received != 0 else {
+                throw .connectionLost(address: address.description, reason: whyClosed)
             }
+        }
+    }
+
+    private var whyClosed: String {
+        if isWaiting {
+            "the node serves no clients while it waits for its cluster; its log says for whom"
+        } else if offered.isEmpty, session == nil {
+            "the broker closed it at once; the listener may require TLS, or have too many connections"
+        } else {
+            "the broker closed it"
         }
     }
 }

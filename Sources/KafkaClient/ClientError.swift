@@ -9,6 +9,8 @@ package enum ClientError: Error, Equatable, Sendable {
     case notReachable(address: String, reason: String)
     /// The broker did not accept the login, or is not the one that it seems.
     case loginFailed(address: String, reason: String)
+    /// The listener requires a login by one of these mechanisms, and the client has none.
+    case loginRequired(address: String, mechanisms: [String], usesTLS: Bool)
     /// The two sides do not agree on an encrypted connection.
     case notSecure(address: String, reason: String, TLSFailure.Advice?)
     /// The connection ended before the answer came.
@@ -19,6 +21,8 @@ package enum ClientError: Error, Equatable, Sendable {
     case malformedAnswer(address: String, api: ApiKey)
     /// The broker does not offer the API in a version that this client knows.
     case notSupported(address: String, api: ApiKey)
+    /// The address is that of a controller, and only brokers answer the API.
+    case notABroker(address: String, api: ApiKey)
     /// The broker answered with an error; `subject` is what the error is about, such as `topic orders`.
     case refused(ErrorCode, subject: String, message: String?)
     /// The broker rejected one record, and with it the batch; `number` is the record's place in what was sent.
@@ -40,6 +44,8 @@ package enum ClientError: Error, Equatable, Sendable {
         case .noSuchAddress(let address, let reason): "cannot use the address \(address): \(reason)"
         case .notReachable(let address, let reason): "cannot connect to \(address): \(reason)"
         case .loginFailed(let address, let reason): "cannot log in to \(address): \(reason)"
+        case .loginRequired(let address, let mechanisms, _):
+            "the listener requires a login by \(mechanisms.joined(separator: ", ")) at \(address)"
         case .notSecure(let address, let reason, _): "cannot connect to \(address): \(reason)"
         case .connectionLost(let address, let reason):
             "the connection to \(address) was lost: \(reason)"
@@ -48,6 +54,8 @@ package enum ClientError: Error, Equatable, Sendable {
             "\(address) sent an invalid answer to the \(api) request"
         case .notSupported(let address, let api):
             "the broker at \(address) does not support \(api) requests of this kind"
+        case .notABroker(let address, let api):
+            "\(address) is a controller, and only brokers answer \(api) requests"
         case .refused(let code, let subject, let message),
             .refusedRecord(let code, _, let subject, let message):
             "\(subject): " + (message.map { "\($0) (\(code))" } ?? code.description)
@@ -68,7 +76,8 @@ package enum ClientError: Error, Equatable, Sendable {
         case .refused(let code, _, _), .refusedRecord(let code, _, _, _): code.isRetriable
         case .noLeader, .connectionLost, .timedOut: true
         case .notReachable, .notSecure, .loginFailed, .noSuchAddress, .noSuchTopic, .noSuchGroup,
-            .noSuchTransaction, .malformedAnswer, .notSupported, .damagedBatch:
+            .noSuchTransaction, .malformedAnswer, .notSupported, .damagedBatch, .loginRequired,
+            .notABroker:
             false
         }
     }
@@ -76,7 +85,8 @@ package enum ClientError: Error, Equatable, Sendable {
     /// Whether a broker answered: the connection works, and the next request may succeed.
     package var isAnswer: Bool {
         switch self {
-        case .refused, .refusedRecord, .noSuchTopic, .noSuchGroup, .noSuchTransaction: true
+        case .refused, .refusedRecord, .noSuchTopic, .noSuchGroup, .noSuchTransaction, .notABroker:
+            true
         default: false
         }
     }

@@ -2,17 +2,16 @@ package import KafkaMessages
 import KafkaProtocol
 
 extension KafkaClient {
-    /// The alerts of the node at an address; nil if it does not answer within two seconds, or is not Strom.
-    package func alerts(at address: BootstrapAddress) -> DescribeNodeResponse? {
+    /// A connection of its own to a node; nil if the node does not answer within two seconds.
+    package func probe(_ address: BootstrapAddress) -> NodeProbe? {
         let connection = try? BrokerConnection(
-            to: address, as: identity, security: security, timeoutMs: 2000)
-        let response = try? connection?.ask(DescribeNodeRequest())
-        return response?.errorCode == 0 ? response : nil
+            to: address, as: identity, security: security, timeoutMs: min(timeoutMs, 2000))
+        return connection.map(NodeProbe.init)
     }
 
     /// The alerts of the nodes at the addresses that this client was given.
     package func alertsOfBootstrapNodes() -> [DescribeNodeResponse] {
-        bootstrap.compactMap(alerts(at:))
+        bootstrap.compactMap { probe($0)?.alerts() }
     }
 
     /// `min.insync.replicas` of topics, and whether the topic itself sets it.

@@ -8,27 +8,20 @@ extension KafkaClient {
     package func cluster(
         from destination: Destination = .anyBroker
     ) throws(ClientError) -> DescribeClusterResponse {
-        var request = DescribeClusterRequest()
-        request.includeFencedBrokers = true
-        let cluster = try ask(request, of: destination)
+        let cluster = try retrying { () throws(ClientError) in
+            try using(destination) { node throws(ClientError) in try node.cluster() }
+        }
         try check(cluster.errorCode, "cluster", cluster.errorMessage)
         return cluster
-    }
-
-    /// Whether a broker answers at the address within two seconds, and does not name another cluster.
-    package func reaches(_ address: BootstrapAddress, in cluster: String? = nil) -> Bool {
-        let connection = try? BrokerConnection(
-            to: address, as: identity, security: security, timeoutMs: 2000)
-        guard let connection else { return false }
-        guard let cluster, let answer = try? connection.ask(DescribeClusterRequest()),
-            answer.errorCode == 0
-        else { return true }
-        return answer.clusterId == cluster
     }
 
     /// The id of the cluster, and the ids of all its nodes: also of those that are down, and of those
     /// that only read the metadata.
     package func members() throws(ClientError) -> (id: String, nodes: Set<Int32>) {
+        // Controllers do not tell of brokers that are down.
+        guard try !isAtControllers() else {
+            throw .notABroker(address: try connection().address.description, api: .metadata)
+        }
         let cluster = try cluster()
         let quorum = try quorum()
         let nodes =
@@ -36,4 +29,26 @@ extension KafkaClient {
             + quorum.observers.map(\.replicaId)
         return (cluster.clusterId, Set(nodes))
     }
+}
+
+extension BrokerConnection {
+    /// The nodes that have this kind of listener: the controllers, or the brokers with those that are fenced.
+    func cluster() throws(ClientError) -> DescribeClusterResponse {
+        var request = DescribeClusterRequest()
+        request.endpointType = isOfController ? 2 : 1
+        request.includeFencedBrokers = !isOfController
+        return try ask(request)
+    }
+}
+
+extension DescribeClusterResponse.Brokers {
+    /// Where the node is reached.
+    package var address: BootstrapAddress {
+        BootstrapAddress(host: host, port: UInt16(clamping: port))
+    }
+}
+
+extension DescribeQuorumResponse.Nodes.Listeners {
+    /// Where the voter is reached.
+    package var address: BootstrapAddress { BootstrapAddress(host: host, port: port) }
 }

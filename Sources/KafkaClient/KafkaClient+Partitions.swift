@@ -41,10 +41,11 @@ extension KafkaClient {
 
     /// Moves partitions to other brokers, the preferred leader first; nil cancels a move.
     package func reassign(
-        _ replicas: [PartitionName: [Int32]?]
+        _ replicas: [PartitionName: [Int32]?], keepingReplicationFactor: Bool = false
     ) throws(ClientError) -> [PartitionOutcome] {
         var request = AlterPartitionReassignmentsRequest()
         request.timeoutMs = answerTimeoutMs
+        request.allowReplicationFactorChange = !keepingReplicationFactor
         request.topics = replicas.keys.byTopic().map { group in
             var topic = AlterPartitionReassignmentsRequest.Topics()
             topic.name = group.topic
@@ -57,6 +58,11 @@ extension KafkaClient {
             return topic
         }
         return try retrying { () throws(ClientError) in
+            if keepingReplicationFactor {
+                try require(
+                    1, of: AlterPartitionReassignmentsRequest.self,
+                    api: .alterPartitionReassignments)
+            }
             let response = try change(request)
             try check(response.errorCode, "reassignment", response.errorMessage)
             return response.responses.flatMap { topic in
@@ -84,9 +90,11 @@ extension KafkaClient {
     {
         var request = ListPartitionReassignmentsRequest()
         request.timeoutMs = answerTimeoutMs
-        let response = try ask(request, of: .controller)
-        try check(response.errorCode, "reassignments", response.errorMessage)
-        return response.topics
+        return try retrying { () throws(ClientError) in
+            let response = try ask(request, of: .controller)
+            try check(response.errorCode, "reassignments", response.errorMessage)
+            return response.topics
+        }
     }
 
     /// Checks the version of the API: an older one would do something else.

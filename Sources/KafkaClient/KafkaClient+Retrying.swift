@@ -5,14 +5,13 @@ import Syscalls
 extension KafkaClient {
     /// An operation that is repeated until it succeeds or its time is up.
     struct Operation {
-        let begin = Instant.now()
+        let wait: Wait
         /// Whether the cluster may have made the change already, though no answer came.
         var mayBeDone = false
-        var hasTold = false
     }
 
-    /// After how many milliseconds of waiting the user is told why.
-    static let patienceMs: Int64 = 2000
+    /// Begins a wait for something that takes the cluster some time, such as a move; see ``longestWaitMs``.
+    package func wait() -> Wait { Wait(limitMs: longestWaitMs, tell: whileWaiting) }
 
     /// Repeats `body` while it fails in a way that can pass, until the client's time is up.
     ///
@@ -22,29 +21,20 @@ extension KafkaClient {
         _ body: () throws(ClientError) -> Result
     ) throws(ClientError) -> Result {
         guard operation == nil else { return try body() }
-        let begun = Operation()
-        let deadline = begun.begin.advanced(byMilliseconds: Int64(timeoutMs))
-        operation = begun
+        let wait = Wait(limitMs: Int64(timeoutMs), tell: whileWaiting)
+        operation = Operation(wait: wait)
         defer { operation = nil }
         var restMs = 20
         while true {
             do throws(ClientError) {
                 return try body()
             } catch {
-                guard canPass(error), Instant.now() < deadline else { throw error }
-                tell(error)
-                Thread.sleep(milliseconds: restMs)
+                guard canPass(error), wait.restMs > 0 else { throw error }
+                wait.note("\(error.message); trying again")
+                Thread.sleep(milliseconds: min(restMs, Int(wait.restMs)))
                 restMs = min(restMs * 2, 500)
             }
         }
-    }
-
-    private func tell(_ error: ClientError) {
-        guard let begun = operation, !begun.hasTold,
-            Instant.now().milliseconds(since: begun.begin) >= Self.patienceMs
-        else { return }
-        operation?.hasTold = true
-        whileWaiting(error)
     }
 
     /// Waits until the broker reads requests again, after this client has exceeded a quota.
@@ -56,10 +46,11 @@ extension KafkaClient {
                 .throttlingQuotaExceeded, subject: connection.address.description,
                 message: "A quota makes this client wait.")
         }
-        if restMs >= Self.patienceMs {
+        if restMs >= Wait.patienceMs {
             whileSlowedDown?(restMs)
             whileSlowedDown = nil
         }
+        operation?.wait.extend(byMilliseconds: restMs)
         Thread.sleep(milliseconds: Int(restMs))
     }
 

@@ -22,8 +22,10 @@ package final class KafkaClient {
     private var failures: [BootstrapAddress: Int] = [:]
     /// The operation that is under way.
     var operation: Operation?
-    /// Called once for an operation that has been failing for a while and is tried again.
-    package var whileWaiting: (ClientError) -> Void = { _ in }
+    /// Is told what an operation waits for, if that takes a while.
+    package var whileWaiting: (String) -> Void = { _ in }
+    /// The limit of each ``wait()``; nil for none.
+    package var longestWaitMs: Int64?
     /// Called once if a quota of the cluster makes this client wait for long; it is given the milliseconds.
     package var whileSlowedDown: ((Int64) -> Void)?
     /// If a quota asks for a longer wait, requests fail instead.
@@ -41,6 +43,12 @@ package final class KafkaClient {
         answerTimeoutMs = max(timeoutMs / 2, min(timeoutMs, 5000))
     }
 
+    /// Whether the client has a login.
+    package var logsIn: Bool { identity.login != nil }
+
+    /// Whether its connections are encrypted.
+    package var usesTLS: Bool { security.tls != nil }
+
     /// The receiver of a request.
     package enum Destination {
         case anyBroker
@@ -52,14 +60,39 @@ package final class KafkaClient {
     package func connection(
         to destination: Destination = .anyBroker
     ) throws(ClientError) -> BrokerConnection {
+        if case .broker(let id) = destination, let known = brokers[id] {
+            return try connection(at: known)
+        }
+        let first = try anyConnection()
+        guard !first.isOfController else { return try connection(to: destination, by: first) }
         switch destination {
-        case .anyBroker: return try anyConnection()
+        case .anyBroker: return first
         case .broker(let id): return try connection(toBroker: id)
         case .controller:
             // A broker of KRaft names any broker, which passes the request on.
             let id = try metadata(of: []).controllerId
             return brokers[id] == nil ? try anyConnection() : try connection(toBroker: id)
         }
+    }
+
+    /// The connection to a controller: to the node that is named, or else to the active one (KIP-919).
+    private func connection(
+        to destination: Destination, by first: BrokerConnection
+    ) throws(ClientError) -> BrokerConnection {
+        let cluster = try using(first) { first throws(ClientError) in try first.cluster() }
+        func address(of id: Int32) -> BootstrapAddress? {
+            cluster.brokers.first { $0.brokerId == id }?.address
+        }
+        if case .broker(let id) = destination, let address = address(of: id) {
+            return try connection(at: address)
+        }
+        // If the active one is out of reach, the first passes the request on, or says that it does not lead.
+        return address(of: cluster.controllerId).flatMap { try? connection(at: $0) } ?? first
+    }
+
+    /// Whether the addresses that this client was given are those of controllers.
+    package func isAtControllers() throws(ClientError) -> Bool {
+        try retrying { () throws(ClientError) in try anyConnection().isOfController }
     }
 
     /// Sends a request and waits for the answer; repeats it if the connection fails.
@@ -77,7 +110,12 @@ package final class KafkaClient {
     func using<Result: ~Copyable>(
         _ destination: Destination, _ body: (BrokerConnection) throws(ClientError) -> Result
     ) throws(ClientError) -> Result {
-        let connection = try connection(to: destination)
+        try using(try connection(to: destination), body)
+    }
+
+    private func using<Result: ~Copyable>(
+        _ connection: BrokerConnection, _ body: (BrokerConnection) throws(ClientError) -> Result
+    ) throws(ClientError) -> Result {
         try waitForQuota(of: connection)
         do throws(ClientError) {
             return try body(connection)
@@ -206,7 +244,8 @@ package final class KafkaClient {
     private func connection(at address: BootstrapAddress) throws(ClientError) -> BrokerConnection {
         if let known = connections[address] { return known }
         let made = try BrokerConnection(
-            to: address, as: identity, security: security, timeoutMs: answerTimeoutMs)
+            to: address, as: identity, security: security, timeoutMs: answerTimeoutMs,
+            wait: { [weak self] in self?.operation?.wait })
         connections[address] = made
         reached.insert(address.description)
         return made

@@ -42,7 +42,7 @@ package enum NodeIdentity {
             "Add the principal with which this node connects to super.users on all nodes: "
                 + "User:ANONYMOUS if the listener has no login."
         case .refused(.invalidConfig, _, _): "Then start this node again."
-        case .loginFailed:
+        case .loginFailed, .loginRequired:
             "Check sasl.mechanism.inter.broker.protocol, and the user and password in the "
                 + "listener's sasl.jaas.config."
         case .notSecure: "Check the listener's protocol and its ssl.* settings on both nodes."

@@ -30,6 +30,7 @@ package struct Errno: RawRepresentable, Hashable, Error, Sendable, CustomStringC
     package static let connectionReset = Errno(rawValue: ECONNRESET)
     package static let brokenPipe = Errno(rawValue: EPIPE)
     package static let inProgress = Errno(rawValue: EINPROGRESS)
+    package static let timedOut = Errno(rawValue: ETIMEDOUT)
     package static let outOfMemory = Errno(rawValue: ENOMEM)
     package static let noBufferSpace = Errno(rawValue: ENOBUFS)
     package static let notSupported = Errno(rawValue: EOPNOTSUPP)

@@ -56,11 +56,11 @@ package struct Socket: ~Copyable, Sendable {
     ) throws(Errno) -> Socket {
         var system = address.system
         let socket = Socket(FileDescriptor(owning: try call { unsafe shims_socket(&system, 1) }))
-        _ = try call { shims_set_timeout(socket.descriptor.rawValue, timeoutMs) }
+        try socket.setTimeout(milliseconds: timeoutMs)
         do {
             _ = try call { unsafe shims_connect(socket.descriptor.rawValue, &system) }
         } catch .inProgress {
-            throw Errno(rawValue: ETIMEDOUT)
+            throw .timedOut
         }
         try socket.setNoDelay()
         return socket

@@ -1,9 +1,24 @@
 extension JSON {
     /// Reads one value (RFC 8259) from UTF-8; nil if the bytes are anything else.
     package init?(reading bytes: [UInt8]) {
-        var reader = JSONReader(bytes)
-        guard let value = reader.value(depth: 0), reader.isAtEnd else { return nil }
+        guard let value = try? JSON.read(bytes) else { return nil }
         self = value
+    }
+
+    /// The place at which a text stops being JSON; both numbers count from 1.
+    package struct Flaw: Error, Equatable {
+        package let line: Int
+        package let column: Int
+    }
+
+    /// Reads one value from UTF-8, or says where that fails.
+    package static func read(_ bytes: [UInt8]) throws(Flaw) -> JSON {
+        var reader = JSONReader(bytes)
+        if let value = reader.value(depth: 0), reader.isAtEnd { return value }
+        let before = bytes.prefix(reader.position)
+        let line = before.reversed().prefix { $0 != 0x0a }
+        throw Flaw(
+            line: before.count { $0 == 0x0a } + 1, column: line.count { $0 & 0xc0 != 0x80 } + 1)
     }
 
     /// The member of an object with this name.
@@ -31,7 +46,7 @@ extension JSON {
 /// Reads a JSON text from left to right.
 private struct JSONReader {
     private let bytes: [UInt8]
-    private var position = 0
+    private(set) var position = 0
 
     /// Deeper texts are refused: each level takes stack.
     private static let deepest = 200

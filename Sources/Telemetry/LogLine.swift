@@ -46,12 +46,11 @@ package struct LogLine: Sendable {
     }
 
     private func quotedIfNeeded(_ value: String) -> String {
-        let isPlain = value.unicodeScalars.allSatisfy { $0 > " " && $0 != "\"" && $0 != "\u{7f}" }
+        let isPlain = value.unicodeScalars.allSatisfy { $0 != " " && $0 != "\"" && !$0.isControl }
         return isPlain && !value.isEmpty ? value : JSON.string(value).text
     }
 
     private func onOneLine(_ text: String) -> String {
-        let isPlain = text.unicodeScalars.allSatisfy { $0 >= " " && $0 != "\u{7f}" }
-        return isPlain ? text : JSON.string(text).text
+        text.unicodeScalars.contains(where: \.isControl) ? JSON.string(text).text : text
     }
 }

@@ -40,11 +40,11 @@ enum Strom {
         let text = Root.fullMessage(for: answer)
         let code = Root.exitCode(for: answer).rawValue
         guard code == 0 else {
-            try? StandardStream.error.write(text + "\n")
+            try? StandardStream.error.write(text.printable + "\n")
             Process.end(code)
         }
         do {
-            try Output.print([text])
+            try Output.print(verbatim: [text])
             Process.end(0)
         } catch {
             end(error as? Failure ?? .reported)

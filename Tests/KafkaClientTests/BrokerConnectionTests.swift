@@ -52,4 +52,28 @@ struct BrokerConnectionTests {
             if case .notReachable? = error as? ClientError { true } else { false }
         }
     }
+
+    @Test func `a listener that requires a login is asked for its mechanisms`() throws {
+        let broker = try ScriptedBroker(offering: [(3, 0, 5), (17, 0, 1)]) { request in
+            var answer = SaslHandshakeResponse()
+            answer.errorCode = ErrorCode.unsupportedSaslMechanism.rawValue
+            answer.mechanisms = ["PLAIN"]
+            return request.key == 17 ? answer : nil
+        }
+        let connection = try BrokerConnection(
+            to: broker.address, as: Self.identity, timeoutMs: 5000)
+        let expected = ClientError.loginRequired(
+            address: broker.address.description, mechanisms: ["PLAIN"], usesTLS: false)
+        #expect(throws: expected) { try connection.ask(MetadataRequest()) }
+    }
+
+    @Test func `a silent broker is waited for only as long as the operation has time`() throws {
+        let listener = try Socket.listening(on: SocketAddress(ip: .loopback4, port: 0))
+        let address = BootstrapAddress(host: "127.0.0.1", port: try listener.localAddress().port)
+        let wait = Wait(limitMs: 100) { _ in }
+        #expect(throws: ClientError.timedOut(address: address.description, api: .apiVersions)) {
+            try BrokerConnection(to: address, as: Self.identity, timeoutMs: .max) { wait }
+        }
+        listener.stopListening()
+    }
 }

@@ -26,4 +26,12 @@ struct JSONReadingTests {
     func `anything else is nil`(text: String) {
         #expect(JSON(reading: Array(text.utf8)) == nil)
     }
+
+    @Test(arguments: [
+        ("", 1, 1), ("[1,]", 1, 4), ("{\n \"ä\": 1\n \"b\": 2}", 3, 2), ("[\"ä\"] x", 1, 7),
+    ])
+    func `a flaw has its line and column`(text: String, line: Int, column: Int) {
+        let flaw = #expect(throws: JSON.Flaw.self) { try JSON.read(Array(text.utf8)) }
+        #expect(flaw?.line == line && flaw?.column == column)
+    }
 }

@@ -27,4 +27,10 @@ struct LogLineTests {
         let text = line("a\nb", [("c", "d\r\ne\u{1b}[0m")]).rendered(as: format)
         #expect(text.unicodeScalars.filter { $0 < " " } == ["\n"])
     }
+
+    @Test(arguments: LogFormat.allCases, ["\u{85}", "\u{9b}", "\u{2028}", "\u{202e}"])
+    func `controls beyond ASCII are written out too`(format: LogFormat, control: String) {
+        let text = line("a\(control)b", [("c", "d\(control)")]).rendered(as: format)
+        #expect(text.unicodeScalars.allSatisfy { $0.isASCII })
+    }
 }

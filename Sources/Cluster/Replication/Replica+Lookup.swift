@@ -28,6 +28,9 @@ package struct FoundOffset: Sendable, Equatable {
 }
 
 extension Replica {
+    /// The replica id of tools that compare replicas: followers answer them too.
+    package static let debuggingID: Int32 = -2
+
     /// Looks up an offset, within what the asker may see; `replicaID` is -1 for consumers.
     ///
     /// A time is looked for in records; for `limit` and `memory` see
@@ -43,7 +46,7 @@ extension Replica {
     ) throws(ReplicaError) -> FoundOffset? {
         while true {
             let ground = try state.withLock { state throws(ReplicaError) in
-                try state.checkLeading()
+                try replicaID == Self.debuggingID ? state.checkService() : state.checkLeading()
                 try state.check(currentLeaderEpoch)
                 if replicaID == -1 { try state.checkCaughtUp(query) }
                 return LookupGround(

@@ -16,10 +16,15 @@ struct ClientOptions: ParsableArguments {
     var json = false
 
     @Option(
+        name: .customLong("timeout"),
         help: ArgumentHelp(
-            "How long to try, in seconds or as 2m. (default: 30)", valueName: "duration"),
+            "How long to wait, in seconds or as 2m. (default: 30 for an answer, and no limit for moves, groups and records)",
+            valueName: "duration"),
         transform: LengthOfTime.inSeconds)
-    var timeout = LengthOfTime(seconds: 30)
+    var givenTimeout: LengthOfTime?
+
+    /// How long a request is tried.
+    var timeout: LengthOfTime { givenTimeout ?? LengthOfTime(seconds: 30) }
 
     @Option(
         name: .customLong("command-config"),
@@ -43,9 +48,10 @@ struct ClientOptions: ParsableArguments {
         let client = KafkaClient(
             bootstrap: try BootstrapAddress.parse(brokers(properties)),
             identity: try identity(properties),
-            security: try properties.security(),
+            security: try properties.read { try $0.security() },
             timeoutMs: Int32(min(timeout.milliseconds, longestMs)))
-        client.whileWaiting = { error in Notice.print("\(error.message); trying again") }
+        client.whileWaiting = { Notice.print($0) }
+        client.longestWaitMs = givenTimeout?.milliseconds
         client.whileSlowedDown = { milliseconds in
             let seconds = PartitionLag.seconds(milliseconds)
             Notice.print(
@@ -62,7 +68,7 @@ struct ClientOptions: ParsableArguments {
 
     /// How the command introduces itself.
     func identity(_ properties: ClientProperties) throws -> ClientIdentity {
-        let (login, tokens) = try properties.identity()
+        let (login, tokens) = try properties.read { try $0.identity() }
         return ClientIdentity(
             id: properties["client.id"] ?? "strom-cli", software: Version.software,
             version: Version.number, login: login, token: tokens?.forClient)

@@ -5,15 +5,31 @@ import Server
 /// Properties for Kafka's clients, as scripts for Kafka's tools give them.
 struct ClientProperties {
     private var values: [String: String] = [:]
+    /// The properties of the file that hold.
+    private var lines: PropertyLines?
+    /// Whether the file is the only source.
+    private let isOfFile: Bool
 
     /// Reads the file; a property that is given by itself takes precedence.
     init(file: FilePath?, given: [KeyValue]) throws(Failure) {
-        if let file {
-            for entry in PropertiesFile.parse(try TextFile.text(of: file)) {
-                values[entry.key] = entry.value
-            }
-        }
+        isOfFile = given.isEmpty
+        lines = try file.map(PropertyLines.init)
+        lines?.entries.removeAll { entry in given.contains { $0.key == entry.key } }
+        for entry in lines?.entries ?? [] { values[entry.key] = entry.value }
         for property in given { values[property.key] = property.value }
+    }
+
+    /// Reads something from the properties; a failure names the file and the line.
+    func read<Value>(_ body: (ClientProperties) throws -> Value) throws -> Value {
+        do {
+            return try body(self)
+        } catch let failure as Failure {
+            throw located(failure)
+        }
+    }
+
+    private func located(_ failure: Failure) -> Failure {
+        lines?.locate(failure) ?? (isOfFile ? lines?.name(in: failure) : nil) ?? failure
     }
 
     /// The value as a command takes it; nil if it is not given.
@@ -23,9 +39,10 @@ struct ClientProperties {
         guard let text = self[name] else { return nil }
         guard let value = Value(argument: text) else {
             let known = Value.allValueStrings.joined(separator: ", ")
-            throw Failure(
-                "\(name)=\(text) is not valid", advice: known.isEmpty ? nil : "It takes \(known).",
-                exitCode: ExitStatus.usage)
+            throw located(
+                Failure(
+                    "\(name)=\(text) is not valid",
+                    advice: known.isEmpty ? nil : "It takes \(known).", exitCode: ExitStatus.usage))
         }
         return value
     }

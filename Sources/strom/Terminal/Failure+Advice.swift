@@ -10,7 +10,8 @@ extension Failure {
     /// The lines on standard error.
     var text: String {
         guard !sentence.isEmpty else { return "" }
-        return "strom: \(sentence.printable)\n" + (advice.map { "       \($0.printable)\n" } ?? "")
+        return "strom: \(sentence.printableLine)\n"
+            + (advice.map { "       \($0.printableLine)\n" } ?? "")
     }
 
     /// The error of a client, with advice.
@@ -25,7 +26,12 @@ extension Failure {
         case .notReachable:
             "Start a broker with `strom serve`, or name another one with --bootstrap HOST:PORT."
         case .loginFailed:
-            "The properties sasl.mechanism, sasl.username and sasl.password say how to log in."
+            "In the file of --command-config, security.protocol, sasl.mechanism, sasl.username and "
+                + "sasl.password say how to log in."
+        case .loginRequired(_, _, let usesTLS):
+            "--command-config FILE needs security.protocol=\(usesTLS ? "SASL_SSL" : "SASL_PLAINTEXT"), "
+                + "sasl.mechanism, and for a password sasl.username and sasl.password."
+        case .notABroker: "Name a broker with --bootstrap HOST:PORT."
         case .notSecure(_, _, let cause): cause.map(advice(about:))
         case .connectionLost, .timedOut:
             "Check the broker's log. --timeout SECONDS waits longer."
@@ -56,7 +62,9 @@ extension Failure {
         case .host: "Connect by a name in the certificate, or issue a certificate for this name."
         case .identify:
             "Name a certificate and its key with ssl.keystore.location in the file of --command-config."
-        case .plain: "Check the port and the security.protocol of the listener."
+        case .plain:
+            "Check the port, and security.protocol in the file of --command-config: SSL or SASL_SSL "
+                + "with TLS, PLAINTEXT or SASL_PLAINTEXT without."
         }
     }
 

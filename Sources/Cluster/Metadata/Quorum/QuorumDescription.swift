@@ -11,6 +11,15 @@ package struct QuorumDescription: Sendable {
     package let voters: [Member]
     /// Those who only follow.
     package let observers: [Member]
+    /// Where the nodes of the quorum reach each voter, by its id.
+    package let endpoints: [Int32: [Endpoint]]
+
+    /// A listener of a voter.
+    package struct Endpoint: Sendable {
+        package let listener: String
+        package let host: String
+        package let port: UInt16
+    }
 
     /// One that has a copy of the log.
     package struct Member: Sendable {

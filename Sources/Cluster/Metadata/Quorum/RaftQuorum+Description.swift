@@ -90,10 +90,16 @@ extension RaftQuorum {
                 lastFetch: time(progress?.lastFetch), lastCaughtUp: time(progress?.lastCaughtUp))
         }
         let observers = node.followers.map(\.key).filter { !node.voters.contains($0) }
+        var endpoints: [Int32: [QuorumDescription.Endpoint]] = [:]
+        for voter in node.voters.voters {
+            endpoints[voter.key.id.rawValue] = voter.endpoints.map {
+                .init(listener: $0.listener, host: $0.host, port: $0.port)
+            }
+        }
         return QuorumDescription(
             leaderID: node.leadership.leader?.rawValue ?? -1,
             epoch: LeaderEpoch(rawValue: node.election.epoch.rawValue),
             highWatermark: log.highWatermark, voters: node.voters.voters.map { member($0.key) },
-            observers: observers.map(member))
+            observers: observers.map(member), endpoints: endpoints)
     }
 }

@@ -1,4 +1,5 @@
 import Cluster
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls
@@ -29,7 +30,12 @@ package enum DescribeQuorum: Api {
             }
             return entry
         }
-        response.nodes = quorum.voters.compactMap { node(of: $0, in: context) }
+        response.nodes = quorum.voters.compactMap { voter in
+            var node = DescribeQuorumResponse.Nodes()
+            node.nodeId = voter.id
+            node.listeners = listeners(of: voter.id, in: quorum, context)
+            return node.listeners.isEmpty ? nil : node
+        }
         return .reply(context.reply(response))
     }
 
@@ -41,21 +47,25 @@ package enum DescribeQuorum: Api {
         return partition
     }
 
-    /// Where this client reaches a voter.
-    private static func node(
-        of voter: QuorumDescription.Member, in context: RequestContext
-    ) -> DescribeQuorumResponse.Nodes? {
-        guard let broker = context.image.brokers[voter.id],
-            let address = context.address(of: broker)
-        else { return nil }
-        var listener = DescribeQuorumResponse.Nodes.Listeners()
-        listener.name = context.connection.listener
-        listener.host = address.host
-        listener.port = UInt16(clamping: address.port)
-        var node = DescribeQuorumResponse.Nodes()
-        node.nodeId = voter.id
-        node.listeners = [listener]
-        return node
+    private typealias Listener = DescribeQuorumResponse.Nodes.Listeners
+
+    /// A voter's listeners for controllers, whichever listener is asked.
+    ///
+    /// A broker that has none is named as this client reaches it.
+    private static func listeners(
+        of voter: Int32, in quorum: QuorumDescription, _ context: RequestContext
+    ) -> [Listener] {
+        func listener(_ name: String, _ host: String, _ port: UInt16) -> Listener {
+            var listener = Listener()
+            (listener.name, listener.host, listener.port) = (name, host, port)
+            return listener
+        }
+        let endpoints = quorum.endpoints[voter] ?? []
+        let names = context.loop.configuration.controllerListenerNames
+        guard !endpoints.contains(where: { names.contains($0.listener) }),
+            let address = context.image.brokers[voter].flatMap(context.address(of:))
+        else { return endpoints.map { listener($0.listener, $0.host, $0.port) } }
+        return [listener(context.connection.listener, address.host, UInt16(clamping: address.port))]
     }
 }
 

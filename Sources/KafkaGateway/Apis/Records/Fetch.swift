@@ -73,9 +73,9 @@ package enum Fetch: Api {
         return claim
     }
 
-    /// The broker that asks; -1 for a consumer.
+    /// The broker that asks; -1 for a consumer, also for the debugging one (-2) of kafka-replica-verification.
     static func replicaID(_ request: FetchRequest, version: Int16) -> Int32 {
-        version >= 15 ? request.replicaState.replicaId : request.replicaId
+        max(version >= 15 ? request.replicaState.replicaId : request.replicaId, -1)
     }
 
     /// The answer to a client that must wait: no records, and its session as it was.

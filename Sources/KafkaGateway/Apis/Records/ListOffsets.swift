@@ -180,7 +180,8 @@ package enum ListOffsets: Api {
         guard let question = Question(asked.timestamp, version: context.version) else {
             return refusal(.unsupportedVersion, of: asked)
         }
-        switch context.loop.route(topic, asked.partitionIndex) {
+        let allowsFollower = request.replicaId == Replica.debuggingID
+        switch context.loop.route(topic, asked.partitionIndex, allowsFollower: allowsFollower) {
         case .refused(let error):
             return refusal(error, of: asked)
         case .here(let replica):

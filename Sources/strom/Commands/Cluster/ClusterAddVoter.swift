@@ -72,11 +72,7 @@ struct ClusterAddVoter: ParsableCommand {
         // A broker may name the address at which this client came as its own, so the leader is asked.
         let leader = KafkaClient.Destination.broker(quorum.leaderId)
         let cluster = try (try? client.cluster(from: leader)) ?? client.cluster()
-        let known = cluster.brokers.first { $0.brokerId == node }.map {
-            BootstrapAddress(host: $0.host, port: UInt16(clamping: $0.port))
-        }
-        let listener = nodes.first?.listeners.first?.name ?? "PLAINTEXT"
-        guard let place = endpoint ?? known.map({ VoterAddress(listener: listener, address: $0) })
+        guard let place = endpoint ?? Self.address(of: node, beside: nodes, in: cluster, by: client)
         else {
             throw Failure(
                 "the address of node \(node) is not known",
@@ -88,6 +84,24 @@ struct ClusterAddVoter: ParsableCommand {
                 listener: place.listener, at: place.address, cluster: cluster.clusterId)
         }
         return true
+    }
+
+    /// Where a node has the listener of the voters; that is another than this client's if controllers have their own.
+    private static func address(
+        of node: Int32, beside voters: [DescribeQuorumResponse.Nodes],
+        in cluster: DescribeClusterResponse, by client: KafkaClient
+    ) -> VoterAddress? {
+        let isShared = voters.allSatisfy { voter in
+            let port = cluster.brokers.first { $0.brokerId == voter.nodeId }?.address.port
+            return voter.listeners.contains { $0.port == port }
+        }
+        let listeners = voters.compactMap(\.listeners.first)
+        let listed =
+            isShared
+            ? cluster : listeners.lazy.compactMap { client.probe($0.address)?.cluster() }.first
+        return listed?.brokers.first { $0.brokerId == node }.map {
+            VoterAddress(listener: listeners.first?.name ?? "PLAINTEXT", address: $0.address)
+        }
     }
 }
 

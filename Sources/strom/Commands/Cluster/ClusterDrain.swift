@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import Cluster
 import KafkaClient
+import KafkaMessages
 import LogEngine
 import Server
 
@@ -30,7 +31,7 @@ struct ClusterDrain: ParsableCommand {
         var layout = try ClusterLayout.present(by: client)
         // A broker that was unregistered too early can still be named by partitions.
         guard
-            layout.brokers[broker] != nil
+            try client.cluster().brokers.contains(where: { $0.brokerId == broker })
                 || layout.partitions.contains(where: { $0.replicas.contains(broker) })
         else {
             throw Failure(

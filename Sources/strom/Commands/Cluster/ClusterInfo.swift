@@ -17,7 +17,9 @@ struct ClusterInfo: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let metadata = try options.client().metadata(of: nil)
+        let client = try options.client()
+        guard try !client.isAtControllers() else { return try show(controllers: client.cluster()) }
+        let metadata = try client.metadata(of: nil)
         let topics = metadata.topics.filter { !$0.isInternal }
         let partitions = topics.reduce(0) { $0 + $1.partitions.count }
         let brokers = metadata.brokers.sorted { $0.nodeId < $1.nodeId }
@@ -44,6 +46,29 @@ struct ClusterInfo: ParsableCommand {
                 "controller  \(metadata.controllerId)",
                 "topics      \(topics.count) with \(partitions) partitions",
             ] + table.lines)
+    }
+
+    /// A controller tells of neither brokers nor topics.
+    private func show(controllers cluster: DescribeClusterResponse) throws {
+        guard !options.json else {
+            let controllers = cluster.brokers.map { node -> JSON in
+                .object([
+                    ("node", JSON(node.brokerId)), ("host", .string(node.host)),
+                    ("port", JSON(node.port)),
+                ])
+            }
+            return try Output.print(
+                .object([
+                    ("cluster", .string(cluster.clusterId)),
+                    ("controller", JSON(cluster.controllerId)),
+                    ("controllers", .array(controllers)),
+                ]))
+        }
+        var table = Table("CONTROLLER", "ADDRESS")
+        for node in cluster.brokers { table.add("\(node.brokerId)", node.address.description) }
+        try Output.print(
+            ["cluster     \(cluster.clusterId)", "controller  \(cluster.controllerId)"]
+                + table.lines)
     }
 
     private func json(of broker: MetadataResponse.Brokers) -> JSON {

@@ -38,8 +38,7 @@ struct ClusterLogDirs: ParsableCommand {
             )
         }
         guard !options.json else { return try Output.print(.array(shown.map(json(of:_:)))) }
-        let blocks = shown.map { lines(of: $0, $1).joined(separator: "\n") }
-        try Output.print([blocks.joined(separator: "\n\n")])
+        try Output.print(blocks: shown.map { lines(of: $0, $1) })
     }
 
     private func lines(of directory: LogDirectory, _ replicas: [LogDirectory.Replica]) -> [String] {

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
 import KafkaProtocol
-import Syscalls
 import Telemetry
 
 /// `strom cluster move-dir`.
@@ -40,16 +39,23 @@ struct ClusterMoveDir: ParsableCommand {
         let outcomes = try client.move(named, to: to, on: broker)
         let moving = Set(
             outcomes.filter { $0.code == .none }.map { PartitionName($0.topic, $0.partition) })
-        while wait, try !isDone(moving, by: client) { Thread.sleep(milliseconds: 500) }
+        if wait { try complete(moving, by: client) }
         try PartitionOutcome.report(
             outcomes, done: wait ? "moved" : "started", unneeded: .none, because: "",
             nothing: "nothing to do", asJSON: options.json)
     }
 
-    private func isDone(_ partitions: Set<PartitionName>, by client: KafkaClient) throws -> Bool {
-        let directories = try client.logDirectories(of: [broker])
-        let present = directories.filter { $0.path == to }.flatMap(\.replicas)
-            .filter { !$0.isFuture }.map(\.partition)
-        return partitions.isSubset(of: present)
+    private func complete(_ partitions: Set<PartitionName>, by client: KafkaClient) throws {
+        let wait = client.wait()
+        while true {
+            let present = try client.logDirectories(of: [broker]).filter { $0.path == to }
+                .flatMap(\.replicas).filter { !$0.isFuture }.map(\.partition)
+            let rest = partitions.subtracting(present)
+            guard let first = rest.min() else { return }
+            try wait.pause(
+                for: "broker \(broker) to move \(Count.of(rest.count, "partition")) to \(to); "
+                    + "the first is \(first)",
+                advice: "The moves go on; `strom cluster log-dirs` shows them.")
+        }
     }
 }

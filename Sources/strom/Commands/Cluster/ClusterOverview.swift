@@ -62,9 +62,7 @@ struct ClusterOverview {
                 copy.describe(&nodes[copy.node, default: ClusterNode(id: copy.node)], fenced)
             }
             for place in quorum.nodes where nodes[place.nodeId]?.address == nil {
-                nodes[place.nodeId]?.address = place.listeners.first.map {
-                    BootstrapAddress(host: $0.host, port: $0.port)
-                }
+                nodes[place.nodeId]?.address = place.listeners.first?.address
             }
             for id in nodes.keys where nodes[id]?.isVoter == nil { nodes[id]?.isVoter = false }
         }

@@ -10,17 +10,22 @@ struct ClusterQuorum: ParsableCommand {
         abstract: "Show the nodes that keep the cluster's metadata.",
         discussion: """
             END is the offset after the node's last record, LAG the number of records
-            that it is behind the leader.
+            that it is behind the leader, ADDRESS where a voter is reached.
 
             EXAMPLES
               strom cluster quorum
               strom cluster quorum --json
+              strom cluster quorum --bootstrap-controller node1:9093
             """)
 
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let quorum = try options.client().quorum()
+        let (quorum, nodes) = try options.client().quorumWithNodes()
+        func endpoints(of member: Member) -> [String] {
+            nodes.filter { $0.nodeId == member.node && member.role == "voter" }
+                .flatMap(\.listeners).map { "\($0.name)://\($0.address)" }
+        }
         // Brokers remember observers for minutes, and the leader's own time is the present one.
         let now = quorum.currentVoters.first { $0.replicaId == quorum.leaderId }?.lastFetchTimestamp
         let observers = quorum.observers.filter { observer in
@@ -35,14 +40,18 @@ struct ClusterQuorum: ParsableCommand {
                 .object([
                     ("leader", JSON(quorum.leaderId)), ("epoch", JSON(quorum.leaderEpoch)),
                     ("highWatermark", JSON(quorum.highWatermark)),
-                    ("members", .array(members.map { $0.json(behind: end) })),
+                    (
+                        "members",
+                        .array(members.map { $0.json(behind: end, at: endpoints(of: $0)) })
+                    ),
                 ]))
         }
-        var table = Table("NODE", "ROLE", "END", "LAG")
+        var table = Table("NODE", "ROLE", "END", "LAG", "ADDRESS")
         for member in members {
             table.add(
                 "\(member.node)", member.node == quorum.leaderId ? "leader" : member.role,
-                "\(member.end)", "\(max(0, end - member.end))")
+                "\(member.end)", "\(max(0, end - member.end))",
+                endpoints(of: member).joined(separator: ",").orDash)
         }
         try Output.print(
             [
@@ -64,10 +73,11 @@ struct ClusterQuorum: ParsableCommand {
             self.end = end
         }
 
-        func json(behind last: Int64) -> JSON {
+        func json(behind last: Int64, at endpoints: [String]) -> JSON {
             .object([
                 ("node", JSON(node)), ("role", .string(role)), ("end", JSON(end)),
                 ("lag", JSON(max(0, last - end))),
+                ("endpoints", .array(endpoints.map(JSON.string))),
             ])
         }
     }

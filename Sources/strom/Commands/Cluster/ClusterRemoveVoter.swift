@@ -14,6 +14,7 @@ struct ClusterRemoveVoter: ParsableCommand {
             This is for a node that is lost for good, and for a smaller quorum. The node
             keeps its partitions. After the removal of a running node, the quorum grows by
             itself no more until `strom cluster add-voter` has made it three voters again.
+            A node of the cluster that does not vote is no error.
 
             EXAMPLES
               strom cluster remove-voter 3
@@ -29,19 +30,26 @@ struct ClusterRemoveVoter: ParsableCommand {
         let client = try options.client()
         var removed: [JSON] = []
         try Each.of(nodes) { node in
-            try remove(node, by: client)
-            removed.append(JSON(node))
-            if !options.json { try Output.print(["node \(node): votes no more"]) }
+            let hasVoted = try remove(node, by: client)
+            if hasVoted { removed.append(JSON(node)) }
+            if !options.json {
+                try Output.print(["node \(node): \(hasVoted ? "votes no more" : "does not vote")"])
+            }
         } end: {
             if options.json { try Output.print(.array(removed)) }
         }
     }
 
-    private func remove(_ node: Int32, by client: KafkaClient) throws {
-        let voters = try client.quorum().currentVoters
+    /// Returns false if the node has no vote.
+    private func remove(_ node: Int32, by client: KafkaClient) throws -> Bool {
+        let (quorum, cluster) = (try client.quorum(), try client.cluster())
+        let voters = quorum.currentVoters
         guard let voter = voters.first(where: { $0.replicaId == node }) else {
+            let others = cluster.brokers.map(\.brokerId) + quorum.observers.map(\.replicaId)
+            guard !others.contains(node) else { return false }
             throw Failure(
-                "node \(node) does not vote", advice: "`strom cluster status` shows the voters.")
+                "node \(node) does not vote, and is no node of this cluster",
+                advice: "`strom cluster status` shows the voters.")
         }
         guard voters.count > 1 else {
             throw Failure(
@@ -54,10 +62,9 @@ struct ClusterRemoveVoter: ParsableCommand {
                 "the data directory of voter \(node) is not known",
                 advice: VoterFailure.advice(for: .unsupportedVersion, node))
         }
-        let cluster = try client.cluster()
         let remaining = voters.map(\.replicaId).filter { $0 != node }
         let down = cluster.brokers.filter {
-            remaining.contains($0.brokerId) && $0.isFenced && !client.reaches($0.address)
+            remaining.contains($0.brokerId) && $0.isFenced && client.probe($0.address) == nil
         }
         if let first = down.first?.brokerId, remaining.count - down.count <= remaining.count / 2 {
             throw Failure(
@@ -69,5 +76,6 @@ struct ClusterRemoveVoter: ParsableCommand {
         try VoterFailure.explained(node) { () throws(ClientError) in
             try client.removeVoter(replica, cluster: cluster.clusterId)
         }
+        return true
     }
 }

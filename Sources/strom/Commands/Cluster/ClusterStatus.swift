@@ -1,6 +1,5 @@
 internal import ArgumentParser
 import KafkaClient
-import KafkaMessages
 import Server
 import Telemetry
 
@@ -26,11 +25,8 @@ struct ClusterStatus: ParsableCommand {
 
     @OptionGroup var options: ClientOptions
 
-    /// How long the leader is waited for; an election takes less.
-    private static let longestElectionMs: Int64 = 5000
-
     func run() throws {
-        let overview = try overview()
+        let overview = try ClusterSurvey(options).overview()
         let given =
             (options.bootstrap.map { " -b \($0)" } ?? "")
             + (options.propertiesFile.map { " --command-config \($0.text)" } ?? "")
@@ -42,55 +38,6 @@ struct ClusterStatus: ParsableCommand {
             try Output.print(lines(of: overview, problems + suggestions))
         }
         if check, !problems.isEmpty { throw Failure.reported }
-    }
-
-    private func overview() throws -> ClusterOverview {
-        let client = try options.client()
-        let cluster = try client.cluster()
-        let metadata = try metadata(from: client)
-        let minimums = try client.minInSyncReplicas(of: metadata.topics.compactMap(\.name))
-        let patient = try options.client(longestMs: Self.longestElectionMs)
-        patient.whileWaiting = { _ in }
-        let reached = cluster.brokers.filter { client.reaches($0.address, in: cluster.clusterId) }
-        var alerts = reached.compactMap { client.alerts(at: $0.address) }
-        var quorum: (quorum: ClusterOverview.Quorum, nodes: [DescribeQuorumResponse.Nodes])?
-        do {
-            quorum = try patient.quorumWithNodes()
-        } catch {
-            guard error.isPassing else { throw error }
-        }
-        for node in quorum?.nodes ?? []
-        where !cluster.brokers.contains(where: { $0.brokerId == node.nodeId }) {
-            guard let listener = node.listeners.first,
-                let told = client.alerts(
-                    at: BootstrapAddress(host: listener.host, port: listener.port))
-            else { continue }
-            alerts.append(told)
-        }
-        var overview = ClusterOverview(
-            cluster, metadata, quorum, reached: Set(reached.map(\.brokerId)),
-            moves: quorum == nil ? [] : (try? patient.reassignments()) ?? [], minimums: minimums,
-            alerts: alerts)
-        guard quorum != nil else { return overview }
-        let features = try client.features()
-        overview.hasNamedVoters = features.contains {
-            $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
-        }
-        overview.upgradableFeatures = features.filter { $0.finalized < $0.highest }
-            .map(\.name)
-        return overview
-    }
-
-    /// All topics; a node that cannot tell them, because it does not take part, says why.
-    private func metadata(from client: KafkaClient) throws -> MetadataResponse {
-        do {
-            return try client.metadata(of: nil)
-        } catch {
-            for problem in client.alertsOfBootstrapNodes().flatMap(\.problems) {
-                Notice.print("\(problem.sentence). \(problem.advice)")
-            }
-            throw error
-        }
     }
 
     private func lines(of overview: ClusterOverview, _ problems: [ClusterProblem]) -> [String] {
@@ -136,8 +83,4 @@ struct ClusterStatus: ParsableCommand {
             ("neededForWrites", JSON(restart?.refusingPartitions ?? 0)),
         ])
     }
-}
-
-extension DescribeClusterResponse.Brokers {
-    var address: BootstrapAddress { BootstrapAddress(host: host, port: UInt16(clamping: port)) }
 }

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import Configuration
 import KafkaClient
+import Server
 import Telemetry
 
 /// `strom config set`.
@@ -42,11 +43,15 @@ struct ConfigSet: ParsableCommand {
     }
 
     func run() throws {
-        let file = try addConfigFile.map { PropertiesFile.parse(try TextFile.text(of: $0)) } ?? []
-        let set = file.map { KeyValue(key: $0.key, value: $0.value) } + settings
-        try SettingChanges(
-            set: set, reset: unset, of: target.resource, checkedBy: try options.client()
-        ).apply()
+        let file = try addConfigFile.map(PropertyLines.init)
+        let set = (file?.entries ?? []).map { KeyValue(key: $0.key, value: $0.value) } + settings
+        let changes = try SettingChanges(
+            set: set, reset: unset, of: target.resource, checkedBy: try options.client())
+        do {
+            try changes.apply()
+        } catch {
+            throw file?.locate(Failure(error)) ?? Failure(error)
+        }
         try ConfigSet.report(set.map(\.key) + unset, of: target.resource, asJSON: options.json)
     }
 

@@ -27,6 +27,8 @@ struct ConsumeRun {
     let idleMs: Int64?
     var positions: [Position] = []
     private var lastRecord = Instant.now()
+    /// The waits for partitions that give no record before their end.
+    private var stalls: [PartitionName: Wait] = [:]
     private var output = ByteOutput()
 
     /// How long a fetch waits for new records, in all partitions together.
@@ -91,6 +93,7 @@ struct ConsumeRun {
     private mutating func fetch(_ index: Int, waitMs: Int32) throws {
         var lines: [[UInt8]] = []
         var failure: ClientError?
+        let before = positions[index].next
         do throws(ClientError) {
             positions[index].next = try read(positions[index], waitMs: waitMs, into: &lines)
         } catch {
@@ -99,9 +102,21 @@ struct ConsumeRun {
         left -= lines.count
         if !lines.isEmpty { lastRecord = .now() }
         for line in lines { try output.add(line) }
-        guard let failure else { return }
+        guard let failure else { return try checkProgress(of: positions[index], from: before) }
         try output.flush()
         throw failure
+    }
+
+    /// Says so if a partition gives nothing before its end, and gives up after --timeout.
+    private mutating func checkProgress(of position: Position, from before: Offset) throws {
+        guard position.next == before, position.end != nil, left > 0 else {
+            stalls[position.partition] = nil
+            return
+        }
+        let wait = stalls[position.partition] ?? client.wait()
+        stalls[position.partition] = wait
+        try output.flush()
+        try wait.check(forRecordAt: before.rawValue, of: position.partition)
     }
 
     /// Adds the lines of the records that a fetch brings.

@@ -27,7 +27,8 @@ final class GroupMember {
     }
 
     /// Joins the group, or joins it again, and waits for the other members.
-    func join(_ topics: [String]) throws(ClientError) {
+    func join(_ topics: [String]) throws {
+        let wait = client.wait()
         while true {
             do throws(ClientError) {
                 let joined = try ask(request(topics))
@@ -39,10 +40,13 @@ final class GroupMember {
                 case .refused(.unknownMemberId, _, _), .refused(.illegalGeneration, _, _):
                     membership = GroupMembership()
                 // The others take their time, or somebody else has joined meanwhile.
-                case .refused(.rebalanceInProgress, _, _), .timedOut(_, .joinGroup): continue
+                case .refused(.rebalanceInProgress, _, _), .timedOut(_, .joinGroup): break
                 default: throw error
                 }
             }
+            try wait.check(
+                for: "the other members of group \(group) to join",
+                advice: "`strom group describe \(group)` shows them.")
         }
     }
 

@@ -27,7 +27,8 @@ struct Doctor: ParsableCommand {
         if let address { options.bootstrap = address }
         let properties = try options.properties()
         var examination = Examination(
-            security: try properties.security(), identity: try options.identity(properties),
+            security: try properties.read { try $0.security() },
+            identity: try options.identity(properties),
             timeoutMs: Int32(min(options.timeout.milliseconds, 5000)))
         for broker in try BootstrapAddress.parse(options.brokers(properties)) {
             examination.examine(broker)

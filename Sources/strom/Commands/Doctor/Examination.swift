@@ -13,6 +13,8 @@ struct Examination {
     let identity: ClientIdentity
     let timeoutMs: Int32
     private(set) var findings: [Finding] = []
+    /// Says what a check waits for, since the findings come at the end.
+    private let wait = Wait(limitMs: nil) { Notice.print($0) }
 
     /// A certificate that expires sooner is worth a warning.
     private static let warningDays: Int64 = 14
@@ -86,7 +88,7 @@ struct Examination {
         guard security.tls != nil else { return true }
         do throws(ClientError) {
             let certificate = try BrokerConnection.certificate(
-                of: address, security: security, timeoutMs: timeoutMs)
+                of: address, security: security, timeoutMs: timeoutMs, wait: wait)
             let days = (certificate.expiry - Timestamp.now().rawValue / 1000) / 86_400
             note(
                 days < Self.warningDays ? .doubtful : .fine, "TLS",
@@ -103,7 +105,8 @@ struct Examination {
     private mutating func talk(to address: BootstrapAddress) -> BrokerConnection? {
         do throws(ClientError) {
             let connection = try BrokerConnection(
-                to: address, as: identity, security: security, timeoutMs: timeoutMs)
+                to: address, as: identity, security: security, timeoutMs: timeoutMs,
+                wait: { [wait] in wait })
             note(
                 .fine, "protocol",
                 "the broker answers \(connection.offered.count) kinds of requests")
@@ -130,6 +133,13 @@ struct Examination {
         -> [BootstrapAddress]?
     {
         do throws(ClientError) {
+            guard !connection.isOfController else {
+                _ = try connection.ask(DescribeClusterRequest())
+                note(
+                    .failed, "addresses", "\(address) is a listener for controllers",
+                    "Clients need a broker. --bootstrap-controller takes this address.")
+                return nil
+            }
             var request = MetadataRequest()
             request.topics = []
             let brokers = try connection.ask(request).brokers.map {
@@ -140,27 +150,9 @@ struct Examination {
                 "clients are sent to \(brokers.map(\.description).joined(separator: ", "))")
             return brokers
         } catch {
-            if identity.login == nil, let offered = mechanisms(at: address) {
-                let name = security.tls == nil ? "SASL_PLAINTEXT" : "SASL_SSL"
-                note(
-                    .failed, "login",
-                    "the listener requires a login by \(offered.joined(separator: ", "))",
-                    "--command-config FILE needs security.protocol=\(name), sasl.mechanism, and for a password sasl.username and sasl.password."
-                )
-            } else {
-                note(.failed, "addresses", error.message, Failure(error).advice)
-            }
+            let check = if case .loginRequired = error { "login" } else { "addresses" }
+            note(.failed, check, error.message, Failure(error).advice)
             return nil
         }
-    }
-
-    /// The mechanisms that a listener names when a client chooses none; nil if it requires no login.
-    private func mechanisms(at address: BootstrapAddress) -> [String]? {
-        let connection = try? BrokerConnection(
-            to: address, as: identity, security: security, timeoutMs: timeoutMs)
-        guard let answer = try? connection?.ask(SaslHandshakeRequest()),
-            answer.errorCode == ErrorCode.unsupportedSaslMechanism.rawValue
-        else { return nil }
-        return answer.mechanisms
     }
 }

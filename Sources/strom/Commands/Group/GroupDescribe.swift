@@ -28,8 +28,7 @@ struct GroupDescribe: ParsableCommand {
             reports.append(try GroupReport(of: name, by: client))
         } end: {
             guard !options.json else { return try Output.print(.array(reports.map(\.json))) }
-            let blocks = reports.map { $0.lines.joined(separator: "\n") }
-            if !blocks.isEmpty { try Output.print([blocks.joined(separator: "\n\n")]) }
+            try Output.print(blocks: reports.map(\.lines))
         }
     }
 }

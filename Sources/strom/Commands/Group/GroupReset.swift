@@ -121,9 +121,10 @@ struct GroupReset: ParsableCommand {
             if execute { try commit(steps, name, client) }
             if options.json {
                 json.append(report.json(steps, of: name))
+            } else if export {
+                try Output.print(verbatim: report.csv(steps, of: name))
             } else {
-                try Output.print(
-                    export ? report.csv(steps, of: name) : report.lines(steps, of: name))
+                try Output.print(report.lines(steps, of: name))
             }
         } end: {
             guard options.json else { return }

@@ -47,9 +47,9 @@ enum OffsetsFile {
     /// Reads the file of kafka-delete-records, where each partition has an `offset`.
     static func json(_ path: FilePath) throws(Failure) -> [FileOffset] {
         var offsets: [FileOffset] = []
-        for (partition, entry) in try PartitionsFile.entries(of: path) {
-            guard let offset = entry["offset"]?.integer else { throw PartitionsFile.wrong(path) }
-            offsets.append(FileOffset(partition: partition, offset: offset))
+        for entry in try PartitionsFile.entries(of: path) {
+            let offset = try entry.item.value("offset", "a whole number", \.integer)
+            offsets.append(FileOffset(partition: entry.partition, offset: offset))
         }
         return offsets
     }

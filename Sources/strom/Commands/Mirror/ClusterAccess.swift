@@ -16,11 +16,11 @@ struct ClusterAccess: Sendable {
 
     init(_ brokers: String, properties: ClientProperties, timeoutMs: Int32) throws {
         self.brokers = try BootstrapAddress.parse(brokers)
-        let (login, tokens) = try properties.identity()
+        let (login, tokens) = try properties.read { try $0.identity() }
         identity = ClientIdentity(
             id: properties["client.id"] ?? "strom-mirror", software: Version.software,
             version: Version.number, login: login, token: tokens?.forClient)
-        security = try properties.security()
+        security = try properties.read { try $0.security() }
         self.timeoutMs = timeoutMs
         (source.brokers, source.timeoutMs, source.clientId) = (brokers, timeoutMs, identity.id)
         (source.softwareName, source.softwareVersion) = (identity.software, identity.version)
@@ -31,6 +31,22 @@ struct ClusterAccess: Sendable {
     func client() -> KafkaClient {
         KafkaClient(
             bootstrap: brokers, identity: identity, security: security, timeoutMs: timeoutMs)
+    }
+
+    /// A client of the old cluster that says what it waits for, and has reached a broker.
+    ///
+    /// - Throws: a failure whose advice names the options for that cluster.
+    func connected() throws(Failure) -> KafkaClient {
+        let client = client()
+        client.whileWaiting = { Notice.print($0) }
+        do {
+            _ = try client.metadata(of: [])
+        } catch {
+            let advice = Failure(error).advice?.replacing("--command-config", with: "--from-config")
+                .replacing("--bootstrap", with: "--from")
+            throw Failure(error.message, advice: advice)
+        }
+        return client
     }
 
     /// The same access for brokers, with a token that is valid now.

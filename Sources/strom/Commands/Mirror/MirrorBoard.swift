@@ -79,6 +79,18 @@ final class MirrorBoard: Sendable {
         state.withLock { $0.current.count { $0.next >= $0.end } == $0.partitionCount }
     }
 
+    /// The first partition that the last reports did not have.
+    var firstWaiting: PartitionName? {
+        state.withLock { state in
+            for topic in state.topics {
+                let places = state.places[topic.topicId] ?? [:]
+                let index = (0..<topic.partitionCount).first { places[$0]?.isCurrent != true }
+                if let index { return PartitionName(topic.name, index) }
+            }
+            return nil
+        }
+    }
+
     // MARK: The end
 
     func stop() { state.withLock { $0.isStopped = true } }

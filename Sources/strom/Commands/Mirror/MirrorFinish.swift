@@ -14,7 +14,8 @@ struct MirrorFinish: ParsableCommand {
         discussion: """
             Stop the producers of the other cluster first, and let `strom mirror` copy the
             rest. This command checks that no record is missing. Then it lets clients write
-            to the topics, and says what to change in the clients.
+            to the topics, and says what to change in the clients, and which protections
+            of the other cluster this one lacks.
 
             EXAMPLES
               strom mirror finish --from kafka:9092
@@ -36,22 +37,30 @@ struct MirrorFinish: ParsableCommand {
         guard !topics.isEmpty else {
             throw Failure(
                 "there is no copied topic",
-                advice: "Either all are open already, or `strom mirror --from` has not run.")
+                advice: "Either all are open already, `strom mirror --from` has not run, or the "
+                    + "user lacks DESCRIBE on the topics.")
         }
         let partitions = topics.flatMap { topic in
             topic.partitions.map { PartitionName(topic.name ?? "", $0.partitionIndex) }
         }
-        let source = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds)).client()
-        if !force {
+        let access = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds))
+        let source = force ? try? access.connected() : try access.connected()
+        if let source, !force {
             try checkTopics(source, target)
             try check(partitions, source, target)
         }
+        let gaps =
+            source.map { MirroredProtections(source: $0, target: target).gaps() }
+            ?? ["the old cluster does not answer, so its ACLs and quotas are not compared"]
         try reserveProducerIDs(partitions, target)
-        for topic in topics {
-            try target.change(.topic(topic.name ?? ""), MirrorMark.keys.map { ($0, nil) })
+        let names = topics.compactMap(\.name)
+        for name in names {
+            try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") { () throws(ClientError) in
+                try target.change(.topic(name), MirrorMark.keys.map { ($0, nil) })
+            }
         }
         let aborted = try abortOpenTransactions(partitions, target)
-        try report(topics.compactMap(\.name), aborted: aborted, users: try? source.users())
+        try report(names, aborted: aborted, gaps: gaps, users: try? source?.users())
     }
 
     /// The copied topics that are to be opened.
@@ -69,6 +78,7 @@ struct MirrorFinish: ParsableCommand {
         let present = try target.topicsByName()
         let originals = try source.topicsByName()
         if let name = mirror.topics.first(where: { originals[$0] == nil && mirror.includes($0) }) {
+            try MirrorSide.old.checkMissing(name, in: source)
             throw Failure(
                 "the other cluster has no topic \(name)",
                 advice: "Check the name. --force opens a copy whose original is gone.")
@@ -76,6 +86,7 @@ struct MirrorFinish: ParsableCommand {
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where !topic.isInternal && mirror.includes(name) {
             guard let copy = present[name] else {
+                try MirrorSide.new.checkMissing(name, in: target)
                 throw Failure(
                     "topic \(name) is not copied",
                     advice: "Run \(Self.copying), or leave it out with --exclude \(name).")
@@ -133,13 +144,18 @@ struct MirrorFinish: ParsableCommand {
     ) throws(ClientError) {
         var largest: Int64 = -1
         for partition in partitions {
-            let producers = try target.producers(topic: partition.topic, partition: partition.index)
+            let producers = try MirrorSide.new.needing("READ on topic \(partition.topic)") {
+                () throws(ClientError) in
+                try target.producers(topic: partition.topic, partition: partition.index)
+            }
             largest = max(largest, producers.map(\.id.rawValue).max() ?? -1)
         }
         let name = TransactionConfiguration.firstProducerID
-        let present = try target.configs(of: .allBrokers, keys: [name]).first?.value
-        guard largest >= (present.flatMap { Int64($0) } ?? 0) else { return }
-        try target.change(.allBrokers, [(name, "\(largest + 1)")])
+        try MirrorSide.new.needing("ALTER_CONFIGS on the cluster") { () throws(ClientError) in
+            let present = try target.configs(of: .allBrokers, keys: [name]).first?.value
+            guard largest >= (present.flatMap { Int64($0) } ?? 0) else { return }
+            try target.change(.allBrokers, [(name, "\(largest + 1)")])
+        }
     }
 
     /// No coordinator ends these transactions any more, and readers of committed records would wait for them.
@@ -150,14 +166,18 @@ struct MirrorFinish: ParsableCommand {
         for partition in partitions {
             let producers = try target.producers(topic: partition.topic, partition: partition.index)
             for producer in producers where producer.transactionStart != nil {
-                try target.abort(producer)
+                try MirrorSide.new.needing("CLUSTER_ACTION on the cluster") {
+                    () throws(ClientError) in try target.abort(producer)
+                }
                 count += 1
             }
         }
         return count
     }
 
-    private func report(_ topics: [String], aborted: Int, users: [UserPasswords]?) throws {
+    private func report(
+        _ topics: [String], aborted: Int, gaps: [String], users: [UserPasswords]?
+    ) throws {
         let names = (users ?? []).map(\.name).sorted()
         guard !options.json else {
             return try Output.print(
@@ -165,10 +185,12 @@ struct MirrorFinish: ParsableCommand {
                     ("topics", .array(topics.map(JSON.string))),
                     ("abortedTransactions", JSON(aborted)),
                     ("usersWithoutPassword", .array(names.map(JSON.string))),
+                    ("missingProtections", .array(gaps.map(JSON.string))),
                 ]))
         }
         var lines = ["\(Count.of(topics.count, "topic")) can be written to"]
         if aborted > 0 { lines.append("\(Count.of(aborted, "open transaction")) aborted") }
+        lines += gaps.map { "warning: \($0)" }
         let brokers = options.brokers(try options.properties())
         lines.append("set bootstrap.servers=\(brokers) in all clients, and start them again")
         if !names.isEmpty {

@@ -67,17 +67,20 @@ final class MirrorLeaders {
             found.append(error.message)
         }
         board.note(reports)
-        if found.isEmpty || reports.contains(where: { $0.byteCount > 0 }) { lastSuccess = .now() }
-        tell(Set(found))
+        let idle = board.firstWaiting.map { "no broker copies \($0); it may have no leader" }
+        if found.isEmpty && idle == nil || reports.contains(where: { $0.byteCount > 0 }) {
+            lastSuccess = .now()
+        }
+        tell(Set(found), or: idle)
     }
 
-    private func tell(_ found: Set<String>) {
+    private func tell(_ found: Set<String>, or idle: String?) {
         for trouble in found.subtracting(troubles).sorted() {
             Notice.print("\(trouble); trying again")
         }
         troubles = found
         guard let patienceMs, Instant.now().milliseconds(since: lastSuccess) > patienceMs,
-            let first = found.min()
+            let first = found.min() ?? idle
         else { return }
         board.fail(Failure(first, advice: "--timeout SECONDS waits longer."))
     }
@@ -94,14 +97,16 @@ final class MirrorLeaders {
             let report = try target.mirror(order, at: broker)
             let isBehind = report.partitions.contains { $0.copiedOffset < $0.sourceEndOffset }
             if isBehind || report.byteCount > 0 { lastBusy[broker] = .now() }
-            troubles += report.partitions.compactMap(\.errorMessage).map {
-                "broker \(broker) cannot copy: \($0)"
+            troubles += report.partitions.compactMap(\.errorMessage).map { message in
+                let lacksRight = message.contains("\(ErrorCode.topicAuthorizationFailed)")
+                return "broker \(broker) cannot copy: \(message)"
+                    + (lacksRight ? "; the user of the old cluster needs READ on the topic" : "")
             }
             return report
         } catch .refused(.clusterAuthorizationFailed, _, _) {
             board.fail(
                 Failure(
-                    "the cluster of --bootstrap does not let this user copy records",
+                    "the cluster of --bootstrap does not let this user copy records: it needs CLUSTER_ACTION",
                     advice:
                         "`strom acl add --allow USER --operation cluster_action --cluster` allows it."
                 ))

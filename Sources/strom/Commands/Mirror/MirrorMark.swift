@@ -13,7 +13,9 @@ struct MirrorMark {
 
     /// Nil if the topic is no copy.
     init?(of topic: String, in target: KafkaClient) throws(ClientError) {
-        let configs = try target.configs(of: .topic(topic), keys: Self.keys)
+        let configs = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(topic)") {
+            () throws(ClientError) in try target.configs(of: .topic(topic), keys: Self.keys)
+        }
         guard configs.contains(where: { $0.name == Self.flag && $0.value == "true" }) else {
             return nil
         }

@@ -56,7 +56,7 @@ struct MirrorRun: ParsableCommand {
         let signals = try Signals()
         let board = MirrorBoard()
         let follower = MirroredCluster(
-            mirror, from: source.client(), to: try options.client(), board: board)
+            mirror, from: try source.connected(), to: try options.client(), board: board)
         try follower.update()
         let thread = try Thread.start(name: "strom-mirror") { [connections, rate, untilCaughtUp] in
             MirrorLeaders(

@@ -1,6 +1,5 @@
 import KafkaClient
 import KafkaProtocol
-import Security
 
 /// Keeps what stands beside the records equal in both clusters: topics, offsets of groups, ACLs and quotas.
 final class MirroredCluster {
@@ -9,6 +8,8 @@ final class MirroredCluster {
     private let target: KafkaClient
     private let board: MirrorBoard
     private var topics: MirroredTopics
+    private let protections: MirroredProtections
+    private var isFirstUpdate = true
     /// What was said once, and is not said again.
     private var notices: Set<String> = []
 
@@ -21,6 +22,7 @@ final class MirroredCluster {
         self.target = target
         self.board = board
         topics = MirroredTopics(from: source, to: target)
+        protections = MirroredProtections(source: source, target: target)
     }
 
     /// The topics that should be copied, and were not at the last update.
@@ -30,17 +32,8 @@ final class MirroredCluster {
     func update() throws {
         board.copy(try topics.update(options, tell))
         copyGroups()
-        attempt("ACLs") { () throws(ClientError) in
-            let present = Set(try target.acls(matching: .init()))
-            let missing = try source.acls(matching: .init()).filter { !present.contains($0) }
-            if !missing.isEmpty { try target.createAcls(missing) }
-        }
-        attempt("quotas") { () throws(ClientError) in
-            let present = try target.quotas(of: [])
-            for quota in try source.quotas(of: []) where !present.contains(quota) {
-                try target.changeQuotas(of: quota.entity, quota.values.map { ($0.key, $0.value) })
-            }
-        }
+        for gap in protections.copy() + (isFirstUpdate ? protections.otherGaps() : []) { tell(gap) }
+        isFirstUpdate = false
     }
 
     private func copyGroups() {
@@ -55,23 +48,29 @@ final class MirroredCluster {
 
     /// Copies offsets of records that were copied: a consumer must not start behind the end.
     private func copyOffsets(of group: String) throws(ClientError) {
-        let present = try target.committedOffsets(of: group)
-        let missing = try source.committedOffsets(of: group).compactMap { offset in
+        let originals = try MirrorSide.old.needing("DESCRIBE on group \(group)") {
+            () throws(ClientError) in try source.committedOffsets(of: group)
+        }
+        let wanted = originals.compactMap { offset in
             board[PartitionName(offset.topic, offset.partition)].map { place in
                 CommittedOffset(
                     topic: offset.topic, partition: offset.partition,
                     offset: min(offset.offset, place.next), metadata: offset.metadata)
             }
-        }.filter { !present.contains($0) }
-        if !missing.isEmpty { try target.commit(missing, for: group) }
+        }
+        guard !wanted.isEmpty else { return }
+        try MirrorSide.new.needing("READ on group \(group) and on its topics") {
+            () throws(ClientError) in
+            let present = try target.committedOffsets(of: group)
+            let missing = wanted.filter { !present.contains($0) }
+            if !missing.isEmpty { try target.commit(missing, for: group) }
+        }
     }
 
     /// Does what is not needed for the records; a failure is told once.
     private func attempt(_ subject: String, _ body: () throws(ClientError) -> Void) {
         do throws(ClientError) {
             try body()
-        } catch .refused(.securityDisabled, _, _) {
-            // Neither cluster needs ACLs without an authorizer.
         } catch {
             tell("\(subject) are not copied: \(error.message)")
         }

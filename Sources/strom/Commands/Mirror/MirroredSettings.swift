@@ -10,7 +10,9 @@ struct MirroredSettings {
 
     /// Reads them, and tells which are not copied.
     init(of topic: String, in source: KafkaClient, _ tell: (String) -> Void) throws(ClientError) {
-        let all = try source.configs(of: .topic(topic))
+        let all = try MirrorSide.old.needing("DESCRIBE_CONFIGS on topic \(topic)") {
+            () throws(ClientError) in try source.configs(of: .topic(topic))
+        }
         for config in all where config.isOfTopic && !Self.known.contains(config.name) {
             tell("the setting \(config.name) of topic \(topic) is not copied")
         }

@@ -27,7 +27,10 @@ struct MirroredTopics {
         let present = try target.topicsByName()
         let originals = try source.topicsByName()
         var leftOut = options.topics.filter { originals[$0] == nil && options.includes($0) }
-        for name in leftOut { tell("the other cluster has no topic \(name)") }
+        for name in leftOut {
+            try MirrorSide.old.checkMissing(name, in: source)
+            tell("the other cluster has no topic \(name)")
+        }
         var copies: [MirrorBoard.Topic] = []
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where topic.errorCode == 0 && !topic.isInternal && options.includes(name) {
@@ -48,14 +51,13 @@ struct MirroredTopics {
                     continue
                 }
                 if copy.partitions.count < count {
-                    try target.addPartitions(to: name, count: count)
+                    try MirrorSide.new.needing("ALTER on topic \(name)") { () throws(ClientError) in
+                        try target.addPartitions(to: name, count: count)
+                    }
                 }
                 entry.topicId = copy.topicId
             } else {
-                let configs = try MirroredSettings(of: name, in: source, tell).own
-                entry.topicId = try target.createTopic(
-                    name, partitions: count, configs: MirrorMark.configs(topic.topicId) + configs)
-                compared[name] = nil
+                entry.topicId = try create(name, like: topic, tell)
             }
             try followSettings(of: name, tell)
             copies.append(entry)
@@ -64,15 +66,31 @@ struct MirroredTopics {
         return copies
     }
 
+    private mutating func create(
+        _ name: String, like original: MetadataResponse.Topics, _ tell: (String) -> Void
+    ) throws(ClientError) -> Uuid {
+        try MirrorSide.new.checkMissing(name, in: target)
+        let configs = try MirroredSettings(of: name, in: source, tell).own
+        compared[name] = nil
+        return try MirrorSide.new.needing("CREATE on topic \(name)") { () throws(ClientError) in
+            try target.createTopic(
+                name, partitions: Int32(original.partitions.count),
+                configs: MirrorMark.configs(original.topicId) + configs)
+        }
+    }
+
     private mutating func followSettings(of name: String, _ tell: (String) -> Void)
         throws(ClientError)
     {
         let now = Instant.now()
         if let last = compared[name], now.milliseconds(since: last) < Self.compareMs { return }
-        let changes = try MirroredSettings(of: name, in: source, tell)
-            .changes(from: try target.configs(of: .topic(name)))
+        let settings = try MirroredSettings(of: name, in: source, tell)
         do throws(ClientError) {
-            if !changes.isEmpty { try target.change(.topic(name), changes) }
+            // It includes the right to read them.
+            try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") { () throws(ClientError) in
+                let changes = settings.changes(from: try target.configs(of: .topic(name)))
+                if !changes.isEmpty { try target.change(.topic(name), changes) }
+            }
         } catch {
             guard case .refused(.invalidConfig, _, _) = error else { throw error }
             tell("settings are not copied: \(error.message)")

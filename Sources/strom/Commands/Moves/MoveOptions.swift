@@ -2,7 +2,6 @@ internal import ArgumentParser
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Syscalls
 import Telemetry
 
 /// How planned moves are carried out.
@@ -30,8 +29,6 @@ struct MoveOptions: ParsableArguments {
             throw ValidationError("--at-once must be at least 1.")
         }
     }
-
-    private static let pauseMs = 500
 
     /// Starts the moves, and waits for them if that is asked for.
     ///
@@ -77,33 +74,28 @@ struct MoveOptions: ParsableArguments {
         var rest = replicas.keys.sorted()[...]
         var outcomes: [PartitionOutcome] = []
         var reported: Int?
+        let wait = client.wait()
         while true {
-            let moving = try moving(among: replicas, by: client)
-            let next = rest.prefix(max(0, (atOnce ?? .max) - moving))
+            var moving = try client.moves().filter { replicas[$0.name] != nil }
+            let next = rest.prefix(max(0, (atOnce ?? .max) - moving.count))
             rest = rest.dropFirst(next.count)
             if !next.isEmpty {
                 outcomes += try client.reassign(
                     Dictionary(uniqueKeysWithValues: next.map { ($0, replicas[$0] ?? nil) }))
+                moving = try client.moves().filter { replicas[$0.name] != nil }
             }
-            let left =
-                rest.count + (next.isEmpty ? moving : try self.moving(among: replicas, by: client))
+            let left = rest.count + moving.count
             if left != reported, left > 0 {
                 Notice.print("\(Count.of(left, "partition")) of \(replicas.count) left")
             }
             reported = left
             guard left > 0 else { return outcomes }
-            if next.isEmpty || rest.isEmpty { Thread.sleep(milliseconds: Self.pauseMs) }
-        }
-    }
-
-    private func moving(
-        among partitions: [PartitionName: [Int32]?], by client: KafkaClient
-    ) throws -> Int {
-        try client.reassignments().reduce(0) { count, topic in
-            count
-                + topic.partitions.count {
-                    partitions[PartitionName(topic.name, $0.partitionIndex)] != nil
-                }
+            guard let first = moving.first else { continue }
+            try wait.pause(
+                for: first.cause(by: client),
+                advice:
+                    "The moves that have begun go on, with their throttle. Repeat the command to "
+                    + "wait for them, or end them with `strom topic reassign TOPIC --cancel`.")
         }
     }
 }

@@ -36,16 +36,13 @@ struct MovePlan {
         var table = Table("TOPIC", "PARTITION", "REPLICAS", "NEW REPLICAS", "TO COPY")
         for step in steps {
             table.add(
-                step.partition.topic, "\(step.partition.index)", words(step.from), words(step.to),
+                step.partition.topic, "\(step.partition.index)", step.from.commaSeparated,
+                step.to.commaSeparated,
                 step.copies == 0 ? "-" : ByteCount.text(step.bytes * Int64(step.copies)))
         }
         let copied = steps.reduce(0) { $0 + $1.bytes * Int64($1.copies) }
         let count = Count.of(steps.count, "partition")
         return table.lines + ["\(count) changed, \(ByteCount.text(copied)) to copy"]
-    }
-
-    private func words(_ brokers: [Int32]) -> String {
-        brokers.map(String.init).joined(separator: ",")
     }
 
     /// The format of kafka-reassign-partitions, for `strom topic reassign --from-file`.
@@ -152,7 +149,7 @@ extension ClusterLayout {
 }
 
 extension PartitionName {
-    fileprivate init(_ name: TopicPartition) {
+    init(_ name: TopicPartition) {
         self.init(name.topic, name.partition.rawValue)
     }
 }

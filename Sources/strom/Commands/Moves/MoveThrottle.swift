@@ -9,6 +9,7 @@ struct MoveThrottle {
 
     private static let lists = ["leader", "follower"].map { "\($0).replication.throttled.replicas" }
     private static let rates = ["leader", "follower"].map { "\($0).replication.throttled.rate" }
+    private static let directoryRate = "replica.alter.log.dirs.io.max.bytes.per.second"
 
     /// Limits the old and the new replicas of partitions; those in sync are never slowed down.
     ///
@@ -27,7 +28,7 @@ struct MoveThrottle {
             }
             if !entries.isEmpty { try changeLists(of: name) { $0.union(entries) } }
         }
-        try setRates(of: brokers, to: "\(rate)")
+        try set(Self.rates, of: brokers, to: "\(rate)")
         return brokers
     }
 
@@ -56,7 +57,36 @@ struct MoveThrottle {
         {
             brokers.subtract(topic.partitions.flatMap(\.replicas))
         }
-        try setRates(of: brokers, to: nil)
+        try set(Self.rates, of: brokers, to: nil)
+    }
+
+    /// Limits the moves between the data directories of brokers.
+    func limitDirectories(of brokers: Set<Int32>, to rate: Int64) throws {
+        try set([Self.directoryRate], of: brokers, to: "\(rate)")
+    }
+
+    /// Removes all rates of the brokers that run; a controller does not list them, so there `named` counts.
+    ///
+    /// - Returns: these brokers.
+    func clearRates(including named: [Int32]) throws -> [Int32] {
+        let listed = try client.cluster().brokers.filter { !$0.isFenced }.map(\.brokerId)
+        let brokers = Set(try client.isAtControllers() ? listed + named : listed).sorted()
+        for broker in brokers {
+            try client.change(
+                .broker(broker), (Self.rates + [Self.directoryRate]).map { (key: $0, value: nil) })
+        }
+        return brokers
+    }
+
+    /// Removes the lists of topics.
+    func clearLists(of topics: [String]) throws {
+        for topic in topics {
+            do throws(ClientError) {
+                try client.change(.topic(topic), Self.lists.map { (key: $0, value: nil) })
+            } catch {
+                guard case .noSuchTopic = error else { throw error }
+            }
+        }
     }
 
     /// The lists of a topic; none if it was deleted.
@@ -83,10 +113,10 @@ struct MoveThrottle {
     }
 
     /// Only brokers that run can be changed.
-    private func setRates(of brokers: Set<Int32>, to rate: String?) throws {
+    private func set(_ rates: [String], of brokers: Set<Int32>, to rate: String?) throws {
         for broker in try client.cluster().brokers
         where !broker.isFenced && brokers.contains(broker.brokerId) {
-            try client.change(.broker(broker.brokerId), Self.rates.map { (key: $0, value: rate) })
+            try client.change(.broker(broker.brokerId), rates.map { (key: $0, value: rate) })
         }
     }
 }

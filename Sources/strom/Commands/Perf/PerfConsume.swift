@@ -35,8 +35,9 @@ struct PerfConsume: ParsableCommand {
         let begin = Instant.now()
         for partition in partitions {
             var next = first[partition]?.offset ?? .zero
+            var wait = client.wait()
             while next < end[partition]?.offset ?? .zero, records < count ?? .max {
-                let asked = Instant.now()
+                let (asked, before) = (Instant.now(), next)
                 let fetched = try client.fetch(
                     topic: partition.topic, partition: partition.index, from: next, maxWaitMs: 500)
                 latencies.append(asked.microsecondsToNow)
@@ -45,6 +46,8 @@ struct PerfConsume: ParsableCommand {
                     byteCount += (record.key?.byteCount ?? 0) + (record.value?.byteCount ?? 0)
                     return records < count ?? .max
                 }
+                if next > before { wait = client.wait() }
+                try wait.check(forRecordAt: next.rawValue, of: partition)
             }
         }
         let report = PerfReport(

@@ -51,8 +51,7 @@ struct TopicDescribe: ParsableCommand {
             if !changed || !description.configs.isEmpty { descriptions.append(description) }
         } end: {
             guard !options.json else { return try Output.print(.array(descriptions.map(\.json))) }
-            let blocks = descriptions.map { $0.lines.joined(separator: "\n") }
-            if !blocks.isEmpty { try Output.print([blocks.joined(separator: "\n\n")]) }
+            try Output.print(blocks: descriptions.map(\.lines))
         }
     }
 

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 import Cluster
 import KafkaClient
-import KafkaMessages
 import KafkaProtocol
 import Telemetry
 
@@ -88,7 +87,7 @@ struct TopicReassign: ParsableCommand {
     func run() throws {
         let client = try options.client()
         guard !list, !partitions.isEmpty || fromFile != nil else {
-            return try show(client.reassignments())
+            return try show(client.moves())
         }
         let targets = try targets(by: client)
         guard !dryRun, !export else {
@@ -111,47 +110,30 @@ struct TopicReassign: ParsableCommand {
         }
         var replicas: [PartitionName: [Int32]?] = [:]
         for partition in named { replicas.updateValue(to?.ids, forKey: partition) }
-        if let fromFile {
-            for (partition, entry) in try PartitionsFile.entries(of: fromFile) {
-                let ids = entry["replicas"]?.items?.compactMap {
-                    $0.integer.map(Int32.init(clamping:))
-                }
-                guard cancel || ids != nil else { throw PartitionsFile.wrong(fromFile) }
-                replicas.updateValue(cancel ? nil : ids, forKey: partition)
-            }
+        for entry in try fromFile.map(PartitionsFile.entries) ?? [] {
+            replicas.updateValue(cancel ? nil : try entry.replicas(), forKey: entry.partition)
         }
         return replicas
     }
 
-    private func show(_ topics: [ListPartitionReassignmentsResponse.Topics]) throws {
-        let moving = topics.sorted { $0.name < $1.name }.flatMap { topic in
-            topic.partitions.map { (topic: topic.name, partition: $0) }
-        }
-        guard !options.json else {
-            return try Output.print(.array(moving.map { json($0.topic, $0.partition) }))
-        }
-        guard !moving.isEmpty else { return try Output.print(["no partition is moving"]) }
+    private func show(_ moves: [Move]) throws {
+        guard !options.json else { return try Output.print(.array(moves.map(json(of:)))) }
+        guard !moves.isEmpty else { return try Output.print(["no partition is moving"]) }
         var table = Table("TOPIC", "PARTITION", "REPLICAS", "ADDING", "REMOVING")
-        for (topic, partition) in moving {
+        for move in moves {
             table.add(
-                topic, "\(partition.partitionIndex)", list(partition.replicas),
-                list(partition.addingReplicas), list(partition.removingReplicas))
+                move.name.topic, "\(move.name.index)", move.replicas.commaSeparated.orDash,
+                move.adding.commaSeparated.orDash, move.removing.commaSeparated.orDash)
         }
         try Output.print(table.lines)
     }
 
-    private func list(_ brokers: [Int32]) -> String {
-        brokers.isEmpty ? "-" : brokers.map(String.init).joined(separator: ",")
-    }
-
-    private func json(
-        _ topic: String, _ partition: ListPartitionReassignmentsResponse.Topics.Partitions
-    ) -> JSON {
+    private func json(of move: Move) -> JSON {
         .object([
-            ("topic", .string(topic)), ("partition", JSON(partition.partitionIndex)),
-            ("replicas", .array(partition.replicas.map { JSON($0) })),
-            ("adding", .array(partition.addingReplicas.map { JSON($0) })),
-            ("removing", .array(partition.removingReplicas.map { JSON($0) })),
+            ("topic", .string(move.name.topic)), ("partition", JSON(move.name.index)),
+            ("replicas", .array(move.replicas.map { JSON($0) })),
+            ("adding", .array(move.adding.map { JSON($0) })),
+            ("removing", .array(move.removing.map { JSON($0) })),
         ])
     }
 }

@@ -28,8 +28,7 @@ struct TxnDescribe: ParsableCommand {
         } end: {
             guard !options.json else { return try Output.print(.array(found.map(\.json))) }
             let now = Timestamp.now()
-            let blocks = found.map { $0.lines(at: now).joined(separator: "\n") }
-            if !blocks.isEmpty { try Output.print([blocks.joined(separator: "\n\n")]) }
+            try Output.print(blocks: found.map { $0.lines(at: now) })
         }
     }
 }

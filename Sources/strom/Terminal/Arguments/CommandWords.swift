@@ -63,6 +63,12 @@ enum CommandWords {
                 arguments.insert(contentsOf: ["--from", "end", "--follow"], at: 1)
             }
         }
+        let isReassignTool = arguments[0] == "reassign-partitions"
+        if isReassignTool || arguments.starts(with: ["topic", "reassign"]),
+            ReassignPartitions.isMeant(by: arguments, isNamed: isReassignTool)
+        {
+            return ["topic", "reassign-partitions"] + arguments.dropFirst(isReassignTool ? 1 : 2)
+        }
         if arguments.count > 1 {
             let isAlone = arguments.dropFirst(2).allSatisfy { $0.hasPrefix("-") }
             let swapped = swapped(arguments[0], arguments[1], isAlone: isAlone)

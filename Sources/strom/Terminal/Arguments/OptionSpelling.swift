@@ -127,6 +127,8 @@ extension OptionSpelling {
         "topic delete": topicName, "topic elect": topicPartitions,
         "topic reassign": topicPartitions, "topic offsets": topicPartitions,
         "topic delete-records": topicPartitions,
+        // Here it has the IDs of brokers, not their addresses.
+        "topic reassign-partitions": ["--broker-list": .option("--broker-list")],
         "produce": topicName.merging(kcat) { $1 }.merging([
             "-Z": .flag(["--empty-is-null"]),
             "--line-reader": .choice([

@@ -17,7 +17,7 @@ struct PasswordInput: ParsableArguments {
         let password = isAsked ? try Self.ask(for: user) : try Self.firstLine(of: passwordFile)
         guard !password.isEmpty else {
             throw Failure(
-                "the password is empty",
+                (passwordFile.map { "\($0.text): line 1: " } ?? "") + "the password is empty",
                 advice: "It is the first line of --password-file, or of standard input.")
         }
         return password
@@ -27,7 +27,8 @@ struct PasswordInput: ParsableArguments {
         var reader = try LineReader(file)
         guard try reader.advance() else { return "" }
         guard let line = String(validating: reader.line.array, as: UTF8.self) else {
-            throw Failure("the password is not valid UTF-8")
+            throw Failure(
+                (file.map { "\($0.text): line 1: " } ?? "") + "the password is not valid UTF-8")
         }
         return line
     }

@@ -1,15 +1,22 @@
+import Telemetry
+
 extension String {
     /// The text with control characters written out, such as `\x1b`, so that a name or a value cannot change
     /// the terminal; line feeds and tabs stay.
-    var printable: String {
-        guard unicodeScalars.contains(where: \.changesTerminal) else { return self }
+    var printable: String { escaping(\.changesTerminal) }
+
+    /// The same with line feeds and tabs written out too, so that a name cannot look like another line or column.
+    var printableLine: String { escaping(\.isControl) }
+
+    private func escaping(_ isEscaped: (Unicode.Scalar) -> Bool) -> String {
+        guard unicodeScalars.contains(where: isEscaped) else { return self }
         var text = ""
-        for scalar in unicodeScalars { text.append(printable: scalar) }
+        for scalar in unicodeScalars { text.append(scalar, isEscaped: isEscaped(scalar)) }
         return text
     }
 
-    fileprivate mutating func append(printable scalar: Unicode.Scalar) {
-        guard scalar.changesTerminal else { return unicodeScalars.append(scalar) }
+    fileprivate mutating func append(_ scalar: Unicode.Scalar, isEscaped: Bool) {
+        guard isEscaped else { return unicodeScalars.append(scalar) }
         if scalar.value < 0x100 {
             append(escaped: UInt8(scalar.value))
         } else {
@@ -23,15 +30,7 @@ extension String {
 }
 
 extension Unicode.Scalar {
-    /// Whether a terminal obeys the character instead of showing it: controls, and those that turn the
-    /// direction of writing.
-    fileprivate var changesTerminal: Bool {
-        switch value {
-        case 0x09, 0x0a: false
-        case 0x00..<0x20, 0x7f..<0xa0, 0x202a...0x202e, 0x2066...0x2069: true
-        default: false
-        }
-    }
+    fileprivate var changesTerminal: Bool { isControl && self != "\n" && self != "\t" }
 }
 
 extension [UInt8] {
@@ -44,7 +43,8 @@ extension [UInt8] {
         while true {
             switch parser.parseScalar(from: &iterator) {
             case .valid(let encoded):
-                text.append(printable: Unicode.UTF8.decode(encoded))
+                let scalar = Unicode.UTF8.decode(encoded)
+                text.append(scalar, isEscaped: scalar.changesTerminal)
                 position += encoded.count
             case .error(let length):
                 for byte in self[position..<position + length] { text.append(escaped: byte) }

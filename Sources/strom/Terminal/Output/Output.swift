@@ -40,12 +40,22 @@ enum Output {
     static let isOpen =
         FileSystem.exists("/proc/self/fd/1") || !FileSystem.exists("/proc/self/fd")
 
-    /// Whether a person reads it: then tables take the place of bare names, and control characters are
-    /// written out.
+    /// Whether a person reads it: then tables take the place of bare names, and control characters in
+    /// records are written out.
     static let isTerminal = StandardStream.output.isTerminal
 
-    /// Prints lines at once.
+    /// Prints lines for people; each stays one line, whatever names it holds.
     static func print(_ lines: [String]) throws {
+        try print(verbatim: lines.map(\.printableLine))
+    }
+
+    /// Prints groups of lines, with an empty line between them.
+    static func print(blocks: [[String]]) throws {
+        try print(Array(blocks.joined(separator: [""])))
+    }
+
+    /// Prints lines that a program will read again; only a terminal is spared control characters.
+    static func print(verbatim lines: [String]) throws {
         var output = ByteOutput()
         for line in lines {
             try output.add(Array(((isTerminal ? line.printable : line) + "\n").utf8))
@@ -55,7 +65,7 @@ enum Output {
 
     /// Prints one value as JSON.
     static func print(_ value: JSON) throws {
-        try print([value.text])
+        try print(verbatim: [value.text])
     }
 }
 
@@ -63,7 +73,7 @@ enum Output {
 enum Notice {
     /// Prints one line.
     static func print(_ sentence: String) {
-        try? StandardStream.error.write("strom: \(sentence.printable)\n")
+        try? StandardStream.error.write("strom: \(sentence.printableLine)\n")
     }
 
     /// Tells how a point in time was understood.

@@ -12,7 +12,7 @@ struct Table {
 
     mutating func add(_ cells: [String]) {
         precondition(cells.count == rows[0].count, "a cell for every heading")
-        rows.append(cells)
+        rows.append(cells.map(\.printableLine))
     }
 
     /// The lines, without blanks at their ends.

@@ -32,6 +32,17 @@ struct CommandWordsTests {
             "consume --from end --follow --topic t --from-beginning"
         ),
         ("get-offsets --topic t", "topic offsets --topic t"), ("topic consume t", "consume t"),
+        ("kafka-reassign-partitions.sh --list", "topic reassign-partitions --list"),
+        (
+            "reassign-partitions --execute --reassignment-json-file f",
+            "topic reassign-partitions --execute --reassignment-json-file f"
+        ),
+        (
+            "topic reassign --verify --from-file f",
+            "topic reassign-partitions --verify --from-file f"
+        ),
+        ("reassign-partitions --list --json", "topic reassign --list --json"),
+        ("reassign-partitions orders --cancel", "topic reassign orders --cancel"),
         ("kafka-server-start.sh s.properties", "serve --config s.properties"),
     ])
     func `other names lead to the same command`(typed: String, meant: String) {

@@ -9,4 +9,10 @@ struct TableTests {
         table.add("1234", "2", "3")
         #expect(table.lines == ["A     LONG  C", "1     2", "1234  2     3"])
     }
+
+    @Test func `a name stays in its cell`() {
+        var table = Table("GROUP", "STATE")
+        table.add("a\nb\t\u{1b}", "Empty")
+        #expect(table.lines == ["GROUP           STATE", "a\\x0ab\\x09\\x1b  Empty"])
+    }
 }

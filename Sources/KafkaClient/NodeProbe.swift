@@ -1,0 +1,18 @@
+package import KafkaMessages
+
+/// Questions to one node, each asked once: a node that does not answer is a finding, and no error.
+package struct NodeProbe {
+    let connection: BrokerConnection
+
+    /// What the node says of its cluster; nil if it does not tell.
+    package func cluster() -> DescribeClusterResponse? {
+        let response = try? connection.cluster()
+        return response?.errorCode == 0 ? response : nil
+    }
+
+    /// What the node says of itself; nil if it does not tell, or is not Strom.
+    package func alerts() -> DescribeNodeResponse? {
+        let response = try? connection.ask(DescribeNodeRequest())
+        return response?.errorCode == 0 ? response : nil
+    }
+}

@@ -1,0 +1,38 @@
+import Syscalls
+
+/// The time that is spent waiting for one thing: it has a limit, and the user is told what it is for.
+package final class Wait {
+    private let begin = Instant.now()
+    private var limitMs: Int64
+    private var nextNoticeMs = Wait.patienceMs
+    private let tell: (String) -> Void
+
+    /// After how many milliseconds the user is told why.
+    static let patienceMs: Int64 = 2000
+    private static let reminderMs: Int64 = 10_000
+
+    /// Begins now; nil waits without a limit.
+    package init(limitMs: Int64?, tell: @escaping (String) -> Void) {
+        self.limitMs = limitMs ?? .max / 2
+        self.tell = tell
+    }
+
+    private var elapsedMs: Int64 { Instant.now().milliseconds(since: begin) }
+
+    /// How many milliseconds are left.
+    package var restMs: Int64 { max(0, limitMs - elapsedMs) }
+
+    /// Tells the sentence after two seconds, and then every ten.
+    package func note(_ sentence: @autoclosure () -> String) {
+        let elapsedMs = elapsedMs
+        guard elapsedMs >= nextNoticeMs else { return }
+        nextNoticeMs = elapsedMs + Self.reminderMs
+        tell(sentence())
+    }
+
+    /// Leaves a time out of account.
+    func extend(byMilliseconds milliseconds: Int64) {
+        limitMs += milliseconds
+        nextNoticeMs += milliseconds
+    }
+}

@@ -1,0 +1,130 @@
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import Security
+
+/// What protects the old cluster: ACLs and quotas are copied, and whatever the new cluster lacks is named.
+struct MirroredProtections {
+    let source: KafkaClient
+    let target: KafkaClient
+
+    private static let allowsEveryone = "allow.everyone.if.no.acl.found"
+
+    /// Copies ACLs and quotas, and returns a sentence for each kind that could not be copied.
+    func copy() -> [String] {
+        attempt("ACLs", copyAcls) + attempt("quotas", copyQuotas)
+    }
+
+    /// A sentence for each way in which the new cluster is more open; this changes nothing.
+    func gaps() -> [String] {
+        attempt("ACLs") { () throws(ClientError) in missing(try missingAcls().count, "ACL") }
+            + attempt("quotas") { () throws(ClientError) in
+                missing(try missingQuotas().count, "quota")
+            } + otherGaps()
+    }
+
+    /// What only the settings of the new cluster can close.
+    func otherGaps() -> [String] {
+        var gaps: [String] = []
+        if source.logsIn, !target.logsIn {
+            gaps.append("the old cluster is reached with a login, and the new one without")
+        }
+        if source.usesTLS, !target.usesTLS {
+            gaps.append("the old cluster is reached with TLS, and the new one without")
+        }
+        if allowsEveryone(target) == true, allowsEveryone(source) != true,
+            (try? source.acls(matching: .init())) != nil
+        {
+            gaps.append(
+                "the new cluster has \(Self.allowsEveryone)=true, so what has no ACL is open to everybody there"
+            )
+        }
+        return gaps
+    }
+
+    private func copyAcls() throws(ClientError) -> String? {
+        let missing = try missingAcls()
+        guard !missing.isEmpty else { return nil }
+        try MirrorSide.new.needing("ALTER on the cluster") { () throws(ClientError) in
+            try target.createAcls(missing)
+        }
+        return nil
+    }
+
+    private func copyQuotas() throws(ClientError) -> String? {
+        for quota in try missingQuotas() {
+            try MirrorSide.new.needing("ALTER_CONFIGS on the cluster") { () throws(ClientError) in
+                try target.changeQuotas(of: quota.entity, quota.values.map { ($0.key, $0.value) })
+            }
+        }
+        return nil
+    }
+
+    private func missingAcls() throws(ClientError) -> [Acl] {
+        guard let originals = try acls(of: source, .old) else { return [] }
+        guard let present = try acls(of: target, .new).map(Set.init) else {
+            throw .refused(
+                .securityDisabled, subject: "the new cluster",
+                message: "there is no authorizer, so everybody can read and change everything; "
+                    + "set authorizer.class.name on its nodes")
+        }
+        return originals.filter { !present.contains($0) }
+    }
+
+    /// Nil if the cluster has no authorizer.
+    private func acls(of client: KafkaClient, _ side: MirrorSide) throws(ClientError) -> [Acl]? {
+        // The right to change them includes the right to read them.
+        let right = side == .old ? "DESCRIBE" : "ALTER"
+        do {
+            return try side.needing("\(right) on the cluster") { () throws(ClientError) in
+                try client.acls(matching: .init())
+            }
+        } catch {
+            guard case .refused(.securityDisabled, _, _) = error else { throw error }
+            return nil
+        }
+    }
+
+    private func missingQuotas() throws(ClientError) -> [EntityQuotas] {
+        let originals = try quotas(of: source, .old)
+        guard !originals.isEmpty else { return [] }
+        let present = try quotas(of: target, .new)
+        return originals.filter { quota in
+            !present.contains { copy in
+                copy.entity.count == quota.entity.count
+                    && quota.entity.allSatisfy(copy.entity.contains)
+                    && quota.values.allSatisfy { copy.values[$0.key] == $0.value }
+            }
+        }
+    }
+
+    private func quotas(
+        of client: KafkaClient, _ side: MirrorSide
+    ) throws(ClientError) -> [EntityQuotas] {
+        let right = side == .old ? "DESCRIBE_CONFIGS" : "ALTER_CONFIGS"
+        return try side.needing("\(right) on the cluster") { () throws(ClientError) in
+            try client.quotas(of: [])
+        }
+    }
+
+    /// Nil if the broker does not tell, as Kafka for the settings of its authorizer.
+    private func allowsEveryone(_ client: KafkaClient) -> Bool? {
+        guard let broker = try? client.metadata(of: []).brokers.first?.nodeId else { return nil }
+        let configs = try? client.configs(of: .broker(broker), keys: [Self.allowsEveryone])
+        return configs?.first?.value.map { $0.lowercased() == "true" }
+    }
+
+    private func missing(_ count: Int, _ noun: String) -> String? {
+        count == 0
+            ? nil
+            : "\(Count.of(count, noun)) of the old cluster \(count == 1 ? "is" : "are") not copied"
+    }
+
+    private func attempt(_ subject: String, _ body: () throws(ClientError) -> String?) -> [String] {
+        do {
+            return try body().map { [$0] } ?? []
+        } catch {
+            return ["\(subject) are not copied: \(error.message)"]
+        }
+    }
+}

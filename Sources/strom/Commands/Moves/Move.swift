@@ -1,0 +1,42 @@
+import KafkaClient
+import KafkaMessages
+
+/// A partition that is moving to other brokers.
+struct Move {
+    let name: PartitionName
+    /// The old and the new ones.
+    let replicas: [Int32]
+    let adding: [Int32]
+    let removing: [Int32]
+
+    /// What the move waits for, such as `orders:0 to be copied to broker 2, which is down`.
+    func cause(by client: KafkaClient) -> String {
+        let down = ((try? client.cluster().brokers) ?? []).filter(\.isFenced).map(\.brokerId)
+        if let broker = replicas.first(where: { down.contains($0) && !removing.contains($0) }) {
+            return "\(name) to be copied to broker \(broker), which is down"
+        }
+        if Set(replicas).subtracting(adding).isSubset(of: down) {
+            return "\(name) to be copied, but the brokers that have it are down"
+        }
+        let targets = adding.isEmpty ? replicas.filter { !removing.contains($0) } : adding
+        return "\(name) to be copied to broker \(targets.commaSeparated)"
+    }
+}
+
+extension KafkaClient {
+    /// The moves in progress, by partition.
+    func moves() throws(ClientError) -> [Move] {
+        try reassignments().flatMap { topic in
+            topic.partitions.map { move in
+                Move(
+                    name: PartitionName(topic.name, move.partitionIndex), replicas: move.replicas,
+                    adding: move.addingReplicas, removing: move.removingReplicas)
+            }
+        }.sorted { $0.name < $1.name }
+    }
+}
+
+extension [Int32] {
+    /// The ids of brokers as `2,3,1`.
+    var commaSeparated: String { map(String.init).joined(separator: ",") }
+}
