@@ -44,6 +44,7 @@ static struct {
     void (*free_all)(struct curl_slist *list);
 } curl;
 static void *library;
+static int has_openssl;
 static const char *load_problem;
 
 static void load(void) {
@@ -64,6 +65,7 @@ static void load(void) {
         if (!(*(void **)functions[i].place = dlsym(library, functions[i].name)))
             load_problem = "libcurl.so.4 is too old";
     if (!load_problem && curl.global_init(INIT_ALL)) load_problem = "libcurl does not start";
+    if (!load_problem) has_openssl = strstr(curl.version(), " OpenSSL/") != NULL;
 }
 
 int web_load(const char **problem) {
@@ -73,7 +75,7 @@ int web_load(const char **problem) {
     return !load_problem;
 }
 
-void *web_library_with_openssl(void) { return strstr(curl.version(), " OpenSSL/") ? library : NULL; }
+void *web_library_with_openssl(void) { return has_openssl ? library : NULL; }
 
 enum { TEXT = 8192 };
 
