@@ -220,5 +220,6 @@ extension Startup {
             surprises.append("\(remote) has no effect, because strom.tier names no object store")
         }
         return surprises
+            + ReadablePasswords.warnings(settingsFile: sources.configFile, jaasFile: given.jaasFile)
     }
 }

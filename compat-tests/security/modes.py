@@ -1,10 +1,12 @@
 """Other users of the machine cannot read the files that hold secrets."""
 import shutil
+import tempfile
 from pathlib import Path
 
-from lib.cluster import until
+from lib.cluster import Node, until
 from lib.strom import Broker
 from logins import strom
+from nodes import MODULE
 
 SECRET = "a-password-in-the-metadata"
 
@@ -32,4 +34,18 @@ def the_metadata_is_private_also_where_it_was_not() -> None:
         assert (data / "meta.properties").stat().st_mode & 0o044, "other files keep their modes"
 
 
-CASES = [the_metadata_is_private_also_where_it_was_not]
+def settings_with_passwords_that_everybody_can_read_get_a_warning() -> None:
+    with tempfile.TemporaryDirectory() as home:
+        settings, jaas = Path(home, "server.properties"), Path(home, "jaas.conf")
+        jaas.write_text(f'KafkaServer {{ {MODULE} required username="node" password="{SECRET}"; }};', encoding="ascii")
+        password = f"delegation.token.secret.key={SECRET}"
+        for line, mode, expected in (password, 0o644, [settings, jaas]), (password, 0o640, []), ("num.partitions=2", 0o644, [jaas]):
+            settings.write_text(f"{line}\n", encoding="ascii")
+            for path in settings, jaas:
+                path.chmod(mode)
+            with Node(["listeners=SASL_PLAINTEXT://127.0.0.1:0", f"strom.sasl.jaas.file={jaas}"], ["--config", str(settings)]) as broker:
+                assert broker.says("serving", 60)
+                assert [path for path in (settings, jaas) if f"can read the passwords in {path}" in broker.last_words()] == expected
+
+
+CASES = [the_metadata_is_private_also_where_it_was_not, settings_with_passwords_that_everybody_can_read_get_a_warning]

@@ -1,0 +1,25 @@
+import Configuration
+import Syscalls
+
+/// Files of the operator that have passwords; the broker does not change their modes.
+enum ReadablePasswords {
+    /// A sentence for the settings file and the JAAS file, if every user of the machine can read a password in it.
+    static func warnings(settingsFile: String?, jaasFile: String?) -> [String] {
+        let files = [settingsFile.flatMap { hasPassword($0) ? $0 : nil }, jaasFile]
+        return files.compactMap(\.self).filter(isPublic).map {
+            "every user of this machine can read the passwords in \($0)"
+        }
+    }
+
+    private static func isPublic(_ path: String) -> Bool {
+        FileSystem.stamp(of: path)?.isPublic ?? false
+    }
+
+    private static func hasPassword(_ path: String) -> Bool {
+        // A pipe, which is private, must not be opened a second time.
+        guard isPublic(path), let bytes = try? FileSystem.contents(of: path) else { return false }
+        return PropertiesFile.parse(FileText.decode(bytes)).contains {
+            !$0.value.isEmpty && BrokerSettings.row($0.key)?.isSensitive == true
+        }
+    }
+}
