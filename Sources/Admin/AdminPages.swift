@@ -52,6 +52,7 @@ package struct AdminPages: Sendable {
 
     /// Names no topic, since probes need no login.
     private var whyNotInSync: String? {
+        guard !broker.hasLostVote else { return "the vote of this node belongs to an old disk" }
         let count = broker.replicasOutOfSync
         return count == 0 ? nil : "replicas that are not in sync: \(count)"
     }

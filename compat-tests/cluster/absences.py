@@ -1,6 +1,7 @@
 """A broker that is away for a while: what it has missed, and what the others and its probe say meanwhile."""
 
 import itertools
+import shutil
 import urllib.error
 import urllib.request
 from pathlib import Path
@@ -8,7 +9,7 @@ from pathlib import Path
 from conformance.lib import wire
 from conformance.lib.broker import Connection, connect
 from conformance.lib.cluster import configure
-from conformance.lib.logs import batches_of
+from conformance.lib.logs import batches_of, values
 from copies import SETTINGS, copied, state
 from lib.cluster import Cluster, Node, until
 from placement import strom
@@ -56,12 +57,73 @@ def missed_compaction(_: int) -> None:
         assert list(Path(third.data).glob(f"{name}-0.cut-*/*.log")), "the old log is not kept"
 
 
+def lead(node: Node, name: str, replicas: list[int]) -> None:
+    """Gives a partition these replicas, of which the first, `node`, leads."""
+    strom(node, "topic", "reassign", f"{name}:0", "--to", ",".join(map(str, replicas)))
+    until(lambda: strom(node, "topic", "elect", name) and state(node, name)[0] == node.node, f"node {node.node} leads")
+
+
+def compacted_epoch(_: int) -> None:
+    """A broker returns to a leader that has copied a log in which compaction has emptied the broker's last epoch."""
+    with Cluster.joined(3, [*SETTINGS, "log.cleaner.backoff.ms=50"]) as cluster:
+        await_voters(cluster)
+        name, (first, second, third) = next(NAMES), cluster.nodes
+        with connect(to=first.bootstrap) as connection:
+            copied(connection, [1, 3], name, COMPACTED)
+            put(connection, name, b"older", b"value")
+        lead(third, name, [3, 1])
+        with connect(to=third.bootstrap) as connection:
+            put(connection, name, b"key", b"old")
+        third.end()
+        until(lambda: state(first, name) == (1, [1]), "the first node leads")
+        with connect(to=first.bootstrap) as connection:
+
+            def is_compacted() -> bool:
+                put(connection, name, b"key", b"new")
+                return b"old" not in values(batches_of(connection, name))
+
+            until(is_compacted, "the old value is gone", 60)
+        lead(second, name, [2, 1, 3])
+        third.start()
+        until(lambda: state(second, name) == (2, [1, 2, 3]), "all in sync")
+
+
+def large_batch(_: int) -> None:
+    """A broker copies a batch that is larger than segment.bytes has become while it was away."""
+    with Cluster.joined(3, SETTINGS) as cluster:
+        await_voters(cluster)
+        name, (first, _second, third) = next(NAMES), cluster.nodes
+        with connect(to=first.bootstrap) as connection:
+            copied(connection, [1, 3], name, {"max.message.bytes": "2000000"})
+            third.end()
+            assert connection.produce(name, [b"x" * 1_500_000])["ErrorCode"] == 0
+        strom(first, "config", "set", "--topic", name, "segment.bytes=1048576")
+        third.start()
+        until(lambda: state(first, name) == (1, [1, 3]), "both in sync")
+
+
 def probe(node: Node, path: str) -> int:
     try:
         with urllib.request.urlopen(f"http://{node.admin}{path}", timeout=5) as page:
             return page.status
     except urllib.error.HTTPError as error:
         return error.code
+
+
+def lost_vote(_: int) -> None:
+    """The probe of a voter with a new disk fails until its vote is replaced."""
+    with Cluster.joined(3, SETTINGS) as cluster:
+        await_voters(cluster)
+        first, _second, third = cluster.nodes
+        third.end()
+        shutil.rmtree(third.data)
+        third.arguments += ["--override", "node.id=3"]
+        third.start()
+        until(lambda: probe(third, "/readyz") == 200, "it is ready")
+        assert probe(third, "/insyncz") == 503
+        strom(first, "cluster", "remove-voter", "3")
+        strom(first, "cluster", "add-voter", "3")
+        until(lambda: probe(third, "/insyncz") == 200, "its probe succeeds")
 
 
 def catching_up(_: int) -> None:
@@ -85,6 +147,7 @@ def catching_up(_: int) -> None:
             until(lambda: probe(third, "/readyz") == 200, "it is ready")
             assert probe(third, "/insyncz") == 503
             until(lambda: safe() == [False, False, True], "the two in sync are needed")
+            until(lambda: f"reassign {name} --cancel" in str(strom(first, "cluster", "status")), "the status names the throttle")
             configure(connection, "leader.replication.throttled.rate", None, resource=str(first.node))
         until(lambda: probe(third, "/insyncz") == 200, "it is in sync", 60)
         until(lambda: safe() == [True] * 3, "all can restart again")

@@ -1,5 +1,6 @@
 """What a cluster makes of drives that hang, are full or fail while their nodes run."""
 
+import shutil
 import subprocess
 import time
 from collections.abc import Iterator, Sequence
@@ -142,6 +143,29 @@ def full_leader(_: int) -> None:
         assert third.reports("full")
         third.overcome("full")
         await_state(first, followed, 1, ALL)
+
+
+def full_follower(_: int) -> None:
+    """A follower with a full drive does not fetch, and still deletes what its leader has deleted."""
+    with three_nodes(prefix="data/topic-") as (first, _second, third):
+        name = topic(first, ALL)
+        (segment,) = Path(third.data, f"{name}-0").glob("*.log")
+        third.begin("full")
+        assert write(first, name, acks=1) == 0
+        await_state(first, name, 1, [1, 2], seconds=10)
+        strom("topic", "delete-records", name, "--before", "end", "-b", first.bootstrap)
+        until(lambda: not segment.exists(), "the follower deletes its segment")
+        third.overcome("full")
+        await_state(first, name, 1, ALL)
+
+
+def removed(_: int) -> None:
+    """A node stops when its data directory is removed, although its open files take writes."""
+    with three_nodes() as (first, _second, third):
+        name = topic(first, ALL)
+        shutil.rmtree(third.data)
+        assert third.process.wait(30) == 1 and third.says("was removed")
+        await_state(first, name, 1, [1, 2])
 
 
 def failed_sync(_: int) -> None:

@@ -30,6 +30,7 @@ final class ClusterMember: Sendable {
         var offlineTold = 0
         /// The controller was asked to register this node as a controller.
         var isRegisteringController = false
+        var hasAbandonedHistory = false
     }
 
     let peers: any PeerNetwork
@@ -125,6 +126,9 @@ final class ClusterMember: Sendable {
         }
         if isNews { notices.cannotFollowMetadata() }
     }
+
+    /// Has the registration tell of an ``AbandonedHistory``.
+    func noteAbandonedHistory() { state.withLock { $0.hasAbandonedHistory = true } }
 
     /// Has heartbeats tell of these disks.
     func watch(_ disks: DiskWatch) { state.withLock { $0.disks = disks } }
@@ -231,7 +235,8 @@ final class ClusterMember: Sendable {
     }
 
     private func register(with quorum: RaftQuorum) {
-        let request = BrokerRegistrationRequest(registration, clusterID: identity.clusterID)
+        var request = BrokerRegistrationRequest(registration, clusterID: identity.clusterID)
+        request.hasAbandonedHistory = state.withLock { $0.hasAbandonedHistory }
         ask(request, of: quorum) { [weak self] result in
             guard let self else { return }
             guard let response = try? result.get(), response.errorCode == 0 else {

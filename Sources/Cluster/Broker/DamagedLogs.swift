@@ -1,12 +1,12 @@
 import Bytes
-import Configuration
-import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry
 
 /// Has followers whose logs are damaged, or have failed on a disk that works again, copy their partitions anew.
+///
+/// So do those of an ``AbandonedHistory``.
 ///
 /// 1. The leader shows with an answer that its own log works.
 /// 2. The broker tells the controller that the replica is lost, so it is neither in sync nor eligible.
@@ -33,9 +33,11 @@ final class DamagedLogs: Sendable {
         let image = broker.image
         guard image.brokers.count > 1 else { return }
         var mayProbe = true
-        var questions: [Int32: [(Replica, LeaderEpoch)]] = [:]
-        for replica in broker.replicas.all where replica.failure != nil {
-            broker.hosting.fetchers.leaveOut(replica)
+        var questions = LeaderStarts()
+        let hasAbandoned = broker.hosting.abandonedHistory.isPending
+        for replica in broker.replicas.all
+        where replica.failure != nil || hasAbandoned && replica.isOfAbandonedHistory {
+            if replica.failure != nil { broker.hosting.fetchers.leaveOut(replica) }
             let key = PartitionKey(replica)
             guard replica.needsNewCopy, broker.hosting.directory(of: replica)?.isOnline == true,
                 let partition = image.topics[key.topic]?.partition(key.partition),
@@ -53,38 +55,14 @@ final class DamagedLogs: Sendable {
                 stages.withLock { $0[key] = .givenUp(replica) }
                 broker.hosting.assignments.withLock { $0.note(.lostDirectory, of: key) }
             case nil, .confirmed?:
-                questions[partition.leader, default: []].append((replica, partition.leaderEpoch))
+                stages.withLock { $0[key] = .asking }
+                questions.add(replica, partition)
             case .asking?, .givenUp?, .replaced?: break
             }
         }
-        for (leader, asked) in questions.sorted(by: { $0.key < $1.key }) {
-            guard let endpoint = image.brokers[leader].flatMap(broker.nodeEndpoint) else {
-                continue
-            }
-            ask(leader, at: endpoint, about: asked, from: broker)
-        }
-    }
-
-    /// Asks a leader where its logs begin; one that is out of service answers with an error.
-    private func ask(
-        _ leader: Int32, at endpoint: Endpoint, about asked: [(Replica, LeaderEpoch)],
-        from broker: LocalBroker
-    ) {
-        stages.withLock { stages in
-            for (replica, _) in asked { stages[PartitionKey(replica)] = .asking }
-        }
-        broker.member.peers.send(
-            ListOffsetsRequest(startsOf: asked), over: PeerLine(to: .node(leader), for: .copies),
-            to: [PeerAddress(host: endpoint.host, port: endpoint.port)],
-            timeoutMs: broker.configuration.requests.timeoutMs, minimumVersion: 4
-        ) { [self] result in
-            let sound = (try? result.get())?.response.answeredPartitions ?? []
-            stages.withLock { stages in
-                for (replica, epoch) in asked {
-                    let isSound = sound.contains(replica.partition)
-                    stages[PartitionKey(replica)] = isSound ? .confirmed(epoch) : nil
-                }
-            }
+        questions.ask(from: broker) { [self] question, start in
+            let key = PartitionKey(question.replica)
+            stages.withLock { $0[key] = start == nil ? nil : .confirmed(question.epoch) }
         }
     }
 
@@ -114,21 +92,21 @@ final class DamagedLogs: Sendable {
         directory.known.withLock { $0.forget(replica.partition) }
         stages.withLock { $0[PartitionKey(replica)] = .replaced }
         log.warning(
-            "copying a damaged log anew from its leader; remove the old files when it is in sync",
+            "copying a log anew from its leader; remove the old files when it is in sync",
             ["partition": "\(replica.partition)", "old": name])
         return true
     }
 }
 
 extension Replica {
-    /// Whether its log is out of service in a way that no restart mends.
+    /// Whether its log is of no use in a way that no restart mends.
     ///
     /// After a failed sync Linux calls the lost pages clean, so a restart would read what is on no disk (ST3).
     var needsNewCopy: Bool {
         switch failure {
         case .damaged?: true
         case .disk?: !isInterrupted
-        default: false
+        default: isOfAbandonedHistory
         }
     }
 }
@@ -139,39 +117,5 @@ extension MetadataImage {
         partition.leader != follower && partition.isr.contains(partition.leader)
             && partition.leaderRecoveryState == 0 && brokers[partition.leader]?.isUsable == true
             && partition.directory(on: follower) != .lostDirectory
-    }
-}
-
-extension ListOffsetsRequest {
-    /// The replicas are in the order of their partitions.
-    fileprivate init(startsOf asked: [(Replica, LeaderEpoch)]) {
-        self.init()
-        replicaId = -1
-        for (replica, epoch) in asked {
-            if topics.last?.name != replica.partition.topic {
-                var topic = Topics()
-                topic.name = replica.partition.topic
-                topics.append(topic)
-            }
-            var partition = Topics.Partitions()
-            partition.partitionIndex = replica.partition.partition.rawValue
-            partition.currentLeaderEpoch = epoch.rawValue
-            partition.timestamp = Self.earliest
-            topics[topics.count - 1].partitions.append(partition)
-        }
-    }
-
-    private static let earliest: Int64 = -2
-}
-
-extension ListOffsetsResponse {
-    fileprivate var answeredPartitions: Set<TopicPartition> {
-        Set(
-            topics.flatMap { topic in
-                topic.partitions.filter { $0.errorCode == 0 }.map {
-                    TopicPartition(
-                        topic: topic.name, partition: PartitionIndex(rawValue: $0.partitionIndex))
-                }
-            })
     }
 }

@@ -26,6 +26,8 @@ final class HostedDirectory: Sendable {
         /// The ids that it had before.
         var formerIDs: [Uuid]
         var replicaCount = 0
+        /// Whether ``findRemoval()`` has seen `meta.properties`.
+        var wasSeen = false
         var failure: (error: Errno, since: Instant)?
     }
 
@@ -80,6 +82,17 @@ final class HostedDirectory: Sendable {
     var failure: (error: Errno, since: Instant)? { state.withLock { $0.failure } }
 
     var isOnline: Bool { failure == nil }
+
+    /// Asks the disk whether the file with its id has gone since an earlier call.
+    func findRemoval() -> Bool {
+        do throws(Errno) {
+            _ = try files.disk.open(MetaProperties.fileName, .read)
+            state.withLock { $0.wasSeen = true }
+            return false
+        } catch {
+            return error == .noSuchFile && state.withLock { $0.wasSeen }
+        }
+    }
 
     /// Notes that it cannot be used any more.
     ///

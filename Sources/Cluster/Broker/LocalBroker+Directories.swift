@@ -11,10 +11,13 @@ extension LocalBroker {
     /// Looks for directories that have failed, and for logs that can be opened again.
     static var directoryChores: [Chore] {
         [
+            Chore(everyMs: 2000, first: 0) { broker, round in
+                broker.findRemovedDirectories(now: round.now)
+            },
             Chore(everyMs: 1000) { broker, round in
                 broker.checkDirectories(now: round.now)
                 broker.hosting.reopenInterrupted(in: broker.image, now: round.wallTime)
-            }
+            },
         ]
     }
 
@@ -39,6 +42,18 @@ extension LocalBroker {
             takeOffline(directory, because: error)
         }
         reportFailures(now: now)
+    }
+
+    /// Open files take writes after their directory was removed, and no log would notice.
+    private func findRemovedDirectories(now: Instant) {
+        for directory in hosting.directories where directory.isOnline && directory.findRemoval() {
+            if directory === hosting.directories[0] {
+                let reason = "The data directory \(directory.path) was removed"
+                hosting.failure.withLock { $0 = $0 ?? .storage(reason) }
+            } else if directory.fail(.noSuchFile, at: now) {
+                takeOffline(directory, because: .noSuchFile)
+            }
+        }
     }
 
     private func takeOffline(_ directory: HostedDirectory, because error: Errno) {

@@ -87,6 +87,14 @@ extension LocalBroker {
         return Set(ids.map(\.rawValue))
     }
 
+    /// Whether the quorum counts on a vote of this node that belongs to an earlier data directory.
+    package var hasLostVote: Bool {
+        quorum.state.withLock { state in
+            let (voters, own) = (state.node.voters, state.node.local.key)
+            return voters[own.id] != nil && !voters.contains(own)
+        }
+    }
+
     /// Sets whether the quorum grows by itself; nil for the default.
     func setGrowth(_ isEnabled: Bool?) {
         let name = QuorumConfiguration.growth

@@ -8,6 +8,8 @@ extension LocalBroker {
     ///
     /// A stranger needs the cluster's object store: it could never catch up with a tiered partition otherwise.
     func takeUpLife(isStranger: Bool) throws(ClusterError) {
+        try hosting.abandonedHistory.judge(by: quorum.admission.history, notices.log)
+        if hosting.abandonedHistory.isPending { member.noteAbandonedHistory() }
         try publisher.begin(threads: configuration.logs.recoveryThreads)
         noteHistory()
         quorum.admission.history.storeBirth()

@@ -42,14 +42,15 @@ extension LocalBroker {
             + retentionChores(configuration) + probeChores + removalChores
             + snapshotChores(configuration)
             + clusterNodesChores + directoryChores + tierChores(configuration)
-            + directoryEpochChores
+            + directoryEpochChores + FullFollowers.chores + AbandonedHistory.chores
     }
 
     fileprivate static func coordinationChores(_ configuration: BrokerConfiguration) -> [Chore] {
         diskChores + groupChores(configuration) + transactionChores(configuration)
             + sessionChores(configuration) + tokenChores(configuration) + growthChores
             + inSyncChores(configuration) + leaderChores(configuration) + assignmentChores
-            + electionChores + OverruledSettings.chores + MissingLogin.chores
+            + electionChores + OverruledSettings.chores + ForgottenThrottles.chores
+            + MissingLogin.chores
     }
 
     /// Waits until there is something to do for a half of upkeep, or it is time to look.

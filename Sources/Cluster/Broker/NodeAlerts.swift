@@ -14,6 +14,8 @@ package struct NodeAlert: Sendable, Equatable {
         case awaitedElection
         /// The cluster uses another value than this node's settings have.
         case overruledSetting
+        /// A follower catches up under the throttle of a move that has ended.
+        case forgottenThrottle
         /// The object store lacks objects of a partition, or has damaged them.
         case lostObjects
         /// The settings of a node in a cluster have no login for the other nodes.

@@ -15,6 +15,18 @@ struct Notices: Sendable {
         self.log = log
     }
 
+    /// Makes these the only alerts of their kind, and logs the new ones.
+    func keepAlerts(_ found: [NodeAlert], of kind: NodeAlert.Kind) {
+        let known = alerts.all(of: kind)
+        for alert in known where !found.contains(where: { $0.subject == alert.subject }) {
+            alerts.clear(kind, subject: alert.subject)
+        }
+        for alert in found where !known.contains(alert) {
+            alerts.raise(alert)
+            log.warning("\(alert.problem). \(alert.advice)")
+        }
+    }
+
     /// Reports once that a log failed or cannot grow, and that it can be used again.
     func tellTrouble(of replica: Replica) {
         guard let trouble = replica.takeTrouble(),

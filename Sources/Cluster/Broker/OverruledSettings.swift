@@ -1,7 +1,6 @@
 import Configuration
 import KafkaProtocol
 import Syscalls
-import Telemetry
 
 /// Warns of settings that have no effect, because the metadata keeps the value of an earlier start.
 enum OverruledSettings {
@@ -9,20 +8,10 @@ enum OverruledSettings {
         [
             Chore(everyMs: 1000, first: 0) { broker, _ in
                 guard broker.isServing || !broker.configuration.roles.isBroker else { return }
-                report(find(in: broker.image, broker.configuration), to: broker.notices)
+                broker.notices.keepAlerts(
+                    find(in: broker.image, broker.configuration), of: .overruledSetting)
             }
         ]
-    }
-
-    private static func report(_ found: [NodeAlert], to notices: Notices) {
-        let known = notices.alerts.all(of: .overruledSetting)
-        for alert in known where !found.contains(where: { $0.subject == alert.subject }) {
-            notices.alerts.clear(.overruledSetting, subject: alert.subject)
-        }
-        for alert in found where !known.contains(alert) {
-            notices.alerts.raise(alert)
-            notices.log.warning("\(alert.problem). \(alert.advice)")
-        }
     }
 
     /// An alert for each setting of a node that an image overrules.

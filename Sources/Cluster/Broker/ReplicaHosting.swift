@@ -29,6 +29,8 @@ final class ReplicaHosting: Sendable {
     /// The replicas whose logs are to be opened again.
     let interrupted = Lock<[Replica]>([])
     let damagedLogs = DamagedLogs()
+    let fullFollowers = FullFollowers()
+    let abandonedHistory: AbandonedHistory
     let reusedNames = ReusedNames()
     /// Why the broker cannot go on with the directories that are left.
     let failure = Lock<ClusterError?>(nil)
@@ -54,6 +56,7 @@ final class ReplicaHosting: Sendable {
         self.unusable = unusable
         self.syncs = syncs
         disks = DiskWatch(directories, notices: notices)
+        abandonedHistory = AbandonedHistory(on: directories[0].files.disk)
         self.tier = tier
         self.given = given
         self.memory = memory
@@ -186,12 +189,25 @@ final class ReplicaHosting: Sendable {
         in image: MetadataImage
     ) {
         followTier(by: replica, configuration, in: image)
-        guard partition.leader != node || mayLead else { return }
+        guard partition.leader != node || mayLead && prepareToLead(replica, partition) else {
+            return
+        }
         if let first = replica.assume(partition, on: node, configuration) {
             fetchers.surroundings.truncate(first)
         }
         undecided.withLock { $0.note(partition, as: PartitionKey(replica), on: node) }
         fetchers.follow(replica, partition)
+    }
+
+    /// - Returns: false if the controller must first raise the epoch above that of the log's last batch.
+    private func prepareToLead(_ replica: Replica, _ partition: PartitionImage) -> Bool {
+        guard let report = replica.report(ifAheadOf: partition.leaderEpoch) else {
+            replica.isOfAbandonedHistory = false
+            return true
+        }
+        fetchers.forget(report.partition)
+        undecided.withLock { $0.note(ahead: report) }
+        return false
     }
 
     /// Tells a replica what the object store has, before it takes the start of its log for that of the partition.
@@ -319,6 +335,7 @@ final class ReplicaHosting: Sendable {
             files: directory.files, syncs: syncs, history: history,
             tierEnd: tierEnd(of: work.topic, work.partition.partition.rawValue),
             now: time.withLock { $0 })
+        if abandonedHistory.isPending { replica.isOfAbandonedHistory = replica.isInUse }
         followTier(by: replica, work.configuration, in: image)
         add(replica)
     }

@@ -65,7 +65,9 @@ private struct Facts {
             parts.append("\(server) \(Self.predicate(of: contact))")
         }
         if !node.isVoter, node.voters[node.local.key.id] != nil {
-            parts.append("this node has a new or incomplete data directory, and does not vote")
+            parts.append(
+                "this node has a new or incomplete data directory, and does not vote; if most voters "
+                    + "say so, see strom cluster recover")
         }
         return parts.isEmpty
             ? "this node knows no address of another" : parts.joined(separator: "; ")

@@ -11,9 +11,17 @@ extension Replica {
         return state.withLock { state in
             guard !state.isLeading, !state.isFollowing else { return nil }
             guard state.isOnline else { return state.report(of: key, .outOfService) }
+            guard !state.isOfAbandonedHistory else { return state.report(of: key, .abandoned) }
             let isSynced = state.configuration.durability == .sync
             return state.report(of: key, isSynced ? .synced : .unsynced)
         }
+    }
+
+    /// What the controller must know if the log has a newer epoch than the one in which it is to lead.
+    func report(ifAheadOf epoch: LeaderEpoch) -> LogReport? {
+        let key = PartitionKey(self)
+        let report = state.withLock { $0.report(of: key, .ahead) }
+        return report.lastEpoch > epoch ? report : nil
     }
 
     /// Whether this leader must propose its in-sync set, so that it may commit without the former members.

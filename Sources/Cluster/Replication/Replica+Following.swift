@@ -86,7 +86,7 @@ extension Replica.State {
     }
 
     func fetchPosition(in epoch: LeaderEpoch) -> Replica.FetchPosition? {
-        guard follows(in: epoch), let log else { return nil }
+        guard follows(in: epoch), !isOfAbandonedHistory, let log else { return nil }
         // What a leader held back until the end of a turn may still be there.
         try? log.writeHeld()
         let end = log.endOffset

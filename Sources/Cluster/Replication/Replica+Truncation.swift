@@ -42,7 +42,9 @@ extension Replica {
                 case .following(let leader, _) = state.role
             else { return nil }
             let start = max(state.end(after: divergence), log.startOffset)
-            guard start < state.highWatermark else { return nil }
+            guard start < state.highWatermark, !state.mayHaveCompacted(divergence) else {
+                return nil
+            }
             let epoch = log.epochs.epoch(at: state.highWatermark.advanced(by: -1)) ?? .none
             guard epoch >= state.uncleanEpoch else { return nil }
             return Refusal(
@@ -135,6 +137,14 @@ extension Replica.State {
     fileprivate func isStill(at position: Replica.FetchPosition) -> Bool {
         guard let now = fetchPosition(in: position.leaderEpoch) else { return false }
         return now.offset == position.offset && now.lastEpoch <= position.lastEpoch
+    }
+
+    /// Whether the leader may lack an epoch only because its log is a copy of a compacted one.
+    ///
+    /// Apache Kafka and older builds remove whole epochs. The leader then ends the one before too late.
+    fileprivate func mayHaveCompacted(_ divergence: Replica.Divergence) -> Bool {
+        guard case .epoch(let leader) = divergence else { return false }
+        return configuration.cleanupPolicy.contains(.compact) && leader.endOffset >= highWatermark
     }
 
     /// Where the log ends after a truncation.

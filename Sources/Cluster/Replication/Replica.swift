@@ -83,6 +83,8 @@ package final class Replica: Sendable {
         var durableStart: Offset
         /// The log as it was opened; one that is still so has nothing to write when it is closed.
         var opened = Extent()
+        /// See ``AbandonedHistory``.
+        var isOfAbandonedHistory = false
         /// Whether the last append found no room on the disk.
         var isFull = false
         /// Whether one has found none since ``DiskWatch`` has looked.

@@ -22,6 +22,7 @@ package struct BrokerRegistrationRequest: RequestMessage {
     /// In versions 3+.
     package var previousBrokerEpoch: Int64 = -1
     package var storedEpochs: [StoredEpochs] = []
+    package var hasAbandonedHistory: Bool = false
 
     package init() {}
 
@@ -45,6 +46,7 @@ package struct BrokerRegistrationRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 10020: storedEpochs = reader.structs(true, version)
+            case 10021: hasAbandonedHistory = reader.bool()
             default: break
             }
         }
@@ -70,6 +72,11 @@ package struct BrokerRegistrationRequest: RequestMessage {
         if !storedEpochs.isEmpty {
             writer.begin(10020, &tags)
             writer.structs(storedEpochs, true, version)
+            writer.end(&tags)
+        }
+        if hasAbandonedHistory {
+            writer.begin(10021, &tags)
+            writer.bool(hasAbandonedHistory)
             writer.end(&tags)
         }
     }

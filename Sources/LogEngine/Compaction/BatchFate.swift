@@ -14,6 +14,8 @@ struct BatchFate {
     private var writing: Set<ProducerID> = []
     /// The markers of whose transactions there were batches left.
     private var unspentMarkers: Set<Offset> = []
+    /// The leader epoch of the batch before; nothing can be before the first one.
+    private var epoch = LeaderEpoch(rawValue: 0)
 
     init(
         _ configuration: TopicConfiguration, now: Timestamp, mappedEnd: Offset,
@@ -61,6 +63,12 @@ struct BatchFate {
         return Records(
             allGo: isSpent && isOver, tombstonesGo: false,
             horizon: isSpent && mayGetHorizon ? horizon : nil)
+    }
+
+    /// Whether the next batch is the first of its leader epoch.
+    mutating func beginsEpoch(_ header: RecordBatchHeader) -> Bool {
+        defer { epoch = max(epoch, header.leaderEpoch) }
+        return header.leaderEpoch > epoch
     }
 
     /// What stays of an index of aborted transactions: a row goes no later than its marker, since

@@ -162,7 +162,8 @@ extension Compaction {
 
     /// Writes what is left of a batch.
     ///
-    /// The last batch of a segment always stays: it tells where the segment ends.
+    /// The last batch of a segment always stays: it tells where the segment ends. So does the first of a leader
+    /// epoch: a copy of the log learns from it where the epoch before ends, and truncates its followers by that.
     private func write(
         _ batch: borrowing RecordBatch, to writer: inout CompactedSegmentWriter,
         _ fate: inout BatchFate, _ purged: inout PurgeMark, isLast: Bool,
@@ -172,7 +173,8 @@ extension Compaction {
         let records = fate.judge(header, isAborted: survey.aborted.contains(header))
         let sifted = try sieve.sift(
             batch, records,
-            stays: isLast || survey.lastOfProducers.isHeld(by: header), into: &rewritten)
+            stays: fate.beginsEpoch(header) || isLast || survey.lastOfProducers.isHeld(by: header),
+            into: &rewritten)
         if sifted != .whole, records.mayPurge(from: header) { purged.add(header) }
         do throws(Errno) {
             switch sifted {

@@ -89,7 +89,7 @@ extension PartitionLog {
     private func place(
         _ header: RecordBatchHeader, in byteCount: Int, leaderEpoch: LeaderEpoch, now: Timestamp
     ) throws(LogError) -> RecordBatchHeader {
-        try checkSegmentHolds(byteCount)
+        try check(byteCount, fitsInto: segmentBytes)
         guard byteCount <= configuration.maxMessageBytes else {
             throw .batchTooLarge(byteCount: byteCount, limit: configuration.maxMessageBytes)
         }
@@ -100,7 +100,7 @@ extension PartitionLog {
         return placed
     }
 
-    func checkSegmentHolds(_ byteCount: Int) throws(LogError) {
+    func check(_ byteCount: Int, fitsInto segmentBytes: Int) throws(LogError) {
         guard byteCount <= segmentBytes else {
             throw .largerThanSegment(byteCount: byteCount, limit: segmentBytes)
         }

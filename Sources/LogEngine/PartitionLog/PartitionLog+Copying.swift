@@ -8,7 +8,8 @@ extension PartitionLog {
 
     /// Appends a batch that the caller has validated, with the offset and the epoch that the leader gave it.
     ///
-    /// It may begin behind the end of the log, since the leader's log may have been compacted.
+    /// It may begin behind the end of the log, since the leader's log may have been compacted. It may be
+    /// larger than `segment.bytes`, since that may have been lowered.
     ///
     /// - Throws: ``LogError``. But for an error that ``LogError/isFinal`` the log is as it was.
     package func append(
@@ -16,7 +17,7 @@ extension PartitionLog {
     ) throws(LogError) {
         try checkInService()
         if held.refusal != nil { try writeHeld() }
-        try checkSegmentHolds(batch.byteCount)
+        try check(batch.byteCount, fitsInto: files.largestFile)
         guard header.baseOffset >= endOffset else {
             throw .outOfOrder(header.baseOffset, expected: endOffset)
         }

@@ -322,4 +322,17 @@ struct CompactionTests {
         let dirty = try #require(work.segments.last).size
         #expect(bytes == work.segments.reduce(0) { $0 + $1.size } + dirty)
     }
+
+    @Test func `The first batch of each later epoch stays without records`() throws {
+        let world = try CompactionWorld()
+        for epoch in [0, 2, 5] as [Int32] {
+            world.test.epoch = LeaderEpoch(rawValue: epoch)
+            try world.put("a1")
+            try world.put("a2")
+        }
+        try world.roll()
+        try world.compact()
+        #expect(try world.spans() == [[2, 2, 0], [4, 4, 0], [5, 5, 1]])
+        #expect(try world.headers().map(\.leaderEpoch.rawValue) == [2, 5, 5])
+    }
 }

@@ -38,7 +38,7 @@ extension LocalBroker {
         }
         let reports =
             due.leaderless.compactMap { replica(of: $0.topic, $0.partition)?.leaderlessReport }
-            + due.refusals.values.map(\.report)
+            + due.refusals.values.map(\.report) + due.ahead.values
         var request = AssignReplicasToDirsRequest()
         request.brokerId = nodeID
         request.brokerEpoch = own.epoch

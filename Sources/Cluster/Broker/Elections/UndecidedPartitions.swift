@@ -10,6 +10,8 @@ struct UndecidedPartitions: Sendable {
     private(set) var unconfirmed: Set<PartitionKey> = []
     /// Those whose leader asks for the removal of committed records.
     private(set) var refusals: [PartitionKey: (leader: Int32, report: LogReport)] = [:]
+    /// Those that this broker can lead only in a newer epoch.
+    private(set) var ahead: [PartitionKey: LogReport] = [:]
     private var hasNewUnconfirmed = false
     /// When the reports are repeated, for a controller that has not got them; nil for at once.
     private var nextReport: Instant?
@@ -31,6 +33,7 @@ struct UndecidedPartitions: Sendable {
         } else if !unconfirmed.isEmpty {
             unconfirmed.remove(key)
         }
+        if !ahead.isEmpty { ahead[key] = nil }
         if !refusals.isEmpty, refusals[key]?.report.leaderEpoch != partition.leaderEpoch {
             refusals[key] = nil
         }
@@ -41,6 +44,7 @@ struct UndecidedPartitions: Sendable {
         leaderless.remove(key)
         unconfirmed.remove(key)
         refusals[key] = nil
+        ahead[key] = nil
     }
 
     /// The partitions whose sets are to be confirmed: all of them if one is new, or `again`.
@@ -61,8 +65,15 @@ struct UndecidedPartitions: Sendable {
         return true
     }
 
+    /// Notes that a log has a newer epoch than the one in which it is to lead.
+    mutating func note(ahead report: LogReport) {
+        forget(report.partition)
+        ahead[report.partition] = report
+        nextReport = nil
+    }
+
     /// Whether there is anything to report.
-    var hasReports: Bool { !leaderless.isEmpty || !refusals.isEmpty }
+    var hasReports: Bool { !leaderless.isEmpty || !refusals.isEmpty || !ahead.isEmpty }
 
     /// Begins a request if one is due; one is under way at a time.
     mutating func beginReport(at now: Instant) -> Bool {

@@ -58,7 +58,11 @@ extension Controller {
             if let error = refusal(draft) { return .failure(error) }
             // Who takes leave has all its records on the disk when it ends.
             let hasCrashed = draft.image.brokers[broker.id]?.isInControlledShutdown == false
-            return .success((draft.register(broker, after: formatted), hasCrashed))
+            let epoch = draft.register(broker, after: formatted)
+            if broker.hasAbandonedHistory {
+                draft.skipProducerIDs(for: broker.id, epoch: epoch, now: now)
+            }
+            return .success((epoch, hasCrashed))
         }
         let (epoch, hasCrashed) = try decision.value.get()
         let offset = try decideInPieces(now: now) { draft in

@@ -17,6 +17,11 @@ extension Controller {
                 guard draft.room > 0 else { return true }
                 draft.note(refusal: report, by: broker)
             }
+            for report in reports where report.condition == .ahead {
+                while draft.raiseEpoch(toward: report, of: broker) {
+                    guard draft.room > 0 else { return true }
+                }
+            }
             return false
         }
         let image = try decide(now: now) { $0.image }.value
@@ -24,6 +29,7 @@ extension Controller {
             guard let partition = image.partition(report.partition) else { return false }
             return !partition.hasLeader && partition.leaderEpoch == report.leaderEpoch
                 && partition.replicas.contains(broker) && report.condition != .refusing
+                && report.condition != .ahead
         }
         reportedLogs.withLock { logs in
             for report in current { logs.note(report, by: broker, brokerEpoch: brokerEpoch) }
@@ -82,6 +88,21 @@ extension Draft {
                 from: partition, to: election.result(of: winner, in: partition), of: key.partition,
                 topic: key.topic)
         }
+    }
+
+    /// Gives a leader the next epoch, if its log has this one already.
+    ///
+    /// - Returns: whether it has. A record can raise an epoch only by one.
+    fileprivate mutating func raiseEpoch(toward log: LogReport, of leader: Int32) -> Bool {
+        guard room > 0, let partition = image.partition(log.partition), partition.leader == leader,
+            partition.leaderEpoch <= log.lastEpoch
+        else { return false }
+        var record = PartitionChangeRecord()
+        record.topicId = log.partition.topic
+        record.partitionId = log.partition.partition
+        record.leader = leader
+        add(.partitionChange(record))
+        return true
     }
 
     /// Deposes the leader whose log a follower has refused; a follower that is a moment late is noted too.

@@ -25,6 +25,14 @@ extension Controller {
 }
 
 extension Draft {
+    /// Goes on above all ids that another history of the metadata may have given.
+    ///
+    /// The clock provides that number: no cluster gives a thousand ids in each millisecond.
+    mutating func skipProducerIDs(for broker: Int32, epoch: Int64, now: Timestamp) {
+        let first = max(image.nextProducerID, now.rawValue * 1000)
+        _ = takeProducerIDs(from: first, for: broker, epoch: epoch)
+    }
+
     fileprivate mutating func takeProducerIDs(
         from first: Int64, for broker: Int32, epoch: Int64
     ) -> Int64 {

@@ -15,6 +15,9 @@ extension Draft {
     /// Finalizes a feature at another level.
     mutating func setLevel(of feature: String, to level: Int16) {
         if feature == SupportedFeature.eligibleLeaders, level > 0 { unifyLeastInSync() }
+        if feature == SupportedFeature.eligibleLeaders, level == 0, keepsEligibleLeaders {
+            forgetEligibleLeaders(of: .allBrokers)
+        }
         let birth = feature == SupportedFeature.clusterVersion && level > 0 ? drawBirth() : nil
         add(.featureLevel(FeatureLevelRecord(name: feature, level: level, birth: birth)))
         if feature == SupportedFeature.clusterVersion, level > 0 { adoptLeastInSync() }
@@ -51,12 +54,17 @@ extension Draft {
     }
 
     /// Forgets the eligible leaders of the topics for which `min.insync.replicas` has changed.
-    ///
-    /// Where no replica is in sync they stay, since nothing was committed without them.
     mutating func noteChange(of name: String, for resource: ConfigResource) {
         guard keepsEligibleLeaders, name == Self.leastInSync,
             resource.kind == .topic || resource == .allBrokers
         else { return }
+        forgetEligibleLeaders(of: resource)
+    }
+
+    /// Forgets those of a topic, or of all.
+    ///
+    /// Where no replica is in sync they stay until the next election, since nothing is committed without them.
+    private mutating func forgetEligibleLeaders(of resource: ConfigResource) {
         let topics =
             resource == .allBrokers
             ? image.topics.all.sorted { $0.id < $1.id }
@@ -72,7 +80,7 @@ extension Draft {
                     from: partition, to: next, of: Int32(index), topic: topic.id)
             }
         }
-        guard changes.count <= room else {
+        guard changes.count < room else {
             var record = ClearElrRecord()
             record.topicName = resource.name
             return add(.clearEligibleLeaders(record))

@@ -44,6 +44,10 @@ struct LeaderElection {
         } else {
             next.leader = -1
         }
+        // A leader with enough members commits without the others.
+        if next.hasLeader, next.isr.count >= leastInSync?(next) ?? 0 {
+            next.eligibleLeaderReplicas = []
+        }
         next.lastKnownEligibleLeaders = lastLeader(of: next, from: before)
         // Without eligible leaders the last replica in sync stays so, since it alone has all records.
         if next.isr.isEmpty, leastInSync == nil { next.isr = before.isr }

@@ -14,6 +14,10 @@ struct LogReport: Sendable, Equatable {
         case outOfService = 2
         /// It has committed records that the leader lacks, and refuses to remove them.
         case refusing = 3
+        /// It is to lead in an older epoch than that of its last batch: the metadata has gone back.
+        case ahead = 4
+        /// It is of an ``AbandonedHistory``.
+        case abandoned = 5
     }
 
     let partition: PartitionKey
@@ -26,8 +30,11 @@ struct LogReport: Sendable, Equatable {
 
     /// Whether this log is the better one to lead: by the epoch of its last batch, then by its length.
     ///
-    /// A log that retention has emptied has only its length.
+    /// A log that retention has emptied has only its length. One of an abandoned history comes after all others.
     func isAhead(of other: LogReport) -> Bool {
+        guard (condition == .abandoned) == (other.condition == .abandoned) else {
+            return other.condition == .abandoned
+        }
         guard lastEpoch != other.lastEpoch, lastEpoch != .none, other.lastEpoch != .none else {
             return endOffset > other.endOffset
         }

@@ -15,6 +15,7 @@ extension Registration {
                 SupportedFeature(
                     name: feature.name, feature.minSupportedVersion, feature.maxSupportedVersion)
             })
+        hasAbandonedHistory = request.hasAbandonedHistory
         storedEpochs = request.storedEpochs.map {
             StoredEpoch(ids: $0.ids, brokerEpoch: $0.brokerEpoch)
         }

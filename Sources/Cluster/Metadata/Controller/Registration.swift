@@ -12,6 +12,8 @@ package struct Registration: Sendable {
     package let features: [SupportedFeature]
     /// Of the directories that have stored one.
     var storedEpochs: [StoredEpoch] = []
+    /// Whether its logs are of metadata that the cluster does not continue.
+    var hasAbandonedHistory = false
 
     package init(
         id: Int32, incarnation: Uuid, endpoints: [Endpoint], rack: String?, directories: [Uuid],

@@ -21,7 +21,6 @@ extension MetadataImage {
             noteService(of: record.brokerId)
         case .unfenceBroker(let record): noteService(of: record.id)
         case .brokerRegistrationChange(let record): noteService(of: record.brokerId)
-        case .unregisterBroker(let record): lastServices[record.brokerId] = nil
         default: break
         }
     }
@@ -42,5 +41,20 @@ extension MetadataImage {
         record.servedEpoch = service.epoch
         record.servedDirs = service.directories
         return record
+    }
+
+    /// The records by which a snapshot keeps the last services of brokers that were unregistered.
+    ///
+    /// Such a broker may still be the last member of an in-sync set, and return from a backup.
+    var formerServices: [MetadataRecord] {
+        guard clusterVersion >= 1 else { return [] }
+        return lastServices.keys.filter { brokers[$0] == nil }.sorted().flatMap { id in
+            var (registration, end) = (RegisterBrokerRecord(), UnregisterBrokerRecord())
+            (registration.brokerId, registration.fenced, end.brokerId) = (id, true, id)
+            return [
+                .registerBroker(withLastService(registration)),
+                MetadataRecord.unregisterBroker(end),
+            ]
+        }
     }
 }

@@ -16,6 +16,7 @@ extension MetadataImage {
         for broker in brokers.values.sorted(by: { $0.id < $1.id }) {
             try body(.registerBroker(withLastService(RegisterBrokerRecord(broker))))
         }
+        for record in formerServices { try body(record) }
         for controller in controllers.values.sorted(by: { $0.id < $1.id }) {
             try body(.registerController(RegisterControllerRecord(controller)))
         }

@@ -106,11 +106,15 @@ extension ClusterLayout {
         spreadLeaders(of: changing)
     }
 
-    /// Takes all replicas from a broker, which gets no others.
+    /// Takes all replicas from brokers, which get no others.
     ///
     /// - Returns: the partitions for which no other broker is left; they stay.
-    package mutating func vacate(_ leaving: Int32) -> [TopicPartition] {
-        brokers[leaving] = nil
+    package mutating func vacate(_ leaving: [Int32]) -> [TopicPartition] {
+        for broker in leaving { brokers[broker] = nil }
+        return Set(leaving.flatMap { move(from: $0) }).sorted()
+    }
+
+    private mutating func move(from leaving: Int32) -> [TopicPartition] {
         var stuck: [TopicPartition] = []
         let moving = partitions.indices.filter { partitions[$0].replicas.contains(leaving) }
         for index in moving.sorted(by: { partitions[$0].bytes > partitions[$1].bytes }) {
@@ -121,7 +125,7 @@ extension ClusterLayout {
             place(index, on: partitions[index].replicas.map { $0 == leaving ? broker : $0 })
         }
         spreadLeaders(of: moving)
-        return stuck.sorted()
+        return stuck
     }
 
     /// Evens out how many partitions each broker leads, by the order of their replicas: no record moves.

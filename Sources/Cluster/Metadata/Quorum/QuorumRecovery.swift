@@ -44,6 +44,11 @@ package final class QuorumRecovery {
     /// The number of topics that the node knows.
     package var topicCount: Int { image.topics.count }
 
+    /// Whether other nodes are controllers, and this one is none.
+    package var isOnlyBroker: Bool {
+        !image.controllers.isEmpty && image.controllers[local.id] == nil
+    }
+
     /// The time of the last record; nil if there is none.
     package var lastChange: Timestamp? {
         guard log.endOffset > .zero, let slice = try? log.all(from: log.endOffset.advanced(by: -1)),

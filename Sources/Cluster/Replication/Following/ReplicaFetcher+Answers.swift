@@ -3,6 +3,7 @@ import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import Syscalls
+import Telemetry
 
 /// What a leader answers.
 extension ReplicaFetcher {
@@ -112,9 +113,9 @@ extension ReplicaFetcher {
             }
             if let start { truncate(key, followed, from: position, at: start) }
             return nil
-        default:
-            // The leader has a newer image than this broker, or an older one.
-            rest(key, followed)
+        case let error:
+            // Mostly the leader has a newer image than this broker, or an older one.
+            fail(key, followed, because: "the leader answers \(error)")
             return nil
         }
         guard partition.divergingEpoch.epoch < 0 else {
@@ -149,13 +150,30 @@ extension ReplicaFetcher {
         } catch {
             surroundings.notices.tellTrouble(of: followed.replica)
             if case .log(.full) = error {
-                let end = surroundings.clock().advanced(byMilliseconds: Self.fullRestMs)
+                let end = surroundings.clock().advanced(byMilliseconds: Self.longRestMs)
                 pause(key, in: followed.epoch, until: end)
             } else {
-                rest(key, followed)
+                fail(key, followed, because: "\(error)")
             }
             return nil
         }
+    }
+
+    /// Rests a partition that was not copied; a failure that lasts is logged once, and tried more rarely.
+    private func fail(
+        _ key: PartitionKey, _ followed: Followed, because reason: @autoclosure () -> String
+    ) {
+        let now = surroundings.clock()
+        let verdict = state.withLock { $0.partitionFailures.note(key, at: now) }
+        guard verdict != .recent else { return rest(key, followed) }
+        pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: Self.longRestMs))
+        guard verdict == .beginsToLast else { return }
+        surroundings.notices.log.warning(
+            "cannot copy a partition from its leader; it is tried again every second",
+            [
+                "partition": "\(followed.replica.partition)", "leader": "\(leader)",
+                "reason": reason(),
+            ])
     }
 
     /// Fetches a throttled partition no more until the rate allows it.
@@ -200,7 +218,7 @@ extension ReplicaFetcher {
     private static let longestTruncationMs: Int64 = 60_000
     private static let longestRestMs: Int64 = 50
     /// The leader would send the same records again and again.
-    private static let fullRestMs: Int64 = 1000
+    private static let longRestMs: Int64 = 1000
 }
 
 /// Records that a follower has to remove, on a thread that may wait for the disk.

@@ -35,6 +35,7 @@ final class ReplicaFetcher: Sendable {
         /// A response is being read.
         var isReading = false
         var failures = 0
+        var partitionFailures = FetchFailures()
         /// After a failure nothing is fetched before.
         var pausedUntil: Instant?
         var isStopped = false
@@ -81,6 +82,7 @@ final class ReplicaFetcher: Sendable {
     func remove(_ key: PartitionKey) -> Bool {
         let hasOthers = state.withLock { state in
             state.partitions[key] = nil
+            state.partitionFailures.forget(key)
             state.unstored[key] = nil
             state.paused[key] = nil
             state.session.set(nil, for: key)

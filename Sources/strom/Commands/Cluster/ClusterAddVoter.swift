@@ -78,12 +78,23 @@ struct ClusterAddVoter: ParsableCommand {
                 "the address of node \(node) is not known",
                 advice: "Name it with --endpoint LISTENER://HOST:PORT.")
         }
+        var isNew = true
         try VoterFailure.explained(node) { () throws(ClientError) in
-            try client.addVoter(
-                MetadataReplica(node: node, directory: copy.replicaDirectoryId),
-                listener: place.listener, at: place.address, cluster: cluster.clusterId)
+            do throws(ClientError) {
+                try client.addVoter(
+                    MetadataReplica(node: node, directory: copy.replicaDirectoryId),
+                    listener: place.listener, at: place.address, cluster: cluster.clusterId)
+            } catch {
+                // The quorum may have grown by itself since it was described.
+                guard case .refused(.duplicateVoter, _, _) = error,
+                    try client.quorumWithNodes().0.currentVoters.contains(where: {
+                        $0.replicaId == node && $0.replicaDirectoryId == copy.replicaDirectoryId
+                    })
+                else { throw error }
+                isNew = false
+            }
         }
-        return true
+        return isNew
     }
 
     /// Where a node has the listener of the voters; that is another than this client's if controllers have their own.

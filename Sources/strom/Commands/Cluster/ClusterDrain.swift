@@ -9,18 +9,19 @@ import Server
 struct ClusterDrain: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drain",
-        abstract: "Move all partitions from a broker to the others.",
+        abstract: "Move all partitions from brokers to the others.",
         discussion: """
-            Without --execute it only shows the plan. The broker can be stopped and
-            unregistered when its partitions have moved. New topics can still use it.
+            Without --execute it only shows the plan. A broker can be stopped and
+            unregistered when its partitions have moved. New topics and later drains can
+            still use it, so name all brokers that are to leave.
 
             EXAMPLES
               strom cluster drain 3
-              strom cluster drain 3 --execute --wait
+              strom cluster drain 4 5 --execute --wait
             """)
 
-    @Argument(help: "The ID of the broker.")
-    var broker: Int32
+    @Argument(help: "The IDs of the brokers.")
+    var brokers: [Int32]
 
     @OptionGroup var plan: PlanOptions
 
@@ -30,17 +31,17 @@ struct ClusterDrain: ParsableCommand {
         let client = try options.client()
         var layout = try ClusterLayout.present(by: client)
         // A broker that was unregistered too early can still be named by partitions.
-        guard
-            try client.cluster().brokers.contains(where: { $0.brokerId == broker })
-                || layout.partitions.contains(where: { $0.replicas.contains(broker) })
-        else {
+        let known = Set(try client.cluster().brokers.map(\.brokerId))
+            .union(layout.partitions.flatMap(\.replicas))
+        if let broker = brokers.first(where: { !known.contains($0) }) {
             throw Failure(
                 "there is no broker \(broker)", advice: "`strom cluster status` shows the brokers.")
         }
-        let stuck = layout.vacate(broker)
+        let stuck = layout.vacate(brokers)
         if let first = stuck.first {
+            let names = brokers.map { "\($0)" }.joined(separator: " and ")
             throw Failure(
-                "\(Count.of(stuck.count, "partition")) cannot leave broker \(broker), because every other "
+                "\(Count.of(stuck.count, "partition")) cannot leave broker \(names), because every other "
                     + "broker has a replica already; the first is \(first.topic):\(first.partition)",
                 advice:
                     "Add a broker, or use `strom topic reassign TOPIC --replicas COUNT` to have fewer "

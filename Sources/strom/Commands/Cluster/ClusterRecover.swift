@@ -92,6 +92,12 @@ struct ClusterRecover: ParsableCommand {
         lines += Self.loss(recovery.partitionsElsewhere, "without a replica on this node")
         lines += Self.loss(recovery.partitionsBehind, "whose newest records only other nodes have")
         lines += ["", "Never start the lost voters with their old data again."]
+        if recovery.isOnlyBroker {
+            lines += [
+                "Node \(properties.nodeID) is only a broker, and would take the place of the controllers.",
+                "To keep them, copy its __cluster_metadata-0 over that of one controller, and recover that one.",
+            ]
+        }
         if voters.isEmpty {
             lines.append(
                 "If controller.quorum.voters is set, replace it by controller.quorum.bootstrap.servers on all nodes."

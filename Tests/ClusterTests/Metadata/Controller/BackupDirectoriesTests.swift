@@ -28,6 +28,20 @@ import Testing
         #expect(try world.wait() == .candidate(absent: [], broken: []))
     }
 
+    @Test func `a broker that was unregistered is still known to return from a backup`() throws {
+        let world = try world()
+        let served = try #require(world.epochs[2])
+        _ = try world.beat(2, wantsFence: true, wantsShutdown: true)
+        _ = try world.controller.unregister(2, now: world.now)
+        var snapshot = MetadataImage(clusterID: world.image.clusterID)
+        world.image.forEachRecord { _ = snapshot.apply($0) }
+        #expect(snapshot.brokers[2] == nil && snapshot.lastServices[2]?.epoch == served)
+        try world.restart(2, stored: served - 1)
+        try world.report(by: 2)
+        try world.awaitAnswers()
+        #expect(world.leaders("t") == [-1])
+    }
+
     @Test func `an incarnation that never served makes no directory a backup`() throws {
         let world = try world()
         let served = world.epochs[2]

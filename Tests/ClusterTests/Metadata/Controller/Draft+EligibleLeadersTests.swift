@@ -53,4 +53,31 @@ import Testing
         #expect(eligible("u") == [])
         #expect(eligible("offline") == [2])
     }
+
+    /// Broker 3 is away and eligible, and broker 2 leads alone.
+    private func worldWithEligibleLeader() throws -> MemberWorld {
+        let world = try MemberWorld(brokers: 1...3)
+        #expect(try change(world, .allBrokers, "2") == nil)
+        try world.create("t", on: [[2, 3]])
+        _ = try world.beat(3, wantsFence: true)
+        try #require(world.image.topics["t"]?.partitions[0].eligibleLeaderReplicas == [3])
+        return world
+    }
+
+    @Test func `nobody stays eligible when the feature ends`() throws {
+        let world = try worldWithEligibleLeader()
+        let end = FeatureUpdate(SupportedFeature.eligibleLeaders, to: 0, .safeDowngrade)
+        #expect(try world.controller.updateFeatures([end], now: world.now).value == [nil])
+        #expect(world.image.topics["t"]?.partitions[0].eligibleLeaderReplicas == [])
+    }
+
+    @Test func `nobody stays eligible beside a new leader that commits alone`() throws {
+        let world = try worldWithEligibleLeader()
+        _ = try world.beat(2, wantsFence: true)
+        #expect(try change(world, .allBrokers, "1") == nil)
+        #expect(world.image.topics["t"]?.partitions[0].eligibleLeaderReplicas == [2, 3])
+        _ = try world.beat(2)
+        let partition = try #require(world.image.topics["t"]?.partitions[0])
+        #expect(partition.leader == 2 && partition.eligibleLeaderReplicas == [])
+    }
 }

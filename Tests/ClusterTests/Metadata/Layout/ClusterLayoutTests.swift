@@ -35,7 +35,7 @@ import Testing
                 Self.partition(0, on: [1, 2], bytes: 10), Self.partition(1, on: [2, 3]),
                 Self.partition(2, on: [3, 2, 1]), Self.partition(3, on: [1, 3]),
             ])
-        #expect(layout.vacate(2).map(\.partition.rawValue) == [2])
+        #expect(layout.vacate([2]).map(\.partition.rawValue) == [2])
         #expect(Set(layout.partitions[0].replicas) == [1, 3])
         #expect(Set(layout.partitions[1].replicas) == [1, 3])
         #expect(layout.partitions[2].replicas == [3, 2, 1])
@@ -43,5 +43,16 @@ import Testing
             !layout.moves.contains {
                 $0.name == layout.partitions[3].name && $0.replicas.contains(2)
             })
+    }
+
+    @Test func `brokers that are emptied together take nothing from each other`() {
+        var layout = ClusterLayout(
+            brokers: (1...4).map { .init(id: $0, rack: nil) },
+            partitions: [
+                Self.partition(0, on: [1, 2], bytes: 100), Self.partition(1, on: [4]),
+                Self.partition(2, on: [3, 4]), Self.partition(3, on: [1, 3, 4]),
+            ])
+        #expect(layout.vacate([3, 4]).map(\.partition.rawValue) == [3])
+        #expect(layout.partitions.prefix(3).allSatisfy { Set($0.replicas).isSubset(of: [1, 2]) })
     }
 }

@@ -37,7 +37,7 @@ extension Operator {
         var layout = ClusterLayout(
             brokers: world.nodes.map { .init(id: $0.id, rack: nil) },
             partitions: world.partitions.map { .init($0.name, on: $0.state.replicas) })
-        _ = layout.vacate(node.id)
+        _ = layout.vacate([node.id])
         try reassign(layout.moves.map { ($0.name, $0.replicas) })
     }
 

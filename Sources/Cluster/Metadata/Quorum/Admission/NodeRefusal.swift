@@ -57,8 +57,9 @@ enum NodeRefusal: CaseIterable, Equatable, Sendable {
         case .diverged:
             "Voters were restored from backups, or the cluster was recovered from older metadata. To keep the "
                 + "newer metadata, stop all nodes, run `strom cluster recover` on the node that has it, and move "
-                + "\(MetadataLog.directory) out of the data directories of the others. To give it up, stop that "
-                + "node and move its \(MetadataLog.directory) away."
+                + "\(MetadataLog.directory) out of the data directories of the others. If that node is only a "
+                + "broker, first copy its \(MetadataLog.directory) over a controller's, and recover the controller. "
+                + "To give it up, stop that node and move its \(MetadataLog.directory) away."
         case .duplicate:
             "Stop the process that runs on a copy of the node's data directory, or with its node.id. "
                 + "A new node needs an empty data directory and an id of its own."

@@ -5,15 +5,19 @@ import Syscalls
 
 /// This node's ``MetadataHistory``, and the two files in which it outlasts the process.
 ///
-/// - `cluster-birth` has the cluster's mark. It is not in the directory of the metadata log: a node that has lost
-///   that still knows to which cluster its partitions belong.
-/// - `committed`, beside the log, has the end of the committed records and the checksum of their last batch. It is
+/// They are not in the directory of the metadata log: a node that has lost that still knows to which cluster and
+/// history its partitions belong.
+///
+/// - `cluster-birth` has the cluster's mark.
+/// - `metadata-committed` has the end of the committed records and the checksum of their last batch. It is
 ///   written with each commit and never synced, so it counts only if the log has that batch. The checkpoint of high
 ///   watermarks is durable, and seconds older.
 ///
 /// A broker that is alone has neither.
 final class StoredHistory: Sendable {
     private let log: MetadataLog
+    /// Whether the node has started without a metadata log.
+    private let wasEmpty: Bool
     private let state: Lock<State>
 
     private struct State {
@@ -23,11 +27,12 @@ final class StoredHistory: Sendable {
     }
 
     static let birthFile = "cluster-birth"
-    static let committedFile = "\(MetadataLog.directory)/committed"
+    static let committedFile = "metadata-committed"
 
     /// Reads the mark; a new data directory has none.
     init(of log: MetadataLog, isNew: Bool) throws(Errno) {
         self.log = log
+        wasEmpty = log.endOffset == .zero
         let birth = isNew ? nil : try Self.birth(on: log.disk)
         state = Lock(State(history: MetadataHistory(birth: birth), storedBirth: birth))
     }
@@ -62,12 +67,27 @@ final class StoredHistory: Sendable {
 
     /// Raises the high watermark of the log that was just opened to what the process before has seen.
     func restoreHighWatermark() {
+        guard let (end, checksum) = storedCommit else { return }
+        if batch(at: end.advanced(by: -1))?.checksum == checksum { log.commit(to: end) }
+    }
+
+    /// Whether the log, which has caught up, lacks what the process before has seen committed.
+    ///
+    /// A snapshot does not tell. It counts as a continuation only of a log that ``Admission`` has compared.
+    var hasLostCommitted: Bool {
+        guard let (end, checksum) = storedCommit else { return false }
+        guard let batch = batch(at: end.advanced(by: -1)) else {
+            return end > log.endOffset || wasEmpty
+        }
+        return batch.checksum != checksum
+    }
+
+    private var storedCommit: (end: Offset, checksum: UInt32)? {
         guard let bytes = try? CheckpointFile.read(Self.committedFile, on: log.disk),
             let (first, second) = Self.words(of: bytes),
             let number = Int64(first), number > 0, let checksum = UInt32(second)
-        else { return }
-        let end = Offset(rawValue: number)
-        if batch(at: end.advanced(by: -1))?.checksum == checksum { log.commit(to: end) }
+        else { return nil }
+        return (Offset(rawValue: number), checksum)
     }
 
     /// Makes the mark durable, if it is not; what the disk refuses is left to the next call.

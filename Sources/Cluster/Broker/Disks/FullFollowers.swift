@@ -1,0 +1,59 @@
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// Has followers in a full directory delete what their leaders have deleted.
+///
+/// They do not fetch, and would otherwise never get the room that DeleteRecords is meant to make.
+final class FullFollowers: Sendable {
+    /// How many answers are outstanding.
+    private let awaited = Lock(0)
+    private let starts = Lock<[(LeaderStarts.Question, Offset)]>([])
+
+    /// It runs on a thread that may wait for disks.
+    static var chores: [Chore] {
+        [
+            Chore(everyMs: 1000) { broker, round in
+                broker.hosting.fullFollowers.raiseStarts(in: round)
+                broker.hosting.fullFollowers.ask(from: broker)
+            }
+        ]
+    }
+
+    private func raiseStarts(in round: UpkeepRound) {
+        let known = starts.withLock { starts in
+            defer { starts = [] }
+            return starts
+        }
+        for ((replica, epoch), start) in known {
+            guard let position = replica.fetchPosition(in: epoch), position.startOffset < start
+            else { continue }
+            // What fails is tried again with the next answer.
+            _ = try? replica.append(
+                fetched: [], from: position.offset, in: epoch,
+                .init(highWatermark: start, startOffset: start), now: round.wallTime)
+            _ = replica.applyRetention(now: round.trustedTime)
+        }
+    }
+
+    private func ask(from broker: LocalBroker) {
+        let hosting = broker.hosting
+        let full = hosting.directories.filter { hosting.disks.health(of: $0).trouble == .full }
+        guard !full.isEmpty, awaited.withLock({ $0 == 0 }) else { return }
+        let topics = broker.image.topics
+        var questions = LeaderStarts()
+        for replica in full.flatMap({ hosting.share(of: $0, in: broker.replicas.inUse) }) {
+            guard
+                let partition = topics[replica.topicID]?
+                    .partition(replica.partition.partition.rawValue),
+                partition.hasLeader, !partition.isr.contains(broker.nodeID)
+            else { continue }
+            questions.add(replica, partition)
+            awaited.withLock { $0 += 1 }
+        }
+        questions.ask(from: broker) { [self] question, start in
+            if let start { starts.withLock { $0.append((question, start)) } }
+            awaited.withLock { $0 -= 1 }
+        }
+    }
+}

@@ -1,0 +1,32 @@
+import Syscalls
+
+/// Warns of a throttle that has outlived its move, and now keeps a replica of this broker from catching up.
+enum ForgottenThrottles {
+    private static let lists = ["leader", "follower"].map { "\($0).replication.throttled.replicas" }
+
+    static var chores: [Chore] {
+        [
+            Chore(everyMs: 5000) { broker, _ in
+                guard broker.isServing, broker.isClustered else { return }
+                broker.notices.keepAlerts(
+                    find(in: broker.image, on: broker.nodeID), of: .forgottenThrottle)
+            }
+        ]
+    }
+
+    private static func find(in image: MetadataImage, on node: Int32) -> [NodeAlert] {
+        image.configs.keys.filter { $0.kind == .topic }.sorted().compactMap { resource in
+            let overrides = image.overrides(of: resource)
+            guard lists.contains(where: { overrides[$0]?.isEmpty == false }),
+                let partitions = image.topics[resource.name]?.partitions,
+                partitions.allSatisfy({ $0.adding.isEmpty }),
+                partitions.contains(where: { $0.replicas.contains(node) && !$0.isr.contains(node) })
+            else { return nil }
+            return NodeAlert(
+                .forgottenThrottle, subject: resource.name,
+                problem: "node \(node) catches up with \(resource.name) under a throttle, "
+                    + "although the topic does not move",
+                advice: "`strom topic reassign \(resource.name) --cancel` removes the throttle.")
+        }
+    }
+}
