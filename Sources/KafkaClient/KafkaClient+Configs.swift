@@ -92,8 +92,14 @@ extension KafkaClient {
         var request = IncrementalAlterConfigsRequest()
         request.resources = [target]
         request.validateOnly = onlyValidating
+        var destination = resource.destination
+        // The active controller takes the settings of a node that is down.
+        if case .broker = resource, try isAtControllers(), (try? connection(to: destination)) == nil
+        {
+            destination = .controller
+        }
         try retrying { () throws(ClientError) in
-            for result in try ask(request, of: resource.destination).responses {
+            for result in try ask(request, of: destination).responses {
                 try checkResource(result.errorCode, resource, result.errorMessage)
             }
         }

@@ -110,6 +110,11 @@ def commands_work_at_every_controller(_):
                   "--add-config", f"log.retention.ms={port}")
             assert str(port) in strom("config", "describe", "--broker", "all", *at)
             assert "is a controller" in strom("topic", "list", *at, code=1)
+        nodes[2].end()
+        with tempfile.TemporaryDirectory() as folder:
+            moves = plan(folder, {"topic": "gone", "partition": 0, "replicas": [1]})
+            said = strom("kafka-reassign-partitions", "--bootstrap-controller", f"127.0.0.1:{ports[1]}", "--cancel", *moves)
+            assert "Clearing broker-level throttles" in said, said
 
 
 @case

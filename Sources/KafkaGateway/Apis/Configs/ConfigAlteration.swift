@@ -109,6 +109,11 @@ struct ConfigAlteration {
         else { return nil }
         let own = String(context.broker.nodeID)
         guard resource.name == own else {
+            // A controller takes those of every node (KIP-919), but cannot check its files and logins.
+            let needsNode = changes.compactMap(\.change).contains { change in
+                ["ssl.", "sasl.", "listener"].contains { change.name.contains($0) }
+            }
+            if context.connection.isForControllers, !needsNode, !Change.replacesAll { return nil }
             return .invalidRequest(
                 "Unexpected broker id, expected \(own) or empty string, but received \(resource.name)"
             )

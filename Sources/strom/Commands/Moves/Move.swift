@@ -11,11 +11,11 @@ struct Move {
 
     /// What the move waits for, such as `orders:0 to be copied to broker 2, which is down`.
     func cause(by client: KafkaClient) -> String {
-        let down = ((try? client.cluster().brokers) ?? []).filter(\.isFenced).map(\.brokerId)
-        if let broker = replicas.first(where: { down.contains($0) && !removing.contains($0) }) {
+        let running = (try? client.metadata(of: []).brokers.map(\.nodeId)) ?? replicas
+        if let broker = replicas.first(where: { !running.contains($0) && !removing.contains($0) }) {
             return "\(name) to be copied to broker \(broker), which is down"
         }
-        if Set(replicas).subtracting(adding).isSubset(of: down) {
+        if Set(replicas).subtracting(adding).isDisjoint(with: running) {
             return "\(name) to be copied, but the brokers that have it are down"
         }
         let targets = adding.isEmpty ? replicas.filter { !removing.contains($0) } : adding

@@ -1,5 +1,6 @@
 import KafkaClient
 import KafkaMessages
+import KafkaProtocol
 
 /// The settings that limit the rate of moves (KIP-73): topics list replicas, and brokers have rates.
 ///
@@ -70,12 +71,18 @@ struct MoveThrottle {
     /// - Returns: these brokers.
     func clearRates(including named: [Int32]) throws -> [Int32] {
         let listed = try client.cluster().brokers.filter { !$0.isFenced }.map(\.brokerId)
-        let brokers = Set(try client.isAtControllers() ? listed + named : listed).sorted()
-        for broker in brokers {
-            try client.change(
-                .broker(broker), (Self.rates + [Self.directoryRate]).map { (key: $0, value: nil) })
+        let changes = (Self.rates + [Self.directoryRate]).map { (key: $0, value: String?.none) }
+        var cleared: [Int32] = []
+        for node in Set(try client.isAtControllers() ? listed + named : listed).sorted() {
+            do throws(ClientError) {
+                try client.change(.broker(node), changes)
+                cleared.append(node)
+            } catch {
+                // A controller need not be a broker.
+                guard case .refused(.brokerIdNotRegistered, _, _) = error else { throw error }
+            }
         }
-        return brokers
+        return cleared
     }
 
     /// Removes the lists of topics.
