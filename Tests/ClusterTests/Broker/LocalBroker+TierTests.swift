@@ -29,6 +29,18 @@ import Testing
         #expect(world.store.misuse == nil)
     }
 
+    @Test func `nothing leaves the disk while the key for encryption is disabled`() throws {
+        let world = try TieredBroker()
+        world.store.faults.isKeyDisabled = true
+        try world.append(20)
+        world.tick(5)
+        #expect(try world.localStart == 0)
+        world.store.faults.isKeyDisabled = false
+        world.tick(5)
+        #expect(try world.localStart > 10)
+        #expect(try world.world.values(in: world.replica) == world.values)
+    }
+
     @Test func `nothing leaves the disk while the object store is away (TI3)`() throws {
         let world = try TieredBroker()
         world.store.faults.isGone = true
