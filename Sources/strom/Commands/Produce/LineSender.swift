@@ -15,6 +15,8 @@ struct LineSender {
     private let producer: RecordProducer
     /// The partitions of the topics that JSON lines come from.
     private var partitionCounts: [String: Int] = [:]
+    /// Whether the user was told of a line that is not stored as it may have been meant.
+    private var hasWarned = false
 
     init(
         _ command: Produce, _ syntax: LineSyntax, _ client: KafkaClient, _ producer: RecordProducer
@@ -29,8 +31,15 @@ struct LineSender {
 
     /// Sends the record that a line stands for.
     mutating func send(_ line: RawSpan, number: Int) throws {
-        if command.options.json, let record = ProducedRecord(line.array) {
-            return try send(record, number: number)
+        if command.records { return try send(edited: line.array, number: number) }
+        if command.options.json {
+            let bytes = line.array
+            if let record = ProducedRecord(bytes) { return try send(record, number: number) }
+            if !hasWarned, ProducedRecord.resembles(bytes) {
+                warn(
+                    "line \(number) looks like an edited record, but such lines are stored whole, "
+                        + "as values. --records reads their key, value and headers")
+            }
         }
         let parts: LineSyntax.Parts
         do {
@@ -49,6 +58,25 @@ struct LineSender {
             headers: headers, partition: command.partition, timestamp: .now(), number: number)
     }
 
+    private mutating func send(edited line: [UInt8], number: Int) throws {
+        guard !line.isEmpty else { return }
+        let record: ProducedRecord
+        do {
+            record = try ProducedRecord(edited: line)
+        } catch {
+            throw Failure("line \(number): \(error)")
+        }
+        if !hasWarned, let name = record.unknownField {
+            warn("line \(number): a record has no field \(name); such fields are not stored")
+        }
+        try send(record, number: number)
+    }
+
+    private mutating func warn(_ sentence: String) {
+        Notice.print(sentence)
+        hasWarned = true
+    }
+
     private mutating func send(_ record: ProducedRecord, number: Int) throws {
         let key = record.key ?? []
         let value = record.value ?? []
@@ -57,16 +85,19 @@ struct LineSender {
             value: record.value == nil ? nil : unsafe value.span.bytes,
             headers: record.headers + headers,
             partition: command.partition ?? partition(of: record),
-            timestamp: Timestamp(rawValue: record.timestamp), number: number)
+            timestamp: record.timestamp.map { Timestamp(rawValue: $0) } ?? .now(), number: number)
     }
 
     /// The partition that the record was in, if this topic has as many; otherwise its key decides.
     private mutating func partition(of record: ProducedRecord) -> Int32? {
-        if partitionCounts[record.topic] == nil {
-            let source = try? client.metadata(of: [record.topic]).topics.first
-            partitionCounts[record.topic] = source?.partitions.count ?? 0
+        guard let topic = record.topic, let partition = record.partition else {
+            return record.partition
         }
-        return partitionCounts[record.topic] == producer.partitionCount ? record.partition : nil
+        if partitionCounts[topic] == nil {
+            let source = try? client.metadata(of: [topic]).topics.first
+            partitionCounts[topic] = source?.partitions.count ?? 0
+        }
+        return partitionCounts[topic] == producer.partitionCount ? partition : nil
     }
 }
 
@@ -107,6 +138,7 @@ extension RecordProducer {
                 advice:
                     "\(stored) `strom config set --topic \(topic) max.message.bytes=BYTES` allows more."
             )
+        case let failure as Failure where count > 0: return failed("", failure)
         default: return error
         }
     }

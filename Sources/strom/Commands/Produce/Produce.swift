@@ -15,7 +15,12 @@ struct Produce: ParsableCommand {
 
             A line ends with LF or CRLF. Input in UTF-16 is read if it has a byte-order
             mark. With --json, lines that `strom consume --json` has printed become the
-            same records again: key, value, headers and timestamp.
+            same records again: key, value, headers and timestamp. Other lines are values.
+
+            --records reads such lines after a filter has changed them. Only the field
+            value is required, and a line that is no record stops the command. A record
+            stays in its partition if the topics have as many; without the field partition
+            its key decides.
 
             EXAMPLES
               echo hello | strom produce greetings
@@ -23,6 +28,7 @@ struct Produce: ParsableCommand {
               strom produce orders --key-separator '\\t' --codec zstd < orders.tsv
               strom produce orders --file orders.txt --header source=import --acks 1
               strom consume orders --json | strom produce copy --json
+              strom consume a --json | jq -c '{key, value}' | strom produce b --records
             """)
 
     @Argument(help: "The topic.")
@@ -66,6 +72,9 @@ struct Produce: ParsableCommand {
     @Flag(help: "Write null for an empty value, which deletes the key from a compacted topic.")
     var emptyIsNull = false
 
+    @Flag(help: "Read each line as a record in JSON, with any fields of `strom consume --json`.")
+    var records = false
+
     @Option(
         name: .customLong("property"),
         help: ArgumentHelp(
@@ -79,6 +88,12 @@ struct Produce: ParsableCommand {
         guard key == nil || keySeparator == nil else {
             throw ValidationError("--key and --key-separator cannot be used together.")
         }
+        guard !records || (key == nil && keySeparator == nil && properties.isEmpty && !emptyIsNull)
+        else {
+            throw ValidationError(
+                "--records cannot be used with --key, --key-separator, --property or --empty-is-null."
+            )
+        }
         do { _ = try syntax() } catch { throw ValidationError("--property: \(error).") }
     }
 
@@ -90,7 +105,8 @@ struct Produce: ParsableCommand {
             client, topic: topic, compression: Compression(codec.codec),
             acknowledged: try properties.value(of: "acks") ?? acks,
             batchBytes: try properties.value(of: "batch.size") ?? batchBytes)
-        let longest = { client.longestLine(of: topic, codec: codec, isJSON: options.json) }
+        let isJSON = options.json || records
+        let longest = { client.longestLine(of: topic, codec: codec, isJSON: isJSON) }
         var sender = LineSender(self, try syntax(), client, producer)
         do {
             var lines = try LineReader(file, limit: longest)

@@ -1,45 +1,94 @@
 import LogEngine
 import Telemetry
 
-/// A record that is read from a line that `strom consume --json` has printed.
+/// A record that is read from a line of JSON, with the fields that `strom consume --json` prints.
 struct ProducedRecord {
     /// Where the record was.
-    let topic: String
-    let partition: Int32
-    let timestamp: Int64
+    let topic: String?
+    let partition: Int32?
+    let timestamp: Int64?
     let key: [UInt8]?
     let value: [UInt8]?
     let headers: [(name: String, value: [UInt8]?)]
+    /// The first field of the line that no record has.
+    let unknownField: String?
 
-    /// Nil for any other line, also for other JSON: that is text.
+    private static let contents = ["key", "key64", "value", "value64"]
+    private static let fields = contents + ["topic", "partition", "offset", "timestamp", "headers"]
+
+    /// Reads a line as `strom consume --json` has printed it; nil for any other line, also for other JSON.
     init?(_ line: [UInt8]) {
         guard line.first == UInt8(ascii: "{"), let json = JSON(reading: line),
-            case .object(let members) = json, members.count == 7, json["offset"]?.integer != nil,
-            let topic = json["topic"]?.string, let partition = json["partition"]?.integer,
-            let timestamp = json["timestamp"]?.integer, let key = Self.bytes("key", of: json),
-            let value = Self.bytes("value", of: json), let headers = json["headers"]?.items
+            json.names.count == 7, json["offset"]?.integer != nil, json["headers"]?.items != nil,
+            let record = try? ProducedRecord(json), record.unknownField == nil,
+            record.topic != nil, record.partition != nil, record.timestamp != nil,
+            json["key"] != nil || json["key64"] != nil
         else { return nil }
-        self.topic = topic
-        self.partition = Int32(clamping: partition)
-        self.timestamp = timestamp
-        self.key = key
-        self.value = value
-        var read: [(name: String, value: [UInt8]?)] = []
-        for header in headers {
-            guard let name = header["name"]?.string, let value = Self.bytes("value", of: header)
-            else { return nil }
-            read.append((name, value))
-        }
-        self.headers = read
+        self = record
     }
 
-    /// The bytes of a member that is text, base64 or null; nil if it is anything else.
-    private static func bytes(_ name: String, of json: JSON) -> [UInt8]?? {
-        if let encoded = json[name + "64"]?.string { return Base64.bytes(encoded).map { $0 } }
-        switch json[name] {
-        case .null?: return .some(nil)
-        case .string(let text)?: return Array(text.utf8)
-        default: return nil
+    /// Reads a line that may lack any field but the value, and have others.
+    init(edited line: [UInt8]) throws(InputError) {
+        guard let json = JSON(reading: line), case .object = json else {
+            throw InputError("this is no JSON object on one line")
         }
+        try self.init(json)
+    }
+
+    /// Whether a line has fields of a record, or begins an object that is printed on several lines.
+    static func resembles(_ line: [UInt8]) -> Bool {
+        guard line.first == UInt8(ascii: "{") else { return false }
+        guard let names = JSON(reading: line)?.names else { return line.count == 1 }
+        let known = names.filter(fields.contains)
+        return known.contains(where: contents.contains) && known.count >= min(2, names.count)
+    }
+
+    private init(_ json: JSON) throws(InputError) {
+        // A null deletes the key from a compacted topic, so it has to be written.
+        guard json["value"] != nil || json["value64"] != nil else {
+            throw InputError("the field value is missing")
+        }
+        topic = try json.field("topic", "text", \.string)
+        partition = try json.field("partition", "a whole number", \.integer)
+            .map { Int32(clamping: $0) }
+        timestamp = try json.field("timestamp", "a whole number", \.integer)
+        key = try json.bytes("key")
+        value = try json.bytes("value")
+        var read: [(name: String, value: [UInt8]?)] = []
+        for header in try json.field("headers", "a list", \.items) ?? [] {
+            guard let name = header["name"]?.string else {
+                throw InputError("a header has no field name")
+            }
+            read.append((name, try header.bytes("value")))
+        }
+        headers = read
+        unknownField = json.names.first { !Self.fields.contains($0) }
+    }
+}
+
+extension JSON {
+    /// The names of an object's members.
+    fileprivate var names: [String] {
+        if case .object(let members) = self { members.map(\.0) } else { [] }
+    }
+
+    /// A member as `read` takes it; nil if it is null or missing.
+    fileprivate func field<Value>(
+        _ name: String, _ kind: String, _ read: (JSON) -> Value?
+    ) throws(InputError) -> Value? {
+        guard let member = self[name] else { return nil }
+        if case .null = member { return nil }
+        guard let value = read(member) else { throw InputError("the field \(name) is not \(kind)") }
+        return value
+    }
+
+    /// The bytes of a member that is text, or base64 if its name ends with 64.
+    fileprivate func bytes(_ name: String) throws(InputError) -> [UInt8]? {
+        let text = try field(name, "text", \.string)
+        let decoded = try field(name + "64", "base64") { $0.string.flatMap { Base64.bytes($0) } }
+        guard text == nil || decoded == nil else {
+            throw InputError("the fields \(name) and \(name)64 are both set")
+        }
+        return decoded ?? text.map { Array($0.utf8) }
     }
 }

@@ -1,0 +1,35 @@
+"""Lines of `consume --json` that a filter has changed on their way to `produce`."""
+
+import json
+
+from .command import case, run, strom
+
+FORMAT = ("--format", "%p %k=%s\\n")
+
+
+def produce(broker, topic, option, *records):
+    return run("produce", topic, option, broker=broker, input="".join(json.dumps(each) + "\n" for each in records).encode())
+
+
+@case
+def an_edited_line_is_a_value_with_one_warning(broker):
+    edited = {"key": "alice", "value": "apples"}
+    done = produce(broker, "edited", "--json", {"id": 1}, edited, edited)
+    assert done.returncode == 0 and done.stderr.count(b"\n") == 1, done.stderr
+    assert b"line 2 " in done.stderr and b"--records" in done.stderr
+    assert strom("consume", "edited", broker=broker).splitlines()[1] == json.dumps(edited)
+    assert produce(broker, "edited", "--json", {"id": 1, "value": 2}).stderr == b""
+
+
+@case
+def edited_records_are_read_on_request(broker):
+    strom("topic", "create", "source", "target", "--partitions", "3", broker=broker)
+    strom("produce", "source", "-K", ":", "-H", "from=shop", "--partition", "2", broker=broker, input=b"alice:apples\n")
+    record = json.loads(strom("consume", "source", "--json", broker=broker))
+    done = produce(broker, "target", "--records", {**record, "note": "checked"})
+    assert done.returncode == 0 and b"no field note" in done.stderr, done.stderr
+    assert json.loads(strom("consume", "target", "--json", broker=broker)) == {**record, "topic": "target"}
+    done = produce(broker, "target", "--records", {"key": "bob", "value": "pears", "partition": 1}, {"key": "bob"})
+    assert done.returncode == 1 and b"line 2: the field value is missing" in done.stderr, done.stderr
+    assert strom("consume", "target", "--partition", "1", *FORMAT, broker=broker) == "1 bob=pears\n"
+    assert "--records cannot" in strom("produce", "target", "--records", "-K", ":", broker=broker, code=64)
