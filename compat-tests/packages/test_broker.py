@@ -64,6 +64,28 @@ def test_brokers_form_a_cluster(strom):
     assert "fruits" in command(strom, "topic", "list")
 
 
+def test_three_brokers_survive_the_first_at_once(strom):
+    second, third = strom(join=strom), strom(join=strom)
+    strom.kill()
+    command(second, "topic", "create", "fruits", "--replicas", "2")
+    assert "fruits" in command(third, "topic", "list")
+
+
+def test_a_cluster_has_settings_and_starts_again_one_by_one(strom):
+    cluster = strom(brokers=3, num_partitions=2)
+    assert len(set(cluster.bootstrap.split(","))) == len(cluster) == 3
+    command(cluster, "produce", "fruits", text="apple\n")
+    assert '"partitions":2' in command(cluster, "topic", "list", "--json")
+    cluster.kill()
+    for broker in reversed(cluster):
+        broker.start()
+    assert command(cluster, "consume", "fruits") == "apple\n"
+
+
+def test_brokers_that_cannot_vote_are_not_waited_for(strom):
+    assert len(strom(brokers=3, strom_quorum_growth_enable=False)) == 3
+
+
 def test_a_restart_keeps_records_and_address(strom):
     command(strom, "produce", "fruits", text="apple\n")
     address = strom.bootstrap
@@ -103,7 +125,9 @@ def test_a_failed_test_shows_the_log(tmp_path):
 
 # Brokers of the main thread, of a thread that has ended; a process that was forked lives on.
 FORGETFUL = """
-import os, threading, time, strom
+import os, signal, threading, time, strom
+# A shell has its background jobs ignore SIGINT, and they pass that on.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 brokers = [strom.Broker().start()]
 thread = threading.Thread(target=lambda: brokers.append(strom.Broker().start()))
 thread.start()
@@ -123,12 +147,13 @@ def test_no_broker_outlives_a_run_that_is_killed(how):
         time.sleep(0.1)
         assert runs(int(first)) and runs(int(second))
         run.send_signal(how)
-        run.wait()
+        run.wait(30)
         assert eventually(lambda: not runs(int(first)) and not runs(int(second)))
         assert eventually(lambda: not os.path.exists(folder))
         assert runs(int(child)), "a process that was forked is no reason to wait"
     finally:
         os.kill(int(child), signal.SIGKILL)
+        run.kill()
         run.stdout.close()
 
 

@@ -1,6 +1,7 @@
 """A Kafka broker for each test."""
 
 from strom._broker import Broker, BrokerError, Setting
+from strom._cluster import Cluster
 from strom._fixture import Fixture
 
-__all__ = ["Broker", "BrokerError", "Fixture", "Setting"]
+__all__ = ["Broker", "BrokerError", "Cluster", "Fixture", "Setting"]

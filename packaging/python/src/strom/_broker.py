@@ -15,6 +15,7 @@ from types import TracebackType
 from typing import List, Optional, Sequence, Type, TypeVar, Union
 
 from strom._processes import BINARY, new_folder
+from strom._quorum import Quorum, knows_all_voters
 
 Setting = Union[str, int, float, bool, Sequence[str]]
 Self = TypeVar("Self", bound="Broker")
@@ -49,6 +50,8 @@ class Broker:
         self._home: Optional[Path] = None
         self._process: Optional[subprocess.Popen[bytes]] = None
         self._host, self._port = "", 0
+        self._is_ready = False
+        self._quorum: Quorum[Broker] = Quorum(self)
 
     @property
     def bootstrap(self) -> str:
@@ -76,7 +79,11 @@ class Broker:
         return self._process.pid if self._process is not None and self._process.poll() is None else None
 
     def start(self: Self) -> Self:
-        """Starts the broker and waits until clients can connect. After `stop()` or `kill()` it has its old data and port."""
+        """Starts the broker and waits until clients can connect. After `stop()` or `kill()` it has its old data and port.
+
+        The third broker of a cluster waits until any one of them can fail. If most of a cluster is stopped, no broker
+        can serve: `start()` returns at once, and the one that completes the majority waits for all that run.
+        """
         if self.pid is not None:
             return self
         self._forget()
@@ -87,11 +94,14 @@ class Broker:
                 start_new_session=True,
             )
         running.append(self)
-        ready = READY.match(_first_line(self._process))
-        if ready is None:
-            self.kill()
-            raise BrokerError("The broker did not start:\n" + last_lines(self.log))
-        self._host, self._port = ready[1], int(ready[2])
+        if self._join is not None and self._quorum.voters == [self]:
+            self._quorum = self._join._quorum
+            self._quorum.members.append(self)
+        if not self._port or self._quorum.has_majority:
+            self._await_ready()
+            for member in self._quorum.members:
+                member._await_ready()
+            self._await_voters()
         return self
 
     def stop(self) -> None:
@@ -108,6 +118,8 @@ class Broker:
         if self._home is not None:
             shutil.rmtree(self._home, ignore_errors=True)
         self._home, self._port = None, 0
+        self._quorum.leave(self)
+        self._quorum = Quorum(self)
 
     def __enter__(self: Self) -> Self:
         return self.start()
@@ -119,6 +131,41 @@ class Broker:
 
     def __repr__(self) -> str:
         return f"<strom.Broker {self._host}:{self._port}>" if self._port else "<strom.Broker, not started>"
+
+    @property
+    def _is_running(self) -> bool:
+        return self.pid is not None
+
+    @property
+    def _may_vote(self) -> bool:
+        grows = self._settings.get("strom.quorum.growth.enable", "true").lower() != "false"
+        return grows and "controller" in self._settings.get("process.roles", "controller")
+
+    def _await_ready(self) -> None:
+        if self._process is None or self._is_ready:
+            return
+        ready = READY.match(_first_line(self._process))
+        if ready is None:
+            self.kill()
+            raise BrokerError("The broker did not start:\n" + last_lines(self.log))
+        self._host, self._port, self._is_ready = ready[1], int(ready[2]), True
+
+    def _await_voters(self) -> None:
+        """Waits until three brokers vote, if so many run for the first time."""
+        voters, deadline = self._quorum.next_voters, time.monotonic() + PATIENCE
+        for voter in voters:
+            while not knows_all_voters(BINARY, voter._metadata):
+                if time.monotonic() > deadline:
+                    raise BrokerError("The broker did not get a vote:\n" + last_lines(voter.log))
+                time.sleep(0.02)
+        if voters:
+            self._quorum.voters = voters
+
+    @property
+    def _metadata(self) -> Path:
+        """The data directory with the metadata log."""
+        directories = self._settings.get("metadata.log.dir") or self._settings.get("log.dirs", "data")
+        return self.home / directories.split(",")[0]
 
     def _command(self) -> List[str]:
         command = [BINARY, "serve", "--data-dir", str(self.home / "data"), "--default", "strom.durability=async"]
@@ -139,7 +186,7 @@ class Broker:
     def _forget(self) -> None:
         if self._process is not None and self._process.stdout is not None:
             self._process.stdout.close()
-        self._process = None
+        self._process, self._is_ready = None, False
         if self in running:
             running.remove(self)
 

@@ -2,24 +2,35 @@
 
 from __future__ import annotations
 
-from typing import List, Optional
+from typing import List, Optional, Union, overload
 
 from strom._broker import Broker, Setting
+from strom._cluster import Cluster
 
 
 class Fixture(Broker):
-    """The broker of a test. A call starts another one: `strom(num_partitions=3)`."""
+    """The broker of a test. A call starts another one, or a cluster: `strom(num_partitions=3)`, `strom(brokers=3)`."""
 
     def __init__(self) -> None:
         super().__init__()
-        self._others: List[Broker] = []
+        self._others: List[Union[Broker, Cluster]] = []
 
-    def __call__(self, *, join: Optional[Broker] = None, **settings: Setting) -> Broker:
-        broker = Broker(join=join, **settings)
-        self._others.append(broker)
-        return broker.start()
+    @overload
+    def __call__(self, *, brokers: int, **settings: Setting) -> Cluster: ...  # type: ignore[overload-overlap]
+
+    @overload
+    def __call__(self, *, join: Optional[Broker] = None, **settings: Setting) -> Broker: ...
+
+    def __call__(  # type: ignore[misc]
+        self, *, brokers: Optional[int] = None, join: Optional[Broker] = None, **settings: Setting
+    ) -> Union[Broker, Cluster]:
+        if brokers is not None and join is not None:
+            raise TypeError("brokers= makes a new cluster, and cannot be used with join=")
+        other = Broker(join=join, **settings) if brokers is None else Cluster(brokers, **settings)
+        self._others.append(other)
+        return other.start()
 
     def delete(self) -> None:
-        for broker in self._others:
-            broker.delete()
+        for other in self._others:
+            other.delete()
         super().delete()

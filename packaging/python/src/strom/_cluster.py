@@ -1,0 +1,71 @@
+"""Several brokers that form a cluster."""
+
+from __future__ import annotations
+
+from types import TracebackType
+from typing import Iterator, List, Optional, Type
+
+from strom._broker import Broker, Setting
+
+
+class Cluster:
+    """Brokers with the same settings that share their topics. Of three or more, any one can fail.
+
+    It starts and ends like a `Broker`. `cluster[0]` is the first broker: `cluster[0].kill()`.
+    """
+
+    def __init__(self, brokers: int = 3, **settings: Setting) -> None:
+        if brokers < 1:
+            raise ValueError("a cluster needs at least one broker")
+        first = Broker(join=None, **settings)
+        self.brokers: List[Broker] = [first, *(Broker(join=first, **settings) for _ in range(brokers - 1))]
+
+    @property
+    def bootstrap(self) -> str:
+        """The addresses of all brokers, with commas between them."""
+        return ",".join(broker.bootstrap for broker in self.brokers)
+
+    def start(self) -> Cluster:
+        """Starts the brokers that do not run, and waits until clients can use all of them."""
+        for broker in self.brokers:
+            broker.start()
+        return self
+
+    def stop(self) -> None:
+        """Stops all brokers in order."""
+        for broker in reversed(self.brokers):
+            broker.stop()
+
+    def kill(self) -> None:
+        """Ends all brokers at once, like a crash."""
+        for broker in self.brokers:
+            broker.kill()
+
+    def delete(self) -> None:
+        """Ends all brokers and deletes their data."""
+        for broker in self.brokers:
+            broker.delete()
+
+    def __getitem__(self, index: int) -> Broker:
+        return self.brokers[index]
+
+    def __iter__(self) -> Iterator[Broker]:
+        return iter(self.brokers)
+
+    def __len__(self) -> int:
+        return len(self.brokers)
+
+    def __enter__(self) -> Cluster:
+        try:
+            return self.start()
+        except BaseException:
+            self.delete()
+            raise
+
+    def __exit__(
+        self, kind: Optional[Type[BaseException]], error: Optional[BaseException], trace: Optional[TracebackType]
+    ) -> None:
+        self.delete()
+
+    def __repr__(self) -> str:
+        return f"<strom.Cluster of {len(self)} brokers>"
