@@ -7,6 +7,7 @@ import GatewayNetwork
 import KafkaGateway
 import LogEngine
 import OAuth
+import Security
 package import Syscalls
 import TLS
 package import Telemetry
@@ -211,8 +212,16 @@ extension Broker {
         }
     }
 
-    /// Warns of a listener that other machines can use without a login, and says how to close it.
+    /// Warns of a listener that other machines can use without a login or with a readable password, and says how to close it.
     private static func warnOfOpenListeners(_ configuration: BrokerConfiguration, _ log: Log) {
+        for listener in configuration.listeners + configuration.controllerListeners
+        where !listener.isLoopback && listener.security == .saslPlaintext
+            && configuration.logins[listener.name]?.mechanisms.contains(.plain) == true
+        {
+            log.warning(
+                "everybody on the network can read the passwords of PLAIN; use SASL_SSL or SCRAM",
+                ["listener": listener.name])
+        }
         let open = configuration.listeners.first { !$0.isLoopback && $0.security == .plaintext }
         guard let open else { return }
         log.warning(

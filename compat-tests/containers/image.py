@@ -17,12 +17,15 @@ import tempfile
 
 EXAMPLES = os.path.abspath(f"{os.path.dirname(__file__)}/../../examples")
 NETWORK = "172.31.255"
-USER = "1000"
 
-ENTER = """read _; set -e; root=$1 volume=$2 path=$3 hosts=$4; shift 4
-mount -t tmpfs -o mode=1777 tmpfs "$root/tmp"; mkdir -p "$root$path"
-mount --bind "$volume" "$root$path"; mount --bind "$hosts" "$root/etc/hosts"
-exec chroot --userspec=1000:1000 --groups= "$root" "$@" """
+# The arguments are the image's root, the user, pairs of what is mounted and where, `--`, and the command. Each container has a copy of the root.
+ENTER = """read _; set -e; root=$1.copy user=$2
+mount -t tmpfs -o mode=755 tmpfs "$root"; cp -axT "$1" "$root"; shift 2
+while [ "$1" != -- ]; do
+    if [ -d "$1" ]; then mkdir -p "$root$2"; else mkdir -p "$root${2%/*}"; touch "$root$2"; fi
+    mount --rbind "$1" "$root$2"; shift 2
+done; shift
+exec chroot --userspec="$user" --groups= "$root" "$@" """
 
 
 @contextlib.contextmanager
@@ -82,16 +85,25 @@ class Image:
 
     def __init__(self, root, binary):
         self.root = root
+        self.borrowed = ["/.host"]
         os.makedirs(root)
+        os.makedirs(f"{root}.copy")
         run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", root)
-        for directory in ("etc", "opt", "tmp", "var", "mnt", "home"):
+        for directory in ("etc", "opt", "tmp", "var", "mnt", "home", ".host"):
             os.mkdir(f"{root}/{directory}")
+        os.chmod(f"{root}/tmp", 0o1777)
         for name in ("bin", "sbin", "lib", "lib64", "usr", "dev", "proc"):
             self.borrow(f"/{name}")
-        for name in os.listdir("/opt"):
+        for name in set(os.listdir("/opt")) - {"kafka", "bitnami"}:
             self.borrow(f"/opt/{name}")
         run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", f"{root}/usr/local")
         os.mkdir(f"{root}/usr/local/bin")
+        # The image adds to /usr/bin, and must not change that of the host.
+        run("mount", "--rbind", "/usr", f"{root}/.host")
+        run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", f"{root}/usr/bin")
+        for name in os.listdir("/usr/bin"):
+            target = os.path.realpath(f"/usr/bin/{name}")
+            os.symlink(re.sub("^/usr/", "/.host/", target), f"{root}/usr/bin/{name}")
         for name, text in {"passwd": "root:x:0:0::/root:/bin/sh\n", "group": "root:x:0:\n", "hosts": ""}.items():
             with open(f"{root}/etc/{name}", "w", encoding="utf-8") as file:
                 file.write(text)
@@ -112,31 +124,41 @@ class Image:
         elif os.path.isdir(path):
             os.mkdir(self.root + path)
             run("mount", "--rbind", path, self.root + path)
+            self.borrowed.append(path)
 
     def copy(self, *sources, binary):
         *sources, target = sources
         if target.endswith("/"):
             os.makedirs(self.root + target)
         for source in sources:
-            run("cp", binary if source == ".build/release/strom" else f"{EXAMPLES}/../{source}", self.root + target)
+            path = binary if source == ".build/release/strom" else f"{EXAMPLES}/../{source}"
+            run("cp", "-RL", path + "." if path.endswith("/") else path, self.root + target)
 
 
 class Container:
-    """The entry point of the image with `arguments`. The directory `volume` is mounted at `path`. `hosts` has the addresses of names."""
+    """The entry point of the image with `arguments`.
 
-    def __init__(self, image, number, volume, arguments=(), variables=None, path="/var/lib/kafka/data", hosts=None):
-        self.number, self.address = number, f"{NETWORK}.{number}"
+    The directory `volume` is mounted at `path`, and `mounts` has other files and directories by their places. `hosts` has the addresses of names.
+    """
+
+    def __init__(
+        self, image, number, volume, arguments=(), variables=None, path="/var/lib/kafka/data", hosts=None, mounts=None, user="1000:1000"
+    ):
+        self.number, self.address, self.user = number, f"{NETWORK}.{number}", user
         os.makedirs(volume, exist_ok=True)
-        run("chown", USER, volume)
+        run("chown", user, volume)
         with open(f"{volume}.hosts", "w", encoding="utf-8") as file:
             file.writelines(f"{address} {name}\n" for name, address in {"localhost": "127.0.0.1", **(hosts or {})}.items())
         command = [*image.entry_point, *arguments]
+        borrowed = {place: image.root + place for place in image.borrowed}
+        mounts = {**borrowed, path: volume, "/etc/hosts": file.name, **(mounts or {})}
+        pairs = [word for place in sorted(mounts) for word in (mounts[place], place)]
         environment = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/home/appuser", **(variables or {})}
         self.log = open(f"{volume}.log", "w+", encoding="utf-8")
         # A pipe that ends with the last process of the container.
         self.alive, held = os.pipe()
         self.process = subprocess.Popen(
-            ["unshare", "-nm", "sh", "-c", ENTER, "sh", image.root, volume, path, file.name, *command],
+            ["unshare", "-nm", "sh", "-c", ENTER, "sh", image.root, user, *pairs, "--", *command],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log, text=True, env=environment,
             start_new_session=True, pass_fds=[held],
         )
@@ -164,7 +186,8 @@ class Container:
 
     def inside(self):
         """The words that begin a command in the container."""
-        return ["nsenter", "-t", str(self.process.pid), "-n", "-m", "-r", "-w", "-S", USER, "-G", USER, "--"]
+        user, group = self.user.split(":")
+        return ["nsenter", "-t", str(self.process.pid), "-n", "-m", "-r", "-w", "-S", user, "-G", group, "--"]
 
     def wait_for(self, text):
         """Reads what the container prints, up to a line with this text."""

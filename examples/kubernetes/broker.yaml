@@ -1,6 +1,7 @@
 # One broker: kubectl apply -f examples/kubernetes/broker.yaml
 #   clients in the same namespace connect to strom:9092
 # Build the image of examples/Containerfile, push it to your registry, and name it below.
+# more-brokers.yaml makes a cluster of it.
 apiVersion: v1
 kind: Service
 metadata:
@@ -9,7 +10,7 @@ metadata:
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app: strom}
+  selector: {cluster: strom}
   ports:
     - {name: kafka, port: 9092}
 ---
@@ -20,12 +21,12 @@ metadata:
   labels: {app: strom}
 spec:
   serviceName: strom
-  replicas: 1 # more brokers: cluster.yaml
+  replicas: 1 # do not raise it: see more-brokers.yaml
   selector:
     matchLabels: {app: strom}
   template:
     metadata:
-      labels: {app: strom}
+      labels: {app: strom, cluster: strom}
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9644"
@@ -43,6 +44,8 @@ spec:
       containers:
         - name: strom
           image: strom:0.1.0
+          # Once there are more brokers, this keeps the first from founding another cluster if its volume is lost:
+          # args: [--join, "strom-more-2.strom:9092,strom-more-3.strom:9092"]
           env:
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}

@@ -1,7 +1,7 @@
 # Three brokers: kubectl apply -f examples/kubernetes/cluster.yaml
 #   clients in the same namespace connect to strom:9092
 # Each partition is on all three, so one of them can fail. Build the image of examples/Containerfile, push it to your
-# registry, and name it below.
+# registry, and name it below. This is a new cluster: the broker of broker.yaml grows with more-brokers.yaml.
 apiVersion: v1
 kind: Service
 metadata:
