@@ -55,6 +55,10 @@ package struct DataDirectories {
         }
         self.others = others
         self.unusable = unusable
+        try DirectoryChecks.refuseLostIdentity(first, startup)
+        if first.log.properties.isOfKafka {
+            try DirectoryChecks.refusePart(self, advice: DirectoryChecks.adviceForKafka)
+        }
     }
 
     /// Refuses to begin with new metadata if another directory has some, or has partitions.
@@ -70,6 +74,9 @@ package struct DataDirectories {
         guard first.log.isNew, host.exists("\(path)/\(MetaProperties.fileName)") else {
             return
         }
+        // `kafka-storage format` gives all directories their identity before the first start.
+        let isFormatted = first.log.properties.isOfKafka
+        if isFormatted, !DirectoryChecks.hasPartitions(host.disk(at: path)) { return }
         throw Failure(
             "\(first.name) has no metadata log, but \(name) has partitions that need it",
             advice:
@@ -77,6 +84,18 @@ package struct DataDirectories {
     }
 
     private var all: [DataDirectory] { [first] + others }
+
+    /// What the directory with the metadata log says of itself.
+    package var properties: MetaProperties { first.log.properties }
+
+    /// Refuses if the node has more directories than these.
+    ///
+    /// A broker serves without a directory that is lost. A command takes a missing one for a mistake.
+    package func requireAll() throws(Failure) {
+        // A directory of Kafka was checked when it was opened.
+        guard !properties.isOfKafka else { return }
+        try DirectoryChecks.refusePart(self, advice: DirectoryChecks.advice)
+    }
 
     var disks: [PosixDisk] { all.compactMap { $0.disk as? PosixDisk } }
 
@@ -105,7 +124,6 @@ package struct DataDirectories {
 
     /// What a broker finds here.
     package func premises(endpoints: [Endpoint]) -> Premises {
-        let properties = first.log.properties
         var premises = Premises(
             disk: first.disk, clusterID: properties.clusterID, directoryID: properties.directoryID,
             wasStoppedClean: first.log.wasStoppedClean, endpoints: endpoints,

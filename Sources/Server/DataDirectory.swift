@@ -97,7 +97,8 @@ package struct DataDirectory {
         return nil
     }
 
-    static let metadataFolder = "__cluster_metadata-0"
+    /// The folder of the metadata log.
+    package static let metadataFolder = "__cluster_metadata-0"
 
     /// Removes everything in it.
     func clear() throws(Failure) {
@@ -155,8 +156,8 @@ extension Failure {
                 advice: "Correct node.id, or choose another directory with --data-dir.")
         case .withoutIdentity:
             self.init(
-                "\(directory) has records, but its file \(MetaProperties.fileName) is missing",
-                advice: "Restore the file. Without it, CLUSTER_ID=ID takes the records over as the "
+                "\(directory) has topics, but its file \(MetaProperties.fileName) is missing",
+                advice: "Restore the file. Without it, CLUSTER_ID=ID takes the topics over as the "
                     + "cluster ID.")
         case .writtenWithZooKeeper:
             self.init(

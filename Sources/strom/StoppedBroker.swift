@@ -58,6 +58,7 @@ struct StoppedBroker {
         _ change: (LocalBroker) throws(ClusterError) -> Offset
     ) throws {
         let directories = try DataDirectories(startup, startup.logs.log("broker"))
+        try directories.requireAll()
         let directory = directories.first
         try directories.begin()
         var premises = directories.premises(endpoints: endpoints)

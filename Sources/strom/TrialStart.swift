@@ -8,7 +8,8 @@ import Telemetry
 
 /// The start of a broker whose changes of the disk stay in memory.
 struct TrialStart {
-    private let path: String
+    /// What starts a broker on the same directories.
+    private let command: String
     private let properties: MetaProperties
     private let topics: [Topic]
     /// The partitions whose logs are out of service.
@@ -21,31 +22,73 @@ struct TrialStart {
         var bytes: Int64 = 0
     }
 
-    /// Starts and stops the broker.
+    /// Starts the broker; of a node of a cluster, which would need the others, it opens the logs.
     ///
     /// - Throws: ``Failure`` that says what prevents the start.
-    init(of directory: String, configFile: String?) throws {
-        path = FileSystem.absolutePath(directory)
-        guard FileSystem.exists("\(path)/\(MetaProperties.fileName)") else {
-            throw Failure("\(path) is no data directory: it has no \(MetaProperties.fileName)")
+    init(of names: [String], configFile: String?) throws {
+        let options = try Self.options(for: names, configFile: configFile)
+        let paths = try DirectoryOptions.paths(options)
+        try Self.requireIdentity(paths[0])
+        let place = options.dataDirectory.map { ["--data-dir", $0] } ?? []
+        command = (["strom serve"] + (configFile.map { ["--config", $0] } ?? []) + place)
+            .joined(separator: " ")
+        let startup = try Startup(options.sources, on: ScratchHost(over: paths))
+        let directories = try DataDirectories(startup, Logs.silent)
+        try directories.requireAll()
+        properties = directories.properties
+        do throws(ClusterError) {
+            (topics, problems) = try Self.examine(directories, startup.configuration)
+        } catch {
+            throw Failure("a broker cannot start on \(paths[0]): \(error.message)")
         }
-        let lock = try Self.lock(path)
+        withExtendedLifetime(directories) {}
+    }
+
+    /// Directories that the settings name stand for all of those; others replace them.
+    private static func options(for names: [String], configFile: String?) throws -> ServeOptions {
         var options = ServeOptions()
-        options.dataDirectory = directory
         options.configFile = configFile
-        let startup = try Startup(options.sources)
-        let broker: LocalBroker
-        do {
-            let disk = try ScratchDisk(over: PosixDisk(root: path))
-            (broker, properties) = try Self.started(on: disk, startup.configuration)
-        } catch let error as DirectoryError {
-            throw Failure(error, path)
-        } catch let error as ClusterError {
-            throw Failure("a broker cannot start on \(path): \(error.message)")
+        let known = try DirectoryOptions.paths(options)
+        var paths: [String] = []
+        for path in names.map({ FileSystem.absolutePath($0) }) where !paths.contains(path) {
+            try requireIdentity(path)
+            paths.append(path)
         }
-        topics = broker.image.topics.all.sorted { $0.name < $1.name }.map { topic in
+        if paths.allSatisfy(known.contains), known.count > 1 || paths.isEmpty { return options }
+        let first = paths.first(where: DirectoryOptions.hasMetadata) ?? paths[0]
+        options.dataDirectory = ([first] + paths.filter { $0 != first }).joined(separator: ",")
+        options.overrides = [KeyValue(argument: "metadata.log.dir=\(first)")].compactMap { $0 }
+        return options
+    }
+
+    private static func requireIdentity(_ path: String) throws(Failure) {
+        guard !FileSystem.exists("\(path)/\(MetaProperties.fileName)") else { return }
+        throw Failure("\(path) is no data directory: it has no \(MetaProperties.fileName)")
+    }
+
+    private static func examine(
+        _ directories: DataDirectories, _ configuration: BrokerConfiguration
+    ) throws(ClusterError) -> ([Topic], problems: [String]) {
+        let premises = directories.premises(endpoints: [])
+        if !premises.isOfKafka {
+            let stored = try StoredNode(premises.onScratchDisks(), configuration, now: .now())
+            if stored.hasOthers || configuration.quorum.hasOthers(than: configuration.nodeID) {
+                return summary(of: try stored.openReplicas(), in: stored.image)
+            }
+        }
+        let broker = try LocalBroker.start(
+            premises, configuration: configuration, random: SystemRandomNumberGenerator(),
+            now: .now(), threads: false)
+        defer { _ = broker.stop() }
+        return summary(of: broker.replicas.all, in: broker.image)
+    }
+
+    private static func summary(
+        of replicas: [Replica], in image: MetadataImage
+    ) -> ([Topic], problems: [String]) {
+        let topics = image.topics.all.sorted { $0.name < $1.name }.map { topic in
             var found = Topic(name: topic.name)
-            for replica in broker.replicas.all where replica.topicID == topic.id {
+            for replica in replicas where replica.topicID == topic.id {
                 let status = replica.status
                 found.partitions += 1
                 found.records += status.endOffset.rawValue - status.startOffset.rawValue
@@ -53,37 +96,7 @@ struct TrialStart {
             }
             return found
         }
-        problems = broker.replicas.all.filter { !$0.status.isOnline }.map { "\($0.partition)" }
-        _ = broker.stop()
-        withExtendedLifetime(lock) {}
-    }
-
-    /// Keeps a broker from starting meanwhile; one that runs is an error.
-    private static func lock(_ path: String) throws -> DirectoryLock? {
-        guard FileSystem.exists("\(path)/.lock") else { return nil }
-        do {
-            return try DirectoryLock.take(path)
-        } catch {
-            throw Failure(error, path)
-        }
-    }
-
-    private static func started(
-        on disk: ScratchDisk, _ configuration: BrokerConfiguration
-    ) throws -> (LocalBroker, MetaProperties) {
-        var (files, random) = (Replacements(on: disk), SystemRandomNumberGenerator())
-        let directory = try LogDirectory(
-            on: disk, nodeID: configuration.nodeID, clusterID: configuration.clusterID,
-            random: &random, adding: &files)
-        var premises = Premises(
-            disk: disk, clusterID: directory.properties.clusterID,
-            directoryID: directory.properties.directoryID,
-            wasStoppedClean: directory.wasStoppedClean, endpoints: [], isNew: directory.isNew,
-            replacements: files)
-        premises.isOfKafka = directory.properties.isOfKafka
-        let broker = try LocalBroker.start(
-            premises, configuration: configuration, random: random, now: .now(), threads: false)
-        return (broker, directory.properties)
+        return (topics, replicas.filter { !$0.status.isOnline }.map { "\($0.partition)" })
     }
 
     private var writer: String { properties.isOfKafka ? "Apache Kafka" : "Strom" }
@@ -100,7 +113,7 @@ struct TrialStart {
         ]
             + (topics.isEmpty ? ["no topics"] : table.lines)
             + problems.map { "cannot be used: \($0)" }
-            + (problems.isEmpty ? ["`strom serve --data-dir \(path)` can start on it"] : [])
+            + (problems.isEmpty ? ["`\(command)` can start on it"] : [])
     }
 
     var json: JSON {

@@ -58,6 +58,23 @@ extension Premises {
         return directories
     }
 
+    /// The same premises on disks whose changes stay in memory.
+    package func onScratchDisks() throws(ClusterError) -> Premises {
+        var copy = self
+        do throws(Errno) {
+            copy.disk = try ScratchDisk(over: disk)
+            copy.replacements = Replacements(on: copy.disk)
+            for (index, other) in otherDirectories.enumerated() {
+                let disk = try ScratchDisk(over: other.disk)
+                copy.otherDirectories[index].disk = disk
+                copy.otherDirectories[index].replacements = Replacements(on: disk)
+            }
+        } catch {
+            throw .storage("The data directory cannot be read: \(error)")
+        }
+        return copy
+    }
+
     /// Puts the files of the other directories in their places.
     ///
     /// That of the metadata log goes first: it has the name of the cluster.

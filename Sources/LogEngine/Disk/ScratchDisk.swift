@@ -14,7 +14,7 @@ package final class ScratchDisk: Disk {
         case file(ScratchFile)
     }
 
-    /// Lists all directories of the disk below.
+    /// Lists all directories of the disk below; one that does not exist yet is empty.
     package init(over base: any Disk) throws(Errno) {
         self.base = base
         var found: [String: Node] = [:]
@@ -26,7 +26,15 @@ package final class ScratchDisk: Disk {
         _ directory: String, of base: any Disk, to nodes: inout [String: Node]
     ) throws(Errno) {
         nodes[directory] = .directory
-        for entry in try base.list(directory) {
+        // Only root may read it.
+        guard directory != "lost+found" else { return }
+        let entries: [DirectoryEntry]
+        do {
+            entries = try base.list(directory)
+        } catch .noSuchFile {
+            entries = []
+        }
+        for entry in entries {
             let path = directory.isEmpty ? entry.name : "\(directory)/\(entry.name)"
             if entry.isDirectory {
                 try add(path, of: base, to: &nodes)

@@ -22,23 +22,19 @@ package final class QuorumRecovery {
     package init(
         _ premises: Premises, _ configuration: BrokerConfiguration, now: Timestamp
     ) throws(ClusterError) {
-        hosting = try LocalBroker.hosting(premises, configuration, now: now)
-        let files = try MetadataFiles.open(
-            configuration, clusterID: premises.clusterID, hosting, replacesDamage: false, now: now)
-        var replay = MetadataReplay(files, .none, clusterID: premises.clusterID)
-        try replay.read(files.log)
-        replay.commitAll()
-        let known = replay.memberships.latest.voters
+        let stored = try StoredNode(premises, configuration, now: now)
+        let known = stored.voters
         let id = NodeID(rawValue: configuration.nodeID)
-        log = files.log
-        image = replay.committed.image
+        hosting = stored.hosting
+        log = stored.files.log
+        image = stored.image
         voters = known.ids.map(\.rawValue)
         // The start writes the present addresses.
         local = Voter(
             key: ReplicaKey(configuration.nodeID, directory: premises.directoryID),
             endpoints: known[id]?.endpoints ?? [], versions: 0...1)
         let newest = log.epochs.last.map { Epoch(rawValue: $0.epoch.rawValue) } ?? .zero
-        epoch = max(newest, files.election?.epoch ?? .zero)
+        epoch = max(newest, stored.files.election?.epoch ?? .zero)
     }
 
     /// The number of topics that the node knows.

@@ -22,22 +22,22 @@ struct ClusterRecover: ParsableCommand {
 
             EXAMPLES
               strom cluster recover --data-dir /var/lib/strom
-              strom cluster recover --data-dir /var/lib/strom --yes
+              strom cluster recover --config server.properties --yes
             """)
 
-    @Option(help: ArgumentHelp("The data directory of a stopped node.", valueName: "path"))
-    var dataDir: String
+    @OptionGroup var options: DirectoryOptions
 
     @Flag(help: "Do not ask.")
     var yes = false
 
+    func validate() throws {
+        guard options.dataDir == nil, options.config == nil else { return }
+        throw ValidationError("Name the stopped node with --data-dir or --config.")
+    }
+
     func run() throws {
-        let path = FileSystem.absolutePath(dataDir)
-        guard let nodeID = NodeIdentity.properties(in: path)?.nodeID else {
-            throw Failure(
-                "\(path) is not the data directory of a node",
-                advice: "Name the directory of log.dirs, which has the file meta.properties.")
-        }
+        let path = try options.pathOfMetadata()
+        let nodeID = try DirectoryOptions.properties(of: path).nodeID
         let disk = PosixDisk(root: path)
         var random = SystemRandomNumberGenerator()
         var files = Replacements(on: disk)

@@ -67,9 +67,10 @@ struct ClusterRestore: ParsableCommand {
         serve.configFile = options.store.config
         serve.overrides = options.store.overrides
         let path = FileSystem.absolutePath(try Startup.dataDirectory(serve.sources))
-        guard NodeIdentity.properties(in: path) == nil else {
+        for name in try Startup.dataDirectories(serve.sources)
+        where NodeIdentity.properties(in: name) != nil {
             throw Failure(
-                "the data directory \(path) belongs to a cluster",
+                "the data directory \(FileSystem.absolutePath(name)) belongs to a cluster",
                 advice: "Name an empty directory with --data-dir.")
         }
         let broker = try StoppedBroker(

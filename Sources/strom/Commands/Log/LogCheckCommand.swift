@@ -9,18 +9,20 @@ import Syscalls
 struct LogCheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Try to start a broker on a data directory, without changing it.",
+        abstract: "Try to start a broker on its data directories, without changing them.",
         discussion: """
-            The directory can be that of a stopped broker of Apache Kafka (KRaft, a single
-            node). It shows what `strom serve` would take over, or what prevents it.
+            The directories can be those of a stopped broker of Apache Kafka (KRaft, a
+            single node). It shows what `strom serve` would take over, or what prevents it.
+            Name all directories of the broker, or its properties file.
 
             EXAMPLES
               strom log check /var/lib/kafka/data
-              strom log check strom-data --json
+              strom log check /mnt/a /mnt/b --json
+              strom log check --config server.properties
             """)
 
-    @Argument(help: "The data directory.", completion: .directory)
-    var directory: FilePath
+    @Argument(help: "The data directories. (default: log.dirs)", completion: .directory)
+    var directories: [FilePath] = []
 
     @Option(
         help: ArgumentHelp("The properties file of the broker.", valueName: "file"),
@@ -30,15 +32,20 @@ struct LogCheckCommand: ParsableCommand {
     @Flag(help: "Print JSON.")
     var json = false
 
+    func validate() throws {
+        guard directories.isEmpty, config == nil else { return }
+        throw ValidationError("Name the data directories, or the properties file with --config.")
+    }
+
     func run() throws {
         let trial = try TrialStart(
-            of: String(decoding: directory.bytes, as: UTF8.self),
+            of: directories.map { String(decoding: $0.bytes, as: UTF8.self) },
             configFile: config.map { String(decoding: $0.bytes, as: UTF8.self) })
         try json ? Output.print(trial.json) : Output.print(trial.lines)
         guard trial.problems.isEmpty else {
             throw Failure(
                 "\(Count.of(trial.problems.count, "partition")) cannot be used",
-                advice: "docs/operations.md, Damaged logs, says what to do.")
+                advice: "docs/operations.md, A damaged partition, says what to do.")
         }
     }
 }

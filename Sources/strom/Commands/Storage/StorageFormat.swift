@@ -19,16 +19,7 @@ struct StorageFormat: ParsableCommand {
                 --add-scram 'SCRAM-SHA-512=[name=admin,password=...]'
             """)
 
-    @Option(
-        name: [.short, .long],
-        help: ArgumentHelp("The properties file of the broker.", valueName: "file"),
-        completion: .file())
-    var config: String?
-
-    @Option(
-        help: ArgumentHelp("The data directory of the broker.", valueName: "path"),
-        completion: .directory)
-    var dataDir: String?
+    @OptionGroup var directories: DirectoryOptions
 
     @Option(
         name: [.customShort("t"), .long],
@@ -47,11 +38,6 @@ struct StorageFormat: ParsableCommand {
         help: "Succeed, and change nothing, if the data directory has data.")
     var ignoreFormatted = false
 
-    @Option(
-        name: .customLong("default"),
-        help: ArgumentHelp("A default of the broker.", valueName: "key=value", visibility: .hidden))
-    var defaults: [KeyValue] = []
-
     // Kafka needs these to form a quorum.
     @Option(name: [.customShort("r"), .long], help: .hidden) var releaseVersion: String?
     @Option(name: [.customShort("f"), .long], help: .hidden) var feature: [String] = []
@@ -60,18 +46,14 @@ struct StorageFormat: ParsableCommand {
     @Flag(name: [.customShort("s"), .long], help: .hidden) var standalone = false
 
     func run() throws {
-        var options = ServeOptions()
-        options.configFile = config
-        options.dataDirectory = dataDir
-        options.defaults = defaults
-        let directory = try Startup.dataDirectory(options.sources)
-        let path = FileSystem.absolutePath(directory)
-        guard !FileSystem.exists("\(path)/\(MetaProperties.fileName)") else {
+        let paths = try directories.paths()
+        for path in paths where FileSystem.exists("\(path)/\(MetaProperties.fileName)") {
             guard !ignoreFormatted else { return }
             throw Failure(
                 "the data directory \(path) is already formatted",
                 advice: "--ignore-formatted leaves it as it is.")
         }
+        let path = paths[0]
         try FirstStart(
             clusterID: clusterID, users: addScram.joined(separator: ";"),
             holdsFeatures: feature.contains("\(SupportedFeature.clusterVersion)=0")

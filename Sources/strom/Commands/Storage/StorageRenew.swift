@@ -15,38 +15,17 @@ struct StorageRenew: ParsableCommand {
             after they have caught up with the others. Partitions without another replica
             lead as they are. A voter loses its vote, as with a new disk, so a majority of
             the voters must remain without it. Do not renew the nodes if you restore all
-            of them.
+            of them. Only the directories that you name are renewed: --config names all.
 
             EXAMPLES
               strom storage renew --data-dir /var/lib/strom
               strom storage renew --config server.properties
             """)
 
-    @Option(
-        name: [.short, .long],
-        help: ArgumentHelp(
-            "The properties file of the broker; all its data directories are renewed.",
-            valueName: "file"),
-        completion: .file())
-    var config: String?
-
-    @Option(
-        help: ArgumentHelp("The data directory of the broker.", valueName: "path"),
-        completion: .directory)
-    var dataDir: String?
-
-    @Option(
-        name: .customLong("default"),
-        help: ArgumentHelp("A default of the broker.", valueName: "key=value", visibility: .hidden))
-    var defaults: [KeyValue] = []
+    @OptionGroup var options: DirectoryOptions
 
     func run() throws {
-        var options = ServeOptions()
-        options.configFile = config
-        options.dataDirectory = dataDir
-        options.defaults = defaults
-        let names = try Startup.dataDirectories(options.sources)
-        let paths = Set(names.map { FileSystem.absolutePath($0) }).sorted()
+        let paths = try options.paths().sorted()
         // Nothing is changed unless all can be.
         let directories = try paths.map(Self.open)
         var random = SystemRandomNumberGenerator()
@@ -68,11 +47,7 @@ struct StorageRenew: ParsableCommand {
     }
 
     private static func open(_ path: String) throws -> (MetaProperties, DirectoryLock) {
-        guard let properties = NodeIdentity.properties(in: path) else {
-            throw Failure(
-                "\(path) is not the data directory of a node",
-                advice: "Name the directory of log.dirs, which has the file meta.properties.")
-        }
+        let properties = try DirectoryOptions.properties(of: path)
         do throws(DirectoryError) {
             return (properties, try DirectoryLock.take(path))
         } catch {

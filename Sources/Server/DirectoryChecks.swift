@@ -1,0 +1,77 @@
+import Cluster
+import Configuration
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// Compares data directories with their metadata, before a start writes to them.
+///
+/// The checks replay the metadata log once more, so an ordinary start has none of them.
+enum DirectoryChecks {
+    static let advice =
+        "Name all directories of log.dirs and metadata.log.dir, or the properties file with --config."
+    static let adviceForKafka =
+        advice + " If one is lost for good, start Kafka once without it."
+
+    /// Refuses to give topics to a new cluster.
+    ///
+    /// A topic without records has no folder, so only the metadata log tells of it. A first start that was killed
+    /// leaves a metadata log too, but none with topics.
+    static func refuseLostIdentity(_ directory: DataDirectory, _ startup: Startup) throws(Failure) {
+        guard directory.log.isNew, !directory.log.properties.isOfKafka,
+            startup.configuration.clusterID == nil,
+            startup.host.exists("\(directory.path)/\(DataDirectory.metadataFolder)")
+        else { return }
+        let properties = directory.log.properties
+        let premises = Premises(
+            disk: directory.disk, clusterID: properties.clusterID,
+            directoryID: properties.directoryID, wasStoppedClean: false, endpoints: [])
+        guard try stored(premises, in: directory).image.topics.count > 0 else { return }
+        throw Failure(.withoutIdentity, directory.path)
+    }
+
+    /// Refuses some of a node's directories without the others.
+    static func refusePart(_ directories: DataDirectories, advice: String) throws(Failure) {
+        let first = directories.first
+        let metadata = try? first.disk.list(DataDirectory.metadataFolder)
+        // `kafka-storage format` may have made the folder, but no log in it.
+        let lacksMetadata =
+            first.log.isNew
+            ? first.log.properties.isOfKafka && hasPartitions(first.disk)
+                && metadata?.contains { $0.name.hasSuffix(".log") } != true
+            : metadata == nil
+        guard !lacksMetadata else {
+            throw Failure(
+                "a data directory is missing: \(first.path) has no metadata log",
+                advice: Self.advice)
+        }
+        guard !first.log.isNew else { return }
+        let missing = try stored(directories.premises(endpoints: []), in: first)
+            .partitionsInOtherDirectories
+        guard let example = missing.first else { return }
+        let more = missing.count > 1 ? " and \(missing.count - 1) more" : ""
+        throw Failure(
+            "a data directory is missing: the node also has the partition \(example)\(more)",
+            advice: advice)
+    }
+
+    /// Whether a data directory has folders of partitions.
+    static func hasPartitions(_ disk: any Disk) -> Bool {
+        ((try? disk.list("")) ?? []).contains { entry in
+            entry.name != DataDirectory.metadataFolder
+                && TopicPartition(directoryName: entry.name) != nil
+        }
+    }
+
+    private static func stored(
+        _ premises: Premises, in directory: DataDirectory
+    ) throws(Failure) -> StoredNode {
+        var configuration = BrokerConfiguration()
+        configuration.nodeID = directory.log.properties.nodeID
+        do {
+            return try StoredNode(premises.onScratchDisks(), configuration, now: .now())
+        } catch {
+            throw Failure("a broker cannot start on \(directory.path): \(error.message)")
+        }
+    }
+}
