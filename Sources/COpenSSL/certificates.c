@@ -66,7 +66,7 @@ static int fill(X509 *certificate, EVP_PKEY *key, X509 *issuer, EVP_PKEY *issuer
 }
 
 /// The text of a stream in memory, which this frees.
-static char *take_text(BIO *stream, int is_written) {
+char *tls_take_text(BIO *stream, int is_written) {
     enum { CTRL_INFO = 3 };
     char *start = NULL;
     long count = openssl.BIO_ctrl(stream, CTRL_INFO, 0, &start);
@@ -80,15 +80,15 @@ int tls_export(const tls_context *context, char **key, char **certificates) {
     EVP_PKEY *own = openssl.SSL_CTX_get0_privatekey(context);
     if (!own) return 0;
     BIO *stream = openssl.BIO_new(openssl.BIO_s_mem());
-    *key = take_text(stream,
-                     openssl.PEM_write_bio_PrivateKey(stream, own, NULL, NULL, 0, NULL, NULL));
+    *key = tls_take_text(stream,
+                         openssl.PEM_write_bio_PrivateKey(stream, own, NULL, NULL, 0, NULL, NULL));
     stream = openssl.BIO_new(openssl.BIO_s_mem());
     int is_written = openssl.PEM_write_bio_X509(stream, openssl.SSL_CTX_get0_certificate(context));
     STACK *chain = NULL;
     openssl.SSL_CTX_ctrl((tls_context *)context, CTRL_GET_CHAIN, 0, &chain);
     for (int i = 0; chain && i < openssl.OPENSSL_sk_num(chain); i++)
         is_written &= openssl.PEM_write_bio_X509(stream, openssl.OPENSSL_sk_value(chain, i));
-    *certificates = take_text(stream, is_written);
+    *certificates = tls_take_text(stream, is_written);
     return *key && *certificates;
 }
 
@@ -113,9 +113,9 @@ int tls_issue(const tls_request *request, const char *issuer, const char *issuer
     *certificate_text = *key_text = NULL;
     if (is_ready) {
         BIO *stream = openssl.BIO_new(openssl.BIO_s_mem());
-        *certificate_text = take_text(stream, openssl.PEM_write_bio_X509(stream, certificate));
+        *certificate_text = tls_take_text(stream, openssl.PEM_write_bio_X509(stream, certificate));
         stream = openssl.BIO_new(openssl.BIO_s_mem());
-        *key_text = take_text(
+        *key_text = tls_take_text(
             stream, openssl.PEM_write_bio_PrivateKey(stream, key, NULL, NULL, 0, NULL, NULL));
     }
     openssl.EVP_PKEY_free(key);

@@ -2,6 +2,7 @@
 #include "COpenSSL.h"
 #include "openssl.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -125,121 +126,124 @@ static int contains(const void *bytes, size_t count, const char *text) {
     return memmem(bytes, count, text, strlen(text)) != NULL;
 }
 
-static int is_pem(const void *bytes, size_t count) { return contains(bytes, count, "-----BEGIN "); }
-
-static int is_der(const unsigned char *bytes, size_t count) { return count > 4 && bytes[0] == 0x30; }
-
-static tls_flaw unknown_format(const unsigned char *bytes, size_t count) {
-    static const unsigned char jks[] = {0xfe, 0xed, 0xfe, 0xed}, jceks[] = {0xce, 0xce, 0xce, 0xce};
-    int is_java = count > 4 && (!memcmp(bytes, jks, 4) || !memcmp(bytes, jceks, 4));
-    return is_java ? TLS_JAVA_FORMAT : TLS_UNKNOWN_FORMAT;
+static int occurrences(const char *bytes, size_t count, const char *text) {
+    int number = 0;
+    const char *end = bytes + count;
+    for (; (bytes = memmem(bytes, (size_t)(end - bytes), text, strlen(text))); bytes++) number++;
+    return number;
 }
 
-/// All certificates of a PEM text.
+/// Whether a PEM text has more blocks of a kind than were read. OpenSSL skips some damaged ones, and stops at others.
+#define HAS_MORE(bytes, count, kind, number) \
+    (occurrences(bytes, count, "BEGIN " kind "-") > (number) || \
+     occurrences(bytes, count, "END " kind "-") > (number))
+
+static void free_certificates(STACK *all) {
+    openssl.OPENSSL_sk_pop_free(all, (void (*)(void *))openssl.X509_free);
+}
+
+/// All certificates of a PEM text; null if one of them is damaged.
 static STACK *read_certificates(const void *bytes, size_t count) {
     STACK *all = openssl.OPENSSL_sk_new_null();
+    if (!count) return all;
     BIO *stream = openssl.BIO_new_mem_buf(bytes, (int)count);
     X509 *next;
     while (all && stream && (next = openssl.PEM_read_bio_X509(stream, NULL, give_password, NULL)))
         openssl.OPENSSL_sk_push(all, next);
     openssl.BIO_free(stream);
     openssl.ERR_clear_error();
-    return all;
+    if (!HAS_MORE(bytes, count, "CERTIFICATE", openssl.OPENSSL_sk_num(all))) return all;
+    free_certificates(all);
+    return NULL;
 }
 
-static void free_certificates(STACK *all) {
-    openssl.OPENSSL_sk_pop_free(all, (void (*)(void *))openssl.X509_free);
-}
-
-/// What a key store or two PEM texts hold.
-struct identity {
+struct tls_identity {
     EVP_PKEY *key;
-    /// The one that comes with the key in PKCS#12; null in PEM.
-    X509 *certificate;
-    STACK *others;
+    /// Owns the certificates to which the other two point.
+    STACK *all;
+    X509 *own;
+    STACK *chain;
 };
 
-static void free_identity(struct identity *identity) {
+void tls_identity_free(tls_identity *identity) {
+    if (!identity) return;
     openssl.EVP_PKEY_free(identity->key);
-    openssl.X509_free(identity->certificate);
-    free_certificates(identity->others);
+    free_certificates(identity->all);
+    openssl.OPENSSL_sk_free(identity->chain);
+    free(identity);
 }
 
-/// Reads PKCS#12, also with the old algorithms of Java 8, for which OpenSSL has a provider of its own.
-static tls_flaw read_pkcs12(const unsigned char *bytes, size_t count, const char *password,
-                            struct identity *identity) {
-    enum { LIBRARY = 35, WRONG_MAC = 113 };
+static tls_flaw read_key(tls_identity *identity, const void *bytes, size_t count,
+                         const char *password) {
+    if (!contains(bytes, count, "PRIVATE KEY-----")) return TLS_NO_KEY;
     openssl.ERR_clear_error();
-    PKCS12 *store = openssl.d2i_PKCS12(NULL, &bytes, (long)count);
-    if (!store) return TLS_UNKNOWN_FORMAT;
-    int is_read = openssl.PKCS12_parse(store, password, &identity->key, &identity->certificate,
-                                       &identity->others);
-    unsigned long error = openssl.ERR_peek_error();
-    int is_wrong = (error >> 23 & 0xff) == LIBRARY && (error & 0x7fffff) == WRONG_MAC;
-    if (!is_read && !is_wrong && openssl.OSSL_PROVIDER_load(NULL, "legacy") &&
-        openssl.OSSL_PROVIDER_load(NULL, "default")) {
-        openssl.ERR_clear_error();
-        is_read = openssl.PKCS12_parse(store, password, &identity->key, &identity->certificate,
-                                       &identity->others);
-    }
-    openssl.PKCS12_free(store);
-    return is_read ? TLS_FINE : is_wrong ? TLS_WRONG_PASSWORD : TLS_REFUSED;
-}
-
-static tls_flaw read_pem(const void *key, size_t key_count, const void *chain, size_t chain_count,
-                         const char *password, struct identity *identity) {
-    if (!contains(key, key_count, "PRIVATE KEY-----")) return TLS_NO_KEY;
-    openssl.ERR_clear_error();
-    BIO *stream = openssl.BIO_new_mem_buf(key, (int)key_count);
-    identity->key =
-        openssl.PEM_read_bio_PrivateKey(stream, NULL, give_password, (void *)password);
+    BIO *stream = openssl.BIO_new_mem_buf(bytes, (int)count);
+    identity->key = openssl.PEM_read_bio_PrivateKey(stream, NULL, give_password, (void *)password);
     openssl.BIO_free(stream);
-    if (!identity->key)
-        return contains(key, key_count, "ENCRYPTED") ? TLS_WRONG_PASSWORD : TLS_REFUSED;
-    identity->others = read_certificates(chain, chain_count);
+    if (identity->key) return TLS_FINE;
+    return contains(bytes, count, "ENCRYPTED") ? TLS_WRONG_KEY_PASSWORD : TLS_REFUSED;
+}
+
+/// The first of the certificates that has signed this one; null for one that has signed itself.
+static X509 *issuer_of(X509 *subject, const STACK *all) {
+    if (!openssl.X509_check_issued(subject, subject)) return NULL;
+    for (int i = 0; i < openssl.OPENSSL_sk_num(all); i++) {
+        X509 *next = openssl.OPENSSL_sk_value(all, i);
+        if (!openssl.X509_check_issued(next, subject)) return next;
+    }
+    return NULL;
+}
+
+/// Finds the certificate that belongs to the key, and those that are sent with it.
+static tls_flaw read_chain(tls_identity *identity, const void *bytes, size_t size,
+                           int only_issuers) {
+    STACK *all = identity->all = read_certificates(bytes, size);
+    if (!all) return TLS_DAMAGED;
+    int count = openssl.OPENSSL_sk_num(all);
+    for (int i = 0; !identity->own && i < count; i++) {
+        X509 *next = openssl.OPENSSL_sk_value(all, i);
+        if (openssl.X509_check_private_key(next, identity->key)) identity->own = next;
+    }
+    if (!identity->own) return count ? TLS_OTHER_KEY : TLS_NO_CERTIFICATE;
+    identity->chain = openssl.OPENSSL_sk_new_null();
+    X509 *next = identity->own;
+    for (int i = 0; next && i < count; i++) {
+        next = only_issuers ? issuer_of(next, all) : openssl.OPENSSL_sk_value(all, i);
+        if (next && next != identity->own) openssl.OPENSSL_sk_push(identity->chain, next);
+    }
     return TLS_FINE;
 }
 
-/// Uses the certificate that belongs to the key, and sends the others with it.
-static tls_flaw use(SSL_CTX *context, const struct identity *identity) {
-    if (!identity->key) return TLS_NO_KEY;
-    X509 *own = identity->certificate;
-    int count = identity->others ? openssl.OPENSSL_sk_num(identity->others) : 0;
-    for (int i = 0; !own && i < count; i++) {
-        X509 *next = openssl.OPENSSL_sk_value(identity->others, i);
-        if (openssl.X509_check_private_key(next, identity->key)) own = next;
-    }
-    if (!own) return count ? TLS_OTHER_KEY : TLS_NO_CERTIFICATE;
-    STACK *chain = openssl.OPENSSL_sk_new_null();
-    for (int i = 0; i < count; i++) {
-        X509 *next = openssl.OPENSSL_sk_value(identity->others, i);
-        if (next != own) openssl.OPENSSL_sk_push(chain, next);
-    }
-    openssl.ERR_clear_error();
-    int is_used = openssl.SSL_CTX_use_cert_and_key(context, own, identity->key, chain, 1);
-    openssl.OPENSSL_sk_free(chain);
-    return is_used ? TLS_FINE : TLS_REFUSED;
-}
-
-tls_flaw tls_identify(tls_context *context, const void *key, size_t key_count, const void *chain,
-                      size_t chain_count, const char *password) {
-    struct identity identity = {0};
-    tls_flaw flaw;
-    if (is_pem(key, key_count)) {
-        flaw = read_pem(key, key_count, chain, chain_count, password, &identity);
-    } else if (is_der(key, key_count)) {
-        flaw = read_pkcs12(key, key_count, password, &identity);
-    } else {
-        flaw = unknown_format(key, key_count);
-    }
-    if (flaw == TLS_FINE) flaw = use(context, &identity);
-    free_identity(&identity);
+tls_flaw tls_identity_new(const void *key, size_t key_count, const void *chain, size_t chain_count,
+                          const char *password, int only_issuers, tls_identity **result) {
+    tls_identity *identity = calloc(1, sizeof *identity);
+    tls_flaw flaw = identity ? read_key(identity, key, key_count, password) : TLS_REFUSED;
+    if (flaw == TLS_FINE) flaw = read_chain(identity, chain, chain_count, only_issuers);
+    if (flaw != TLS_FINE) tls_identity_free(identity);
+    *result = flaw == TLS_FINE ? identity : NULL;
     return flaw;
 }
 
+int tls_identity_algorithm(const tls_identity *identity) {
+    return openssl.EVP_PKEY_get_base_id(identity->key);
+}
+
+int tls_identity_has_expired(const tls_identity *identity) {
+    return tls_expiry(identity->own) < time(NULL);
+}
+
+tls_flaw tls_identify(tls_context *context, const tls_identity *identity) {
+    openssl.ERR_clear_error();
+    int is_used =
+        openssl.SSL_CTX_use_cert_and_key(context, identity->own, identity->key, identity->chain, 1);
+    return is_used ? TLS_FINE : TLS_REFUSED;
+}
+
 /// Adds the revocation lists of a PEM text; from then on certificates are checked against them.
-static tls_flaw revoke(X509_STORE *store, const void *bytes, size_t count) {
-    if (!contains(bytes, count, "-----BEGIN X509 CRL-----")) return TLS_FINE;
+///
+/// Returns their number, or -1 if one of them is damaged.
+static int revoke(X509_STORE *store, const void *bytes, size_t count) {
+    if (!count || !contains(bytes, count, "X509 CRL-")) return 0;
     BIO *stream = openssl.BIO_new_mem_buf(bytes, (int)count);
     int number = 0;
     X509_CRL *list;
@@ -248,27 +252,20 @@ static tls_flaw revoke(X509_STORE *store, const void *bytes, size_t count) {
         openssl.X509_CRL_free(list);
     }
     openssl.BIO_free(stream);
+    openssl.ERR_clear_error();
     openssl.X509_STORE_set_flags(store, CRL_CHECK | CRL_CHECK_ALL);
-    return number ? TLS_FINE : TLS_REFUSED;
+    return HAS_MORE(bytes, count, "X509 CRL", number) ? -1 : number;
 }
 
-tls_flaw tls_trust(tls_context *context, const void *bytes, size_t count, const char *password) {
-    struct identity found = {0};
-    tls_flaw flaw = TLS_FINE;
+tls_flaw tls_trust(tls_context *context, const void *bytes, size_t count) {
     X509_STORE *store = openssl.SSL_CTX_get_cert_store(context);
-    if (is_pem(bytes, count)) {
-        found.others = read_certificates(bytes, count);
-        flaw = revoke(store, bytes, count);
-    } else if (is_der(bytes, count)) {
-        flaw = read_pkcs12(bytes, count, password, &found);
-    } else {
-        flaw = unknown_format(bytes, count);
-    }
-    int number = found.others ? openssl.OPENSSL_sk_num(found.others) : 0;
-    for (int i = 0; flaw == TLS_FINE && i < number; i++)
-        openssl.X509_STORE_add_cert(store, openssl.OPENSSL_sk_value(found.others, i));
-    if (found.certificate) openssl.X509_STORE_add_cert(store, found.certificate), number++;
-    free_identity(&found);
-    int has_lists = is_pem(bytes, count) && contains(bytes, count, "-----BEGIN X509 CRL-----");
-    return flaw != TLS_FINE ? flaw : number || has_lists ? TLS_FINE : TLS_NO_CERTIFICATE;
+    STACK *all = read_certificates(bytes, count);
+    if (!all) return TLS_DAMAGED;
+    int number = openssl.OPENSSL_sk_num(all), is_added = 1;
+    for (int i = 0; i < number; i++)
+        is_added &= openssl.X509_STORE_add_cert(store, openssl.OPENSSL_sk_value(all, i));
+    free_certificates(all);
+    if (!is_added) return TLS_REFUSED;
+    int lists = revoke(store, bytes, count);
+    return lists < 0 ? TLS_DAMAGED : number || lists ? TLS_FINE : TLS_NO_CERTIFICATE;
 }

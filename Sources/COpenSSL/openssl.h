@@ -27,6 +27,9 @@ typedef struct evp_md_st EVP_MD;
 typedef struct evp_cipher_st EVP_CIPHER;
 typedef struct evp_md_ctx_st EVP_MD_CTX;
 typedef struct evp_pkey_ctx_st EVP_PKEY_CTX;
+typedef struct PKCS12_SAFEBAG_st PKCS12_SAFEBAG;
+typedef struct pkcs7_st PKCS7;
+typedef struct pkcs8_priv_key_info_st PKCS8;
 struct tm;
 
 typedef int PASSWORD(char *room, int size, int is_writing, void *context);
@@ -130,8 +133,26 @@ typedef int PASSWORD(char *room, int size, int is_writing, void *context);
       (X509_VERIFY_PARAM *rules, const char *name, size_t count)) \
     F(int, X509_VERIFY_PARAM_set1_ip_asc, (X509_VERIFY_PARAM *rules, const char *address)) \
     F(PKCS12 *, d2i_PKCS12, (PKCS12 **store, const unsigned char **bytes, long count)) \
-    F(int, PKCS12_parse, \
-      (PKCS12 *store, const char *password, EVP_PKEY **key, X509 **certificate, STACK **others)) \
+    F(int, PKCS12_mac_present, (const PKCS12 *store)) \
+    F(int, PKCS12_verify_mac, (PKCS12 *store, const char *password, int count)) \
+    F(STACK *, PKCS12_unpack_authsafes, (const PKCS12 *store)) \
+    F(STACK *, PKCS12_unpack_p7data, (PKCS7 *part)) \
+    F(STACK *, PKCS12_unpack_p7encdata, (PKCS7 *part, const char *password, int count)) \
+    F(void, PKCS7_free, (PKCS7 *part)) \
+    F(int, PKCS12_SAFEBAG_get_nid, (const PKCS12_SAFEBAG *bag)) \
+    F(const PKCS8 *, PKCS12_SAFEBAG_get0_p8inf, (const PKCS12_SAFEBAG *bag)) \
+    F(X509 *, PKCS12_SAFEBAG_get1_cert, (const PKCS12_SAFEBAG *bag)) \
+    F(X509_CRL *, PKCS12_SAFEBAG_get1_crl, (const PKCS12_SAFEBAG *bag)) \
+    F(const STACK *, PKCS12_SAFEBAG_get0_safes, (const PKCS12_SAFEBAG *bag)) \
+    F(void, PKCS12_SAFEBAG_free, (PKCS12_SAFEBAG *bag)) \
+    F(PKCS8 *, PKCS12_decrypt_skey, (const PKCS12_SAFEBAG *bag, const char *password, int count)) \
+    F(void, PKCS8_PRIV_KEY_INFO_free, (PKCS8 *key)) \
+    F(int, PEM_write_bio_PKCS8_PRIV_KEY_INFO, (BIO *stream, const PKCS8 *key)) \
+    F(int, PEM_write_bio_X509_CRL, (BIO *stream, const X509_CRL *list)) \
+    F(int, X509_check_issued, (X509 *issuer, X509 *subject)) \
+    F(int, EVP_PKEY_get_base_id, (const EVP_PKEY *key)) \
+    F(const EVP_MD *, EVP_sha1, (void)) \
+    F(int, BIO_new_bio_pair, (BIO **one, size_t one_size, BIO **other, size_t other_size)) \
     F(void, PKCS12_free, (PKCS12 *store)) \
     F(void *, X509_get_ext_d2i, \
       (const X509 *certificate, int kind, int *is_critical, int *place)) \
@@ -218,6 +239,9 @@ size_t tls_subject(const X509 *certificate, void *room, size_t size);
 
 /// Lets no client resume a session when a certificate that it has shown has expired.
 void tls_limit_tickets(SSL_CTX *context);
+
+/// Frees a stream in memory, and returns its text for `tls_free_text`; null unless `is_written`.
+char *tls_take_text(BIO *stream, int is_written);
 
 /// Has OpenSSL allocate by the functions of memory.c; to be called before anything else.
 void tls_use_own_memory(void);

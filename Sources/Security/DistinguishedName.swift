@@ -89,11 +89,13 @@ package struct DistinguishedName: Equatable, Sendable, CustomStringConvertible {
 }
 
 /// Reads elements of DER one after the other; each length is checked against the bytes that are there.
-struct DERReader {
+package struct DERReader {
     /// The bytes that were not read yet.
-    private(set) var bytes: ArraySlice<UInt8>
+    package private(set) var bytes: ArraySlice<UInt8>
 
-    enum Tag: UInt8 {
+    /// The kinds of elements.
+    package enum Tag: UInt8 {
+        case octetString = 0x04
         case objectIdentifier = 0x06
         case sequence = 0x30
         case set = 0x31
@@ -107,12 +109,12 @@ struct DERReader {
         let all: ArraySlice<UInt8>
     }
 
-    init(_ bytes: ArraySlice<UInt8>) { self.bytes = bytes }
+    package init(_ bytes: ArraySlice<UInt8>) { self.bytes = bytes }
 
     var isAtEnd: Bool { bytes.isEmpty }
 
     /// Reads an element of this kind; nil for another one.
-    mutating func read(_ tag: Tag) -> DERReader? {
+    package mutating func read(_ tag: Tag) -> DERReader? {
         guard let element = readAny(), element.tag == tag.rawValue else { return nil }
         return DERReader(element.bytes)
     }

@@ -45,9 +45,12 @@ package struct Broker {
         let tokens = try startup.tokenVerifiers(log)
         let adminListener = try Self.adminListener(startup, log)
         watch.wait(for: "the disks to read and recover the logs")
-        node = try Self.started(directories, startup, listeners, log)
+        var peers = try startup.peerSecurity(log)
+        peers.logins = try startup.peerLogins(log)
+        node = try Self.started(directories, startup, listeners, peers)
         let broker = node.broker
-        let gateway = try Self.gateway(broker, startup, listeners, tokens)
+        let changes = SecurityChanges(broker, listeners, peers, startup.logs.log("network"))
+        let gateway = try Self.gateway(broker, startup, listeners, tokens, changes.hooks)
         try starting { () throws(Errno) in try gateway.start() }
         self.gateway = gateway
         let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
@@ -189,11 +192,9 @@ extension Broker {
 
     private static func started(
         _ directories: DataDirectories, _ startup: Startup, _ listeners: [BoundListener],
-        _ log: Log
+        _ security: PeerSecurity
     ) throws(Failure) -> Node {
         let configuration = startup.configuration
-        var security = try startup.peerSecurity(log)
-        security.logins = try startup.peerLogins(log)
         return try Node(startup, directories, now: .now(), threads: true) {
             premises throws(Failure) in
             premises.endpoints = endpoints(
@@ -294,7 +295,7 @@ extension Broker {
 
     private static func gateway(
         _ broker: LocalBroker, _ startup: Startup, _ listeners: [BoundListener],
-        _ tokens: TokenVerifiers
+        _ tokens: TokenVerifiers, _ security: SecurityHooks
     ) throws(Failure) -> Gateway {
         let (configuration, logs) = (startup.configuration, startup.logs)
         let sessions = FetchSessions(
@@ -313,7 +314,7 @@ extension Broker {
                 LoopContext(
                     broker: broker, sessions: sessions, quotas: quotas, levels: logs.levels,
                     warnings: warnings, tokens: tokens, nodePrincipal: principal, mailbox: mailbox,
-                    image: broker.enlist(mailbox))
+                    image: broker.enlist(mailbox), security: security)
             }
         }
     }

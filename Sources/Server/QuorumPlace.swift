@@ -126,7 +126,7 @@ extension ClientIdentity {
 extension BrokerConfiguration {
     /// How this node connects to the other nodes of the quorum.
     ///
-    /// What is wrong with the certificates is reported when the listeners are opened.
+    /// What is wrong with the certificates was reported by ``Startup/checkPeerCertificates()``.
     var quorumAccess: NodeAccess {
         let tls = try? peerTLS(toListener: quorumListenerName).map {
             try TLSContext($0, for: .client)

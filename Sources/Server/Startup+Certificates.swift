@@ -21,6 +21,12 @@ extension Startup {
         return certificates
     }
 
+    /// Refuses certificates for other nodes that cannot be used, before ``findCluster()`` would ask without them.
+    package func checkPeerCertificates() throws(Failure) {
+        guard configuration.quorum.hasOthers(than: configuration.nodeID) else { return }
+        _ = try peerSecurity(Logs.silent)
+    }
+
     /// Reads the certificates with which this node connects to others.
     func peerSecurity(_ log: Log) throws(Failure) -> PeerSecurity {
         func certificates(_ listener: String) throws(Failure) -> ListenerTLS? {
@@ -74,6 +80,11 @@ extension Startup {
     ) {
         if case .file(let path) = tls.key?.content, FileSystem.stamp(of: path)?.isPublic ?? false {
             log.warning("every user of this machine can read the private key", ["file": path])
+        }
+        for entry in certificates.context.unusedKeys {
+            log.warning(
+                "a key is not used: it has expired, or an earlier one has the same algorithm",
+                ["listener": endpoint.name, "entry": entry])
         }
         guard let expiry = certificates.context.expiry else { return }
         let days = (expiry - Timestamp.now().rawValue / 1000) / 86_400

@@ -44,10 +44,12 @@ package struct Startup {
         if isNew { FirstStart.adopt(&given, from: directory, on: host) }
         try NodeIdentity.complete(&given, directory: directory, joining: sources.join, on: host)
         var configuration: BrokerConfiguration
+        let unused: [SettingError]
         do {
             configuration = try BrokerConfiguration(
                 BrokerLayers(given: given.values), clusterID: given.clusterID)
             try Self.checkDirectories(configuration)
+            unused = try SecurityReview(configuration).check(given.values)
         } catch {
             throw Failure(
                 given.explained(error),
@@ -62,7 +64,9 @@ package struct Startup {
         // A client in the container is told the same port as one on the host.
         sparePorts = given.sparePorts + (publishedPort > 0 ? [UInt16(publishedPort)] : [])
         notes = given.notes
-        warnings = given.warnings + Self.surprises(sources, given, configuration)
+        warnings =
+            given.warnings + unused.map(given.explained)
+            + Self.surprises(sources, given, configuration)
         self.given = given
 
         newClusterID = NodeIdentity.clusterID(of: configuration.quorum)
@@ -159,7 +163,12 @@ package struct Startup {
     /// Takes the logins of the JAAS file that the settings name.
     private static func adoptLogins(_ given: inout GivenSettings) throws(Failure) {
         guard let file = given.jaasFile else { return }
-        let text = try contents(of: file)
+        let text: String
+        do {
+            text = try contents(of: file)
+        } catch {
+            throw Failure(given.explained(.conflict(["strom.sasl.jaas.file"], error.sentence)))
+        }
         do throws(SettingError) {
             try given.adopt(jaasFile: text, named: file)
         } catch {

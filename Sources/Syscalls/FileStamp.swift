@@ -4,10 +4,12 @@ import Glibc
 package struct FileStamp: Equatable, Sendable {
     private let device: UInt
     private let inode: UInt
-    private let size: Int
+    package let size: Int
     private let modified: [Int]
     /// Whether every user of this machine can read it.
     package let isPublic: Bool
+    /// Whether it is neither a directory nor a pipe, a socket or a device.
+    package let isRegular: Bool
 
     fileprivate init(_ status: stat) {
         device = UInt(status.st_dev)
@@ -15,6 +17,7 @@ package struct FileStamp: Equatable, Sendable {
         size = Int(status.st_size)
         modified = [status.st_mtim.tv_sec, status.st_mtim.tv_nsec]
         isPublic = status.st_mode & S_IROTH != 0
+        isRegular = status.st_mode & S_IFMT == S_IFREG
     }
 }
 

@@ -12,6 +12,8 @@ package import Security
     let checksHost: Bool
     /// How a client's name comes from its certificate.
     package let principals: PrincipalMapping
+    /// The entries of the key store that are not used: they have expired, or an earlier one has the same algorithm.
+    package private(set) var unusedKeys: [String] = []
 
     /// Which side of a connection uses the context.
     package enum Side: Sendable {
@@ -67,32 +69,32 @@ package import Security
         }
     }
 
+    /// Uses one key of each algorithm: the first in the store.
+    ///
+    /// Expired certificates count only if there are no others.
     private func identify(_ configuration: TLSConfiguration) throws(TLSError) {
-        guard let key = configuration.key else { return }
-        let keyBytes = try key.bytes()
-        let certificates = try configuration.certificates?.bytes() ?? keyBytes
-        let flaw = unsafe keyBytes.withUnsafeBytes { keyBytes in
-            unsafe certificates.withUnsafeBytes { certificates in
-                unsafe tls_identify(
-                    pointer, keyBytes.baseAddress, keyBytes.count, certificates.baseAddress,
-                    certificates.count, configuration.keyPassword)
-            }
+        guard let source = configuration.key else { return }
+        let keys = try KeyStore(source).identities(configuration).map { identity throws(TLSError) in
+            try CertifiedKey(identity, in: source)
         }
-        guard flaw == TLS_FINE else {
-            throw TLSError(flaw, in: key, hasPassword: configuration.keyPassword != nil)
+        let valid = keys.filter { !$0.hasExpired }
+        var chosen: [CertifiedKey] = []
+        for key in valid.isEmpty ? keys : valid
+        where !chosen.contains(where: { $0.algorithm == key.algorithm }) {
+            chosen.append(key)
+        }
+        unusedKeys = keys.filter { key in !chosen.contains { $0 === key } }.compactMap(\.alias)
+        for key in chosen.reversed() {
+            let flaw = unsafe tls_identify(pointer, key.pointer)
+            guard flaw == TLS_FINE else { throw TLSError(flaw, in: source, entry: key.alias) }
         }
     }
 
     private func trust(_ configuration: TLSConfiguration, _ side: Side) throws(TLSError) {
         for source in configuration.trusted {
-            let bytes = try source.bytes()
-            let flaw = unsafe bytes.withUnsafeBytes { bytes in
-                unsafe tls_trust(
-                    pointer, bytes.baseAddress, bytes.count, configuration.trustPassword)
-            }
-            guard flaw == TLS_FINE else {
-                throw TLSError(flaw, in: source, hasPassword: configuration.trustPassword != nil)
-            }
+            let text = try KeyStore(source).trusted(password: configuration.trustPassword)
+            let flaw = unsafe tls_trust(pointer, text, text.count)
+            guard flaw == TLS_FINE else { throw TLSError(flaw, in: source) }
         }
         if configuration.trusted.isEmpty, side == .client { unsafe tls_trust_system(pointer) }
         if side == .client, !configuration.checksServer { unsafe tls_trust_all(pointer) }

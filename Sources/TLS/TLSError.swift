@@ -16,43 +16,37 @@ package struct TLSError: Error, Equatable, Sendable {
         self.advice = advice
     }
 
-    init(_ flaw: tls_flaw, in source: TLSConfiguration.Source, hasPassword: Bool) {
-        let name = source.name
-        switch flaw {
-        case TLS_JAVA_FORMAT:
-            self.init(
-                source.setting, "\(name) is a key store in Java's own format (JKS)",
-                advice: "Convert it: keytool -importkeystore -srckeystore \(source.path) "
-                    + "-destkeystore \(source.path).p12 -deststoretype PKCS12")
-        case TLS_NO_KEY:
-            self.init(source.setting, "\(name) has no private key")
-        case TLS_NO_CERTIFICATE:
-            self.init(source.setting, "\(name) has no certificate")
-        case TLS_WRONG_PASSWORD:
-            self.init(
-                source.setting,
-                hasPassword
-                    ? "the password of \(name) is wrong"
-                    : "\(name) is encrypted and needs a password")
-        case TLS_OTHER_KEY:
-            self.init(source.setting, "no certificate belongs to the private key in \(name)")
-        case TLS_REFUSED:
-            let reason = unsafe String(cString: tls_reason())
-            self.init(source.setting, "OpenSSL cannot use \(name): \(reason)")
-        default:
-            self.init(source.setting, "\(name) is neither PEM nor PKCS#12")
-        }
+    /// `entry` is the key that the flaw is about, in a store that can have several.
+    init(
+        _ flaw: tls_flaw, in source: TLSConfiguration.Source, entry: String? = nil,
+        hasPassword: Bool = true
+    ) {
+        let name = entry.map { "the entry \($0) of \(source.name)" } ?? source.name
+        let sentence =
+            switch flaw {
+            case TLS_NO_KEY: "\(name) has no private key"
+            case TLS_NO_CERTIFICATE: "\(name) has no certificate"
+            case TLS_DAMAGED: "\(name) has a damaged certificate or revocation list"
+            case TLS_WRONG_PASSWORD where hasPassword:
+                "the password of \(name) is wrong, or the file is damaged"
+            case TLS_WRONG_KEY_PASSWORD where hasPassword:
+                "the password of the private key in \(name) is wrong (ssl.key.password)"
+            case TLS_WRONG_PASSWORD, TLS_WRONG_KEY_PASSWORD:
+                "\(name) is encrypted and needs a password"
+            case TLS_OTHER_KEY: "no certificate belongs to the private key in \(name)"
+            case TLS_REFUSED: "OpenSSL cannot use \(name): \(unsafe String(cString: tls_reason()))"
+            default: "\(name) is not PEM, PKCS#12 or JKS, or it is cut short"
+            }
+        self.init(source.setting, sentence)
     }
 }
 
 extension TLSConfiguration.Source {
     /// The file's path, or what stands for it in a sentence.
-    fileprivate var name: String {
-        if case .file(let path) = content { path } else { "the value of \(setting)" }
-    }
+    var name: String { path ?? "the value of \(setting)" }
 
-    fileprivate var path: String {
-        if case .file(let path) = content { path } else { "FILE" }
+    var path: String? {
+        if case .file(let path) = content { path } else { nil }
     }
 
     /// Reads the file, or returns the text.

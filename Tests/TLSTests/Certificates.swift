@@ -45,15 +45,20 @@ struct Pair {
     init(
         server: TLSConfiguration, client: TLSConfiguration, host: String = "localhost"
     ) throws {
+        try self.init(
+            server: TLSContext(server, for: .server), client: TLSContext(client, for: .client),
+            host: host)
+    }
+
+    init(server: TLSContext, client: TLSContext, host: String = "localhost") throws {
         let listener = try Socket.listening(on: SocketAddress(ip: .loopback4, port: 0))
         let far = OwnedSocket(try .connecting(to: listener.localAddress()))
         var accepted = try listener.accept()
         while accepted == nil { accepted = try listener.accept() }
         let near = OwnedSocket(Socket(FileDescriptor(owning: accepted!.descriptor)))
         sockets = (near, far)
-        self.server = TLSSession(accepting: near.socket, try TLSContext(server, for: .server))!
-        self.client = TLSSession(
-            connecting: far.socket, to: host, try TLSContext(client, for: .client))!
+        self.server = TLSSession(accepting: near.socket, server)!
+        self.client = TLSSession(connecting: far.socket, to: host, client)!
     }
 
     /// Completes the handshake.

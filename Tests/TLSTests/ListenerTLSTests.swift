@@ -20,11 +20,12 @@ import Testing
         let listener = try ListenerTLS(configuration)
         let old = listener.context
         var now = Instant.now()
+        let told = Lock<String?>(nil)
+        listener.observe { error in told.withLock { $0 = error?.sentence } }
         func renewed() -> (context: TLSContext, reason: String?) {
-            var reason: String?
             now = now.advanced(byMilliseconds: 2000)
-            let context = listener.renewed(now: now, failed: { reason = $0.sentence })
-            return (context, reason)
+            let context = listener.renewed(now: now)
+            return (context, told.withLock { $0.take() })
         }
         #expect(renewed().context === old)
 

@@ -18,6 +18,6 @@ import Testing
         let text = "-----BEGIN A-----\nMIIB\n-----END A-----\n"
         #expect(PEMText.withLines(text) == text)
         #expect(PEMText.withLines("-----BEGIN A-----\\nMIIB\\n-----END A-----\\n") == text)
-        #expect(PEMText.withLines("no key at all") == "")
+        #expect(PEMText.withLines("no key at all") == "no key at all")
     }
 }

@@ -33,23 +33,13 @@ import Testing
         let cases: [(String, String)] = [
             (own.certificate, "has no private key"), (own.key, "has no certificate"),
             (own.key + other.certificate, "no certificate belongs to the private key"),
-            ("hello", "neither PEM nor PKCS#12"),
+            ("hello", "is not PEM, PKCS#12 or JKS"),
         ]
         for (content, reason) in cases {
             let error = try #require(problem(with: text(content)))
             #expect(error.setting == "ssl.keystore.location")
             #expect(error.sentence.contains(reason), "\(error.sentence)")
         }
-    }
-
-    @Test func `a key store of Java gets the command that converts it`() throws {
-        let path = "\(Environment.value(of: "TMPDIR") ?? "/tmp")/tls-\(Process.identifier).jks"
-        try FileSystem.replace(path, with: [0xFE, 0xED, 0xFE, 0xED, 0, 0, 0, 2])
-        defer { try? FileSystem.remove(path) }
-        var configuration = TLSConfiguration()
-        configuration.key = .init("ssl.keystore.location", .file(path))
-        let error = try #require(problem(with: configuration))
-        #expect(error.advice?.contains("keytool -importkeystore -srckeystore \(path)") ?? false)
     }
 
     @Test func `PKCS#12 needs its password`() throws {

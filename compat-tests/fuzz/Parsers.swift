@@ -3,6 +3,20 @@
 import COpenSSL
 import Glibc
 
+/// Reads bytes as a key store, and as a trust store with and without its password.
+private func readStore(_ bytes: [UInt8]) {
+    var configuration = TLSConfiguration()
+    configuration.key = .init("key", .bytes(bytes))
+    configuration.storePassword = "secret"
+    _ = try? TLSContext(configuration, for: .server)
+    configuration.key = nil
+    configuration.trusted = [.init("trust", .bytes(bytes))]
+    for password in ["secret", nil] {
+        configuration.trustPassword = password
+        _ = try? TLSContext(configuration, for: .client)
+    }
+}
+
 /// The parsers by the names of their folders in `seeds`.
 private let parsers: [String: @Sendable ([UInt8]) -> Void] = [
     "jaas": { bytes in
@@ -47,12 +61,8 @@ private let parsers: [String: @Sendable ([UInt8]) -> Void] = [
         configuration.trusted = [.init("trust", .text(text))]
         _ = try? TLSContext(configuration, for: .client)
     },
-    "pkcs12": { bytes in
-        guard let context = unsafe tls_context_new(1) else { return }
-        unsafe _ = tls_identify(context, bytes, bytes.count, bytes, bytes.count, "secret")
-        unsafe _ = tls_trust(context, bytes, bytes.count, "secret")
-        unsafe tls_context_free(context)
-    },
+    "pkcs12": readStore,
+    "jks": readStore,
     "scram": { bytes in
         let messages = bytes.split(separator: 0, omittingEmptySubsequences: false).map(Array.init)
         let credential = ScramCredential(

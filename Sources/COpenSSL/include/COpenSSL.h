@@ -21,14 +21,15 @@ typedef struct ssl_ctx_st tls_context;
 /// Why a file or a setting cannot be used.
 typedef enum tls_flaw {
     TLS_FINE,
-    /// It is neither PEM nor PKCS#12.
     TLS_UNKNOWN_FORMAT,
-    /// It is a key store in Java's own format.
-    TLS_JAVA_FORMAT,
+    /// A certificate or a revocation list in it cannot be read.
+    TLS_DAMAGED,
     TLS_NO_KEY,
     TLS_NO_CERTIFICATE,
     /// The password is wrong, or missing.
     TLS_WRONG_PASSWORD,
+    /// The same for the password of a private key.
+    TLS_WRONG_KEY_PASSWORD,
     /// No certificate belongs to the private key.
     TLS_OTHER_KEY,
     /// OpenSSL cannot read it, or refuses to use it; see `tls_reason`.
@@ -39,14 +40,37 @@ typedef enum tls_flaw {
 tls_context *tls_context_new(int is_server);
 void tls_context_free(tls_context *context);
 
-/// Sets the certificate and its private key: PEM in one text or in two, or PKCS#12 with both in `key`.
+/// Returns the entries of PKCS#12 in PEM, to be freed with `tls_free_text`: with its keys only if `reads_keys`.
 ///
-/// The certificates may stand in any order. `password` may be null.
-tls_flaw tls_identify(tls_context *context, const void *key, size_t key_count, const void *chain,
-                      size_t chain_count, const char *password);
+/// The passwords may be null; that of the store then stands for that of the keys.
+tls_flaw tls_open_pkcs12(const void *bytes, size_t count, const char *password,
+                         const char *key_password, int reads_keys, char **pem);
 
-/// Trusts the certificates, and takes revocation lists that stand among them.
-tls_flaw tls_trust(tls_context *context, const void *bytes, size_t count, const char *password);
+/// A private key with its certificate, and the certificates that are sent with that one.
+typedef struct tls_identity tls_identity;
+
+/// Reads a key and its certificates from PEM, in one text or in two; `password` may be null.
+///
+/// The certificates may stand in any order. With `only_issuers`, those are left out that have not signed the key's own,
+/// directly or through others.
+tls_flaw tls_identity_new(const void *key, size_t key_count, const void *chain, size_t chain_count,
+                          const char *password, int only_issuers, tls_identity **identity);
+void tls_identity_free(tls_identity *identity);
+
+/// A number for the algorithm of the key. A context has room for one key of each.
+int tls_identity_algorithm(const tls_identity *identity);
+
+/// Whether the certificate has expired.
+int tls_identity_has_expired(const tls_identity *identity);
+
+/// Has a context use a key. The last one is that of `tls_own_expiry` and `tls_export`.
+tls_flaw tls_identify(tls_context *context, const tls_identity *identity);
+
+/// Trusts the certificates of a PEM text, and takes revocation lists that stand among them.
+tls_flaw tls_trust(tls_context *context, const void *bytes, size_t count);
+
+/// Has the two shake hands in memory, without a check of the host. Returns why that fails, or null.
+const char *tls_try_handshake(tls_context *server, tls_context *client);
 
 /// Trusts what the system trusts.
 void tls_trust_system(tls_context *context);
@@ -202,6 +226,9 @@ int tls_lend(tls_context *ours, void *theirs);
 
 /// Writes the SHA-256 of the bytes to a room of 32 bytes. Returns 0 if OpenSSL refuses.
 int tls_sha256(const void *bytes, size_t count, unsigned char *room);
+
+/// The same for SHA-1, which JKS uses, and a room of 20 bytes. The room is unchanged if OpenSSL refuses.
+void tls_sha1(const void *bytes, size_t count, unsigned char *room);
 
 // MARK: New certificates
 

@@ -16,23 +16,40 @@ extension LocalBroker {
 
     /// Why this broker could not use its own settings after the changes; nil if it could.
     ///
-    /// The controller checks each value. Only this broker knows the listeners and logins that they must fit.
+    /// The controller checks each value. Only this broker knows the listeners and logins that they must fit. `security`
+    /// is asked about changes of TLS and SASL.
     package func complaint(
-        about changes: [ConfigChange], replacingAll: Bool, in image: MetadataImage
+        about changes: [ConfigChange], replacingAll: Bool, in image: MetadataImage,
+        security: (BrokerConfiguration, _ hasPeers: Bool) -> String?
     ) -> ClusterError? {
-        var layers = image.layers(ofBroker: nodeID, given: configuration.layers.given)
-        // Settings that do not fit any more can be mended one by one.
-        guard (try? BrokerConfiguration(layers, clusterID: configuration.clusterID)) != nil,
+        let before = image.layers(ofBroker: nodeID, given: configuration.layers.given)
+        guard
             let values = try? BrokerSettings.apply(
-                changes, to: replacingAll ? [:] : layers.broker, reach: .thisBroker,
-                given: layers.given)
+                changes, to: replacingAll ? [:] : before.broker, reach: .thisBroker,
+                given: before.given)
         else { return nil }
+        var layers = before
         layers.broker = values
+        let named = Set(changes.map(\.name))
+        let set = values.filter { named.contains($0.key) }
+        let touched = named.union(before.broker.keys.filter { values[$0] == nil })
+        let wanted: BrokerConfiguration
         do throws(SettingError) {
-            _ = try BrokerConfiguration(layers, clusterID: configuration.clusterID)
-            return nil
+            wanted = try BrokerConfiguration(layers)
+        } catch {
+            // Settings that do not fit any more can be mended one by one, but get no new protections.
+            let isMending =
+                (try? BrokerConfiguration(before)) == nil
+                && set.keys.allSatisfy { before.broker[$0] != nil || !SecurityReview.concerns($0) }
+            return isMending ? nil : .invalidRequest(error.message)
+        }
+        do throws(SettingError) {
+            try SecurityReview(wanted).check(changed: set)
         } catch {
             return .invalidRequest(error.message)
         }
+        guard touched.contains(where: SecurityReview.concerns) else { return nil }
+        let hasPeers = image.brokers.count > 1 || configuration.quorum.hasOthers(than: nodeID)
+        return security(wanted, hasPeers).map(ClusterError.invalidRequest)
     }
 }

@@ -8,6 +8,8 @@ package struct NodeAlert: Sendable, Equatable {
         case disk
         /// This node has refused another one, or was refused.
         case refusedNode
+        /// A changed setting or a new certificate cannot be used.
+        case unusedSetting
         /// A follower keeps committed records that its leader lacks.
         case refusedTruncation
         /// A partition has no leader until more of its replicas have answered.

@@ -31,16 +31,14 @@ extension MirrorSource {
     }
 
     /// Has the broker use TLS; this reads the files.
-    package mutating func encrypt(with configuration: TLSConfiguration) throws(TLSError) {
+    package mutating func encrypt(with given: TLSConfiguration) throws(TLSError) {
+        let configuration = try given.inPEM()
         tls.oldestVersion = Int16(configuration.versions.lowerBound)
         tls.newestVersion = Int16(configuration.versions.upperBound)
         tls.cipherSuites = configuration.cipherSuites
         (tls.checksHost, tls.checksServer) = (configuration.checksHost, configuration.checksServer)
         tls.key = try configuration.key?.bytes() ?? []
         tls.certificates = try configuration.certificates?.bytes() ?? []
-        (tls.keyPassword, tls.trustPassword) = (
-            configuration.keyPassword, configuration.trustPassword
-        )
         tls.trusted = try configuration.trusted.map { source throws(TLSError) in
             var entry = Tls.Trusted()
             entry.content = try source.bytes()

@@ -6,6 +6,8 @@ package struct PeerLogins: Sendable {
     package var brokers: ClientLogin?
     /// At the listener of the metadata quorum.
     package var controllers: ClientLogin?
+    /// What takes the place of both while the node runs.
+    package let changed = ChangedLogins()
     /// Returns the token with which to log in by OAUTHBEARER now, without waiting; nil if there is none.
     package var brokerToken: @Sendable () -> String? = { nil }
     /// The same for the listener of the metadata quorum.
@@ -25,8 +27,9 @@ package struct PeerLogins: Sendable {
     func login(for purpose: PeerLine.Purpose) -> ClientLogin? {
         switch purpose {
         case .quorum, .controller, .forwarding, .life, .incarnation:
-            withToken(controllers, controllerToken)
-        case .markers, .enrollment, .replication, .copies: withToken(brokers, brokerToken)
+            withToken(changed.controllers ?? controllers, controllerToken)
+        case .markers, .enrollment, .replication, .copies:
+            withToken(changed.brokers ?? brokers, brokerToken)
         }
     }
 

@@ -25,39 +25,50 @@ extension GivenSettings {
 
     /// Applies the flags `--host` and `--port`.
     ///
-    /// Alone, `--host` changes the host of every listener, and `--port` the port of the first. Together they
-    /// replace all listeners with one. An `--override` of `listeners` is stronger.
+    /// `--host` changes the host of every listener for clients, and `--port` the port of the first. The listeners for
+    /// controllers are left out, and with both flags all but the first. No listener with TLS or SASL is left out, and
+    /// none changes its protocol. An `--override` of `listeners` is stronger.
     package mutating func listen(host: String?, port: UInt16?) {
         let key = "listeners"
         let host = host.map { trimmed($0.filter { $0 != "[" && $0 != "]" }) }
         if case .flag = origins[key] { return }
-        guard host != nil || port != nil,
-            let all = ListenerAddress.list(
-                values[key] ?? BrokerSettings.row(key)?.fallback ?? "")
-        else { return }
-        let controllers = listItems(values["controller.listener.names"] ?? "")
-            .map { $0.uppercased() }
+        guard host != nil || port != nil, let all = ListenerAddress.list(text(key)) else { return }
+        let controllers = listItems(text("controller.listener.names")).map { $0.uppercased() }
+        let protocols = protocols
+        func isProtected(_ listener: ListenerAddress) -> Bool {
+            protocols[listener.name] ?? .plaintext != .plaintext
+        }
         var listeners = all.filter { !controllers.contains($0.name) }
         if listeners.isEmpty {
             listeners = [
                 ListenerAddress(name: "PLAINTEXT", host: "localhost", port: Self.usualPort)
             ]
         }
-        if let host, let port {
-            listeners = [
-                ListenerAddress(name: plainName(listeners[0].name), host: host, port: port)
-            ]
+        if host != nil, port != nil {
+            listeners = [listeners[0]] + listeners.dropFirst().filter(isProtected)
         }
         if let host { for index in listeners.indices { listeners[index].host = host } }
         if let port { listeners[0].port = port }
         if port != nil { sparePorts = [] }
+        listeners += all.filter { controllers.contains($0.name) && isProtected($0) }
         values[key] = ListenerAddress.text(listeners)
         origins[key] = .flag(host == nil ? "--port" : "--host")
     }
 
-    /// The name, or PLAINTEXT instead of one that stands for another protocol.
-    private func plainName(_ name: String) -> String {
-        (SecurityProtocol(rawValue: name) ?? .plaintext) == .plaintext ? name : "PLAINTEXT"
+    /// The protocols by the names of listeners; none if the map cannot be read, which is reported later.
+    var protocols: [String: SecurityProtocol] {
+        (try? ListenerEndpoint.parseProtocols(text("listener.security.protocol.map"))) ?? [:]
+    }
+
+    /// The names that the settings give to listeners, of this node or of others.
+    var listenerNames: [String] {
+        let controllers = listItems(text("controller.listener.names")).map { $0.uppercased() }
+        return (ListenerAddress.list(text("listeners")) ?? []).map(\.name) + controllers
+            + protocols.keys.sorted() + ["HTTPS"]
+    }
+
+    private func text(_ key: String) -> String {
+        values[key] ?? BrokerSettings.row(key)?.fallback ?? ""
     }
 
     /// Whether something says where to listen.

@@ -30,14 +30,22 @@ extension GivenSettings {
             throw .conflict(
                 [SaslConfiguration.fileKey], "\(name) is not in JAAS format: \(error.reason)")
         }
-        let section = "KafkaServer"
+        let (general, protocols) = ("KafkaServer", protocols)
+        var sections: [String: [JaasEntry]] = [:]
+        for (section, entries) in file.sections.sorted(by: { $0.key < $1.key })
+        where section.hasSuffix("." + general) {
+            sections[section.dropLast(general.count + 1).uppercased()] = entries
+        }
         // A node that is only a broker logs in at a listener that it does not have.
-        let listeners =
+        let used =
             (ListenerAddress.list(values["listeners"] ?? "") ?? []).map(\.name)
-            + listItems(values["controller.listener.names"] ?? "")
-        for listener in listeners {
-            let own = file.sections["\(listener.lowercased()).\(section)"]
-            for entry in own ?? file.sections[section] ?? [] {
+            + listItems(values["controller.listener.names"] ?? "").map { $0.uppercased() }
+        for listener in used where protocols[listener]?.requiresLogin ?? false {
+            sections[listener] = sections[listener] ?? file.sections[general]
+        }
+        // A section for a listener that this node lacks is judged as the setting for one.
+        for (listener, entries) in sections {
+            for entry in entries {
                 for mechanism in SaslMechanism.allCases where mechanism.loginModule == entry.module
                 {
                     let key = SaslConfiguration.loginKey(mechanism, of: listener)

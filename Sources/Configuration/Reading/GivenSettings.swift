@@ -14,6 +14,8 @@ package struct GivenSettings: Sendable {
     var origins: [String: SettingOrigin] = [:]
     /// Every data directory that was given.
     private var directories: [(key: String, value: String, origin: SettingOrigin)] = []
+    /// The settings for single listeners, the weakest first; they wait until the listeners are known.
+    private var forListeners: [(key: String, value: String, origin: SettingOrigin)] = []
 
     /// A flag as it was typed, with the setting that it stands for.
     package struct Flag: Sendable {
@@ -46,6 +48,7 @@ package struct GivenSettings: Sendable {
         for (_, variable) in ranked.sorted(by: { $0.rank < $1.rank }) { give(variable) }
         for flag in flags { give(flag.key, flag.value, .flag(flag.name)) }
         deriveListeners()
+        keepSettingsOfListeners()
         noteOtherDirectories()
     }
 
@@ -66,10 +69,10 @@ package struct GivenSettings: Sendable {
         return (prefixes.firstIndex { name.hasPrefix($0) } ?? 0, name)
     }
 
-    /// An empty variable counts as not set.
+    /// An empty variable counts as not set, except where that would change who can connect.
     private mutating func give(_ variable: (name: String, value: String)) {
         let (name, value) = (variable.name, trimmed(variable.value))
-        guard !value.isEmpty else { return }
+        guard !value.isEmpty || Self.countsWhenEmpty(name) else { return }
         if let place = Self.clusterVariables.firstIndex(of: name) {
             guard place < clusterPlace else { return }
             (clusterID, clusterPlace) = (value, place)
@@ -81,16 +84,39 @@ package struct GivenSettings: Sendable {
         }
     }
 
+    /// Without a value the first setting turns a check off, and the second is a secret that is missing.
+    private static func countsWhenEmpty(_ variable: String) -> Bool {
+        guard let key = EnvironmentNames.key(for: variable) else { return false }
+        return key.hasSuffix(TLSConfiguration.hostCheck) || key == "strom.admin.users"
+    }
+
     /// The first that is set holds.
     private static let clusterVariables = [
         "CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID",
     ]
     private var clusterPlace = Int.max
 
+    private mutating func give(_ key: String, _ value: String, _ origin: SettingOrigin) {
+        if ListenerSettingName.isCandidate(key) {
+            forListeners.append((key, value, origin))
+        } else {
+            keep(key, value, origin)
+        }
+    }
+
+    /// Keeps them in the spelling under which they are looked up.
+    private mutating func keepSettingsOfListeners() {
+        guard !forListeners.isEmpty else { return }
+        let names = listenerNames
+        for (key, value, origin) in forListeners {
+            keep(ListenerSettingName(key, among: names)?.text ?? key, value, origin)
+        }
+    }
+
     /// Keeps the value.
     ///
     /// Unknown names are kept too, as in Kafka, with a warning.
-    private mutating func give(_ key: String, _ value: String, _ origin: SettingOrigin) {
+    private mutating func keep(_ key: String, _ value: String, _ origin: SettingOrigin) {
         let value = trimmed(value)
         if key == "log.dirs" || key == "log.dir", !origin.isStandard {
             directories.append((key, value, origin))

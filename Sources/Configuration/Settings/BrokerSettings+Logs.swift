@@ -116,10 +116,11 @@ extension BrokerSettings {
         ),
         Setting(
             "create.topic.policy.class.name", .class, nil,
-            "No effect. Java class that checks new topics."),
+            "Not supported. Java class that checks new topics. The broker warns if it is set."),
         Setting(
             "alter.config.policy.class.name", .class, nil,
-            "No effect. Java class that checks changes of settings."),
+            "Not supported. Java class that checks changes of settings. The broker warns if it is set."
+        ),
         Setting(
             "log.dir.failure.timeout.ms", .long, "30000", in: .atLeast(1),
             "Time in milliseconds after which a broker stops if it cannot report a failed data directory to the controller."

@@ -8,12 +8,15 @@ extension BrokerSettings {
         Setting(
             "sasl.server.max.receive.size", .int, "524288", in: .atLeast(1),
             "Maximum size in bytes of a request before the client has logged in."),
-        Setting("security.providers", .string, nil, "No effect. Java security providers."),
+        Setting(
+            "security.providers", .string, nil,
+            "Not supported. Java security providers. The broker warns if it is set."),
         Setting(
             "principal.builder.class", .class,
             "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
             update: .perBroker,
-            "No effect. Java class that creates principals."),
+            "Not supported. Java class that creates principals. A broker with TLS or SASL does not start with another one than Kafka's."
+        ),
         Setting(
             "ssl.client.auth", .string, "none",
             in: .oneOfAnyCase(["required", "requested", "none"]), update: .perBroker,
@@ -34,23 +37,23 @@ extension BrokerSettings {
             "No effect. ssl.enabled.protocols sets the TLS versions."),
         Setting(
             "ssl.provider", .string, nil, update: .perBroker,
-            "No effect. Java security provider for TLS."),
+            "Not supported. Java security provider for TLS. The broker warns if it is set."),
         Setting(
             "ssl.enabled.protocols", .list, "TLSv1.2,TLSv1.3", in: .distinct, update: .perBroker,
             "TLS versions that clients can use: TLSv1.2 and TLSv1.3."),
         Setting(
             "ssl.keystore.type", .string, "JKS", update: .perBroker,
-            "No effect. The broker recognizes PEM and PKCS12."),
+            "No effect. The broker recognizes PEM, PKCS12 and JKS by their content."),
         Setting(
             "ssl.keystore.location", .string, nil, update: .perBroker,
-            "File with the private key and the certificates of the broker, as PEM or PKCS12. The broker reads it again when it changes."
+            "File with the private key and the certificates of the broker, as PEM, PKCS12 or JKS. The broker reads it again when it changes."
         ),
         Setting(
             "ssl.keystore.password", .password, nil, update: .perBroker,
-            "Password of a PKCS12 key store."),
+            "Password of a key store in PKCS12 or JKS."),
         Setting(
             "ssl.key.password", .password, nil, update: .perBroker,
-            "Password of a private key in PEM."),
+            "Password of the private key, if it is not that of the key store."),
         Setting(
             "ssl.keystore.key", .password, nil, update: .perBroker,
             "Private key of the broker as PEM text."),
@@ -59,14 +62,15 @@ extension BrokerSettings {
             "Certificates of the broker as PEM text."),
         Setting(
             "ssl.truststore.type", .string, "JKS", update: .perBroker,
-            "No effect. The broker recognizes PEM and PKCS12."),
+            "No effect. The broker recognizes PEM, PKCS12 and JKS by their content."),
         Setting(
             "ssl.truststore.location", .string, nil, update: .perBroker,
-            "File with the certificates that the broker trusts, as PEM or PKCS12. A PEM file can contain revocation lists. The broker reads it again when it changes."
+            "File with the certificates that the broker trusts, as PEM, PKCS12 or JKS. A PEM file can contain revocation lists. The broker reads it again when it changes."
         ),
         Setting(
             "ssl.truststore.password", .password, nil, update: .perBroker,
-            "Password of a PKCS12 trust store."),
+            "Password of a trust store in PKCS12 or JKS. Without it, the integrity of a JKS file is not checked."
+        ),
         Setting(
             "ssl.truststore.certificates", .password, nil, update: .perBroker,
             "Certificates that the broker trusts, and revocation lists, as PEM text."),
@@ -78,7 +82,7 @@ extension BrokerSettings {
             "No effect. Java algorithm of the trust manager."),
         Setting(
             "ssl.endpoint.identification.algorithm", .string, "https", update: .perBroker,
-            "Check of the host name in another broker's certificate: https, or empty for no check."
+            "Check of the host name in another broker's certificate: https, or empty for no check. An empty variable counts."
         ),
         Setting(
             "ssl.secure.random.implementation", .string, nil, update: .perBroker,
@@ -89,7 +93,8 @@ extension BrokerSettings {
         ),
         Setting(
             "ssl.engine.factory.class", .class, nil, update: .perBroker,
-            "No effect. Java class that creates TLS engines."),
+            "Not supported. Java class that creates TLS engines. A broker with TLS does not start with another one than Kafka's."
+        ),
         Setting(
             "sasl.mechanism.inter.broker.protocol", .string, nil, update: .perBroker,
             "SASL mechanism for connections between brokers. The default is the first enabled mechanism whose login module has a username and a password."
@@ -126,7 +131,7 @@ extension BrokerSettings {
         ),
         Setting(
             "sasl.server.callback.handler.class", .class, nil,
-            "Java class that checks the tokens of OAUTHBEARER: OAuthBearerValidatorCallbackHandler, which is the default, or OAuthBearerUnsecuredValidatorCallbackHandler, which accepts tokens without a signature. No effect on other mechanisms."
+            "Java class that checks the tokens of OAUTHBEARER: OAuthBearerValidatorCallbackHandler, which is the default, or OAuthBearerUnsecuredValidatorCallbackHandler, which accepts tokens without a signature. The broker does not start with a class that is not Kafka's."
         ),
         Setting(
             "sasl.kerberos.principal.to.local.rules", .list, "DEFAULT", in: .distinct,
@@ -192,7 +197,8 @@ extension BrokerSettings {
         Setting(
             "sasl.oauthbearer.jwt.validator.class", .class,
             "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator",
-            "No effect. Java class that checks tokens."),
+            "Not supported. Java class that checks tokens. A broker with OAUTHBEARER does not start with another one than Kafka's."
+        ),
         Setting(
             "sasl.oauthbearer.scope", .string, nil,
             "Scope that brokers request for their tokens."),

@@ -33,7 +33,8 @@ package enum Reference {
         2. Environment variables. `KAFKA_LOG_RETENTION_HOURS`, `KAFKA_CFG_LOG_RETENTION_HOURS` and
            `STROM_LOG_RETENTION_HOURS` set `log.retention.hours`: `_` stands for a dot, `__` for an
            underscore and `___` for a dash. `STROM_DURABILITY` sets `strom.durability`, and `STROM_DATA_DIR`
-           sets `log.dirs`. An empty variable counts as not set.
+           sets `log.dirs`. An empty variable counts as not set, except for
+           `ssl.endpoint.identification.algorithm` and `strom.admin.users`.
         3. The properties file of `--config`, in UTF-8, UTF-16 or Latin-1.
         4. `--default key=value`.
         5. Without a properties file, the values of Kafka's quickstart file:
@@ -53,7 +54,8 @@ package enum Reference {
         The broker warns about unknown names and ignores them. It does not start with a value that is not
         allowed; the error names the file and line, the variable or the flag. If a meaning begins with "No
         effect", Strom accepts the setting so that Kafka's files work, and ignores the value. "No effect yet"
-        means that Strom does not have the feature yet.
+        means that Strom does not have the feature yet. A setting that should protect something and would
+        have no effect [stops the start](tls.md#settings-that-would-have-no-effect).
 
         """
 
@@ -82,7 +84,7 @@ package enum Reference {
     private static let brokerOpening = """
         The column *changes* says how a value can change. `restart` means with a restart only. `broker` means
         for one broker while it runs, and `cluster` also for all brokers, with `strom config set --broker`.
-        `listener.name.<listener>.<key>` sets a key for one listener.
+        `listener.name.<listener>.<key>` sets a key of TLS or SASL for one listener.
 
         """
 

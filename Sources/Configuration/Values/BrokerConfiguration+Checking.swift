@@ -33,9 +33,17 @@ extension BrokerConfiguration {
 
     /// The listener between brokers: the one with that name, or the first with that protocol.
     private func interBrokerListener(_ values: SettingValues) throws(SettingError) -> String? {
-        if let given = values.text("inter.broker.listener.name") { return given.uppercased() }
-        let security = "security.inter.broker.protocol"
-        guard let given = layers.given[security].map(trimmed) else { return nil }
+        let (key, security) = ("inter.broker.listener.name", "security.inter.broker.protocol")
+        let given = layers.given[security].map(trimmed)
+        if let name = values.text(key)?.uppercased() {
+            guard let given, given != "PLAINTEXT", let actual = protocols[name]?.rawValue,
+                actual != given
+            else { return name }
+            throw .conflict(
+                [security, key],
+                "\(security) is \(given), but the listener \(name) of \(key) has \(actual)")
+        }
+        guard let given else { return nil }
         guard let listener = listeners.first(where: { $0.security.rawValue == given }) else {
             throw .conflict(
                 [security, "listeners"],
@@ -68,7 +76,10 @@ extension BrokerConfiguration {
         }
         // What changes while the broker runs is looked at by the listener, which keeps its certificates otherwise.
         guard layers.broker.isEmpty, layers.cluster.isEmpty else { return }
-        for listener in listeners { _ = try tls(of: listener) }
+        for listener in listeners {
+            _ = try tls(of: listener)
+            _ = try peerTLS(toListener: listener.name)
+        }
     }
 
     private func checkAdvertised() throws(SettingError) {

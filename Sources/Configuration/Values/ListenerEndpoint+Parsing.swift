@@ -49,7 +49,11 @@ extension ListenerEndpoint {
                     allowed: "a list of NAME:PROTOCOL with the protocols "
                         + SecurityProtocol.allCases.map(\.rawValue).joined(separator: ", "))
             }
-            result[trimmed(parts[0]).uppercased()] = security
+            let name = trimmed(parts[0]).uppercased()
+            guard result.updateValue(security, forKey: name) ?? security == security else {
+                let key = "listener.security.protocol.map"
+                throw .conflict([key], "\(key) has two protocols for the listener \(name)")
+            }
         }
         return result
     }

@@ -32,7 +32,9 @@ package struct TLSConfiguration: Sendable, Equatable {
     package var key: Source?
     /// The certificates of this side, if they are not with the key.
     package var certificates: Source?
-    /// The password of the key store, or of the private key.
+    /// The password of the key store.
+    package var storePassword: String?
+    /// The password of the private key; either password stands in for the other.
     package var keyPassword: String?
     /// Certificates of the authorities that are trusted, and revocation lists; empty for those that the system trusts.
     package var trusted: [Source] = []
@@ -91,7 +93,24 @@ extension TLSConfiguration {
     /// The settings with which a node connects to a listener of another one.
     package init(peerOf settings: ListenerSettings) throws(SettingError) {
         try self.init(value: { settings[$0] }, name: settings.name(of:))
-        checksHost = settings["ssl.endpoint.identification.algorithm"]?.lowercased() == "https"
+        checksHost = try Self.checksHost(
+            settings[Self.hostCheck] ?? "", setting: settings.name(of: Self.hostCheck))
+    }
+
+    /// The setting that says whether the host in a server's certificate is checked.
+    package static let hostCheck = "ssl.endpoint.identification.algorithm"
+
+    /// Reads the value of ``hostCheck``; a misspelt one does not turn the check off.
+    ///
+    /// `none` is librdkafka's word. An env file keeps the quotes of an empty value.
+    package static func checksHost(
+        _ value: String, setting: String = hostCheck
+    ) throws(SettingError) -> Bool {
+        switch trimmed(value).lowercased() {
+        case "https", "ldaps": return true
+        case "", "none", "\"\"", "''": return false
+        default: throw .badValue(setting, value: value, allowed: "https, or empty for no check")
+        }
     }
 
     /// Reads the settings that servers and clients have in common.
@@ -117,8 +136,8 @@ extension TLSConfiguration {
             throw .conflict(
                 [name(keyText), name(chain)], "\(keyText) and \(chain) must be set together")
         }
-        // In PKCS#12 the key and the store have the same password. PEM has only one for the key.
-        keyPassword = value("ssl.keystore.password") ?? value("ssl.key.password")
+        storePassword = value("ssl.keystore.password")
+        keyPassword = value("ssl.key.password")
         trusted =
             try source(file: "ssl.truststore.location", text: "ssl.truststore.certificates")
             .map { [$0] } ?? []

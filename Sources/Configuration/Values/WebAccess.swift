@@ -21,8 +21,8 @@ package struct WebAccess: Equatable, Sendable {
         name: (String) -> String
     ) throws(SettingError) {
         tls = try TLSConfiguration(value: { options[$0] }, name: { $0 })
-        let check = options["ssl.endpoint.identification.algorithm"] ?? "https"
-        tls.checksHost = check.lowercased() == "https"
+        tls.checksHost = try TLSConfiguration.checksHost(
+            options[TLSConfiguration.hostCheck] ?? "https")
         func number<Number: FixedWidthInteger>(_ key: String, _ fallback: Number)
             throws(SettingError) -> Number
         {

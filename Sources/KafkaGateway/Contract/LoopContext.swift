@@ -45,6 +45,7 @@ package final class LoopContext {
     private var appendedBytes = 0
     /// SCRAM credentials that this loop has made.
     var derivedCredentials = SaslDerivedCredentials()
+    let security: SecurityHooks
     /// Makes the ids of new members of groups.
     var random: any RandomNumberGenerator
     /// How many appends there were, ever.
@@ -61,8 +62,10 @@ package final class LoopContext {
         warnings: ClientWarnings = ClientWarnings(), tokens: TokenVerifiers = TokenVerifiers(),
         nodePrincipal: Principal? = .anonymous,
         random: any RandomNumberGenerator = SystemRandomNumberGenerator(),
-        mailbox: Mailbox<LoopLetter>, image: MetadataImage
+        mailbox: Mailbox<LoopLetter>, image: MetadataImage,
+        security: SecurityHooks = SecurityHooks()
     ) {
+        self.security = security
         self.random = random
         self.levels = levels
         self.warnings = warnings
@@ -154,6 +157,12 @@ package final class LoopContext {
 
     /// Whether there are settings that were changed while the broker ran, now or before its last start.
     package var hasChangedSettings: Bool { !settings(in: image).allSatisfy(\.isEmpty) }
+
+    /// Has certificates and logins follow the settings of the image; one loop does it for all.
+    package func takeSecuritySettings() {
+        security.take(
+            image.layers(ofBroker: broker.nodeID, given: broker.configuration.layers.given))
+    }
 
     /// What was changed for this broker, and for all, while they ran.
     private func settings(in image: MetadataImage) -> [[String: String]] {

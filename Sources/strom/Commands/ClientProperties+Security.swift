@@ -40,8 +40,8 @@ extension ClientProperties {
         if let revoked = source("ssl.crl.location", "ssl.crl.pem") { tls.trusted.append(revoked) }
         // librdkafka's lists have colons.
         tls.cipherSuites = tls.cipherSuites.flatMap { $0.split(separator: ":").map(String.init) }
-        let check = "ssl.endpoint.identification.algorithm"
-        if isGiven(check) { tls.checksHost = self[check]?.lowercased() == "https" }
+        let check = TLSConfiguration.hostCheck
+        if isGiven(check) { tls.checksHost = try TLSConfiguration.checksHost(self[check] ?? "") }
         tls.checksServer = self["enable.ssl.certificate.verification"]?.lowercased() != "false"
         return tls
     }

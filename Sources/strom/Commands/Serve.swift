@@ -134,6 +134,7 @@ extension Serve {
             Signals.ignoreRequests()
             let sources = options.sources
             var startup = try Startup(sources)
+            try startup.checkPeerCertificates()
             while !startup.findCluster() { Thread.sleep(milliseconds: 200) }
             let broker = try Broker(startup)
             let signals = try Signals()

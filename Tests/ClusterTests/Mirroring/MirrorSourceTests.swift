@@ -16,11 +16,12 @@ import Testing
 
     @Test func `a broker gets certificates, and no path to read`() throws {
         var given = TLSConfiguration()
-        given.trusted = [.init("ssl.ca.location", .bytes([1, 2]))]
-        (given.versions, given.checksHost, given.trustPassword) = (13...13, false, "open")
+        let pem = Array("-----BEGIN CERTIFICATE-----".utf8)
+        given.trusted = [.init("ssl.ca.location", .bytes(pem))]
+        (given.versions, given.checksHost) = (13...13, false)
         var source = MirrorSource()
         try source.encrypt(with: given)
-        given.trusted = [.init("--from-config", .bytes([1, 2]))]
+        given.trusted = [.init("--from-config", .bytes(pem))]
         #expect(source.encryption == given)
     }
 

@@ -51,12 +51,24 @@ struct GivenListenersTests {
         #expect(given.values["listeners"] == expected)
     }
 
-    @Test func `flags make a plain listener of the default and of one that is encrypted`() {
-        for file in [nil, "listeners=SSL://:9093"] {
-            var given = given(file: file)
-            given.listen(host: "::1", port: 5)
-            #expect(given.values["listeners"] == "PLAINTEXT://[::1]:5")
-        }
+    @Test(arguments: [
+        ("", "PLAINTEXT://[::1]:5"), ("listeners=SSL://:9093", "SSL://[::1]:5"),
+        ("listeners=SASL_SSL://:1,PLAINTEXT://:2", "SASL_SSL://[::1]:5"),
+        (
+            "listeners=PLAINTEXT://:1,SASL_PLAINTEXT://:2",
+            "PLAINTEXT://[::1]:5,SASL_PLAINTEXT://[::1]:2"
+        ),
+        (
+            "listeners=C://c:1,A://:2\ncontroller.listener.names=C\n"
+                + "listener.security.protocol.map=A:SASL_SSL,C:SSL", "A://[::1]:5,C://c:1"
+        ),
+    ])
+    func `flags take no protection from a listener, and leave out none that has one`(
+        file: String, expected: String
+    ) {
+        var given = given(file: file)
+        given.listen(host: "::1", port: 5)
+        #expect(given.values["listeners"] == expected)
     }
 
     @Test func `an override of the listeners is stronger than a port`() {

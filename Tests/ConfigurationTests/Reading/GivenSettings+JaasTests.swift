@@ -36,6 +36,20 @@ struct GivenSettingsJaasTests {
             ])
     }
 
+    @Test func `a section counts in capitals too, and one for no listener stops the start`() throws
+    {
+        var given = GivenSettings(environment: Self.environment)
+        try given.adopt(jaasFile: Self.file.replacing("inside.", with: "INSIDE."), named: "a")
+        var broker = try BrokerConfiguration(BrokerLayers(given: given.values))
+        #expect(broker.logins["INSIDE"]?.passwords == ["inside": "2"])
+        try given.adopt(jaasFile: Self.file.replacing("inside.", with: "insde."), named: "b")
+        broker = try BrokerConfiguration(BrokerLayers(given: given.values))
+        let error = try #require(throws: SettingError.self) {
+            try SecurityReview(broker).check(given.values)
+        }
+        #expect(given.explained(error).hasPrefix("b:5: "))
+    }
+
     @Test func `a file is not needed if no listener requires a login`() {
         let given = GivenSettings(environment: [Self.environment[4]])
         #expect(given.jaasFile == nil)

@@ -43,6 +43,18 @@ struct GivenSettingsTests {
         #expect(given.values == GivenSettings().values)
     }
 
+    @Test(arguments: [
+        ("KAFKA_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM", "ssl.endpoint.identification.algorithm"),
+        (
+            "KAFKA_CFG_LISTENER_NAME_SSL_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM",
+            "listener.name.ssl.ssl.endpoint.identification.algorithm"
+        ),
+        ("STROM_ADMIN_USERS", "strom.admin.users"),
+    ])
+    func `an empty variable counts where it decides who can connect`(name: String, key: String) {
+        #expect(environment([name: ""]).values[key] == "")
+    }
+
     @Test func `values lose the blanks at their ends, wherever they come from`() {
         let given = GivenSettings(
             flags: [.init("a", "num.partitions", " 1\r")],

@@ -1,6 +1,7 @@
 import Cluster
 import Configuration
 import KafkaProtocol
+import Security
 
 /// A change of a config, as one of the two APIs has it.
 protocol AskedChange: Sendable {
@@ -96,7 +97,11 @@ struct ConfigAlteration {
         _ resources: [(type: Int8, name: String, changes: [some AskedChange])],
         in context: RequestContext
     ) -> Bool {
-        resources.contains { type, name, changes in
+        // No file is read for a client that the controller will refuse.
+        guard Access(context)?.allows(.alterConfigs(.cluster), isAudited: false) ?? true else {
+            return false
+        }
+        return resources.contains { type, name, changes in
             resource(type, name).flatMap { complaint(about: changes, of: $0, in: context) } != nil
         }
     }
@@ -119,8 +124,9 @@ struct ConfigAlteration {
             )
         }
         return context.broker.complaint(
-            about: changes.compactMap(\.change), replacingAll: Change.replacesAll, in: context.image
-        )
+            about: changes.compactMap(\.change), replacingAll: Change.replacesAll,
+            in: context.image,
+            security: context.loop.security.complaint)
     }
 
     /// Why a resource of a kind that has no configs here is not changed.

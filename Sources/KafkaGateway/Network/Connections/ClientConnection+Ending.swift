@@ -139,6 +139,7 @@ extension ClientConnection {
 enum ConnectionEnd: String {
     case client = "the client closed it"
     case handshake = "the TLS handshake failed"
+    case settings = "the settings of TLS have changed"
     case request = "a request cannot be answered"
     case size = "a request is too large"
     case file = "a log segment was shorter than expected"

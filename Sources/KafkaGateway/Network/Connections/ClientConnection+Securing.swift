@@ -119,33 +119,15 @@ extension ClientConnection {
 }
 
 extension GatewayLoop {
-    /// Takes other settings of a listener's certificates into force, for connections to come.
-    func takeCertificates(of listener: BoundListener) {
-        do {
-            let tls = try TLSConfiguration(
-                context.configuration.settings(ofListener: listener.name), of: listener.name,
-                listener.security)
-            guard try listener.tls?.configure(tls) ?? false else { return }
-            shared.log.info("read new certificates", ["listener": listener.name])
-        } catch {
-            let reason =
-                (error as? TLSError)?.sentence ?? (error as? SettingError)?.message ?? "\(error)"
-            tellUnusable(reason, for: listener)
-        }
-    }
-
-    private func tellUnusable(_ reason: String, for listener: BoundListener) {
-        shared.log.error(
-            "the new certificates cannot be used; the old ones stay",
-            ["listener": listener.name, "reason": reason])
-    }
-
-    /// The certificates for a new connection, after a look at their files.
-    func certificates(of listener: BoundListener) -> TLSContext? {
-        listener.tls?.renewed(now: events.now) {
-            shared.log.info("read new certificates", ["listener": listener.name])
-        } failed: { error in
-            tellUnusable(error.sentence, for: listener)
+    /// Closes the connections that a starting node took before it had read the changed settings of their listener.
+    ///
+    /// They may lack a certificate that those settings demand.
+    func closeConnections(securedBy old: BrokerConfiguration) {
+        for listener in old.listeners + old.controllerListeners
+        where (try? old.tls(of: listener)) != (try? context.configuration.tls(of: listener)) {
+            for connection in connections.values where connection.client.listener == listener.name {
+                connection.close(because: .settings)
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ internal import Cluster
 internal import EventLoop
 internal import KafkaGateway
 internal import Syscalls
+internal import TLS
 internal import Telemetry
 
 /// Connections come and go.
@@ -15,7 +16,8 @@ extension GatewayLoop {
     ) {
         if let delay = rate.take(now: events.now) { pauseListeners(milliseconds: delay) }
         let client = ClientSocket(
-            descriptor, peer: peer, listener: listener.name, tls: certificates(of: listener))
+            descriptor, peer: peer, listener: listener.name,
+            tls: listener.tls?.renewed(now: events.now))
         let quota = quotaRefusal(of: peer.ip)
         let admission =
             quota.map { .refused($0.refusal) }

@@ -25,7 +25,11 @@ extension GatewayLoop {
         switch letter {
         case .advanced(let object): waits.wake(object)
         case .image(let image):
-            if context.take(image) { takeSettings() }
+            let atStart = context.isServing ? nil : context.configuration
+            if context.take(image) {
+                takeSettings()
+                if let atStart { closeConnections(securedBy: atStart) }
+            }
             followMemory()
             waits.wake(ObjectIdentifier(context.imageWatch))
         case .stop: stop()
@@ -41,7 +45,7 @@ extension GatewayLoop {
             context.configuration, openFiles: Machine.raiseOpenFiles(), memory: Machine.memory)
         shared.connections.limit(to: limits)
         rate = CreationRate(limits.creationRate, now: events.now)
-        secureListeners.forEach(takeCertificates)
+        context.takeSecuritySettings()
     }
 
     /// Asks the requests for which something has moved; then each connection sends at once what

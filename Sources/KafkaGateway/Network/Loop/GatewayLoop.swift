@@ -43,8 +43,6 @@ final class GatewayLoop {
 
     /// Empty but on the loop that takes the connections, and where the broker stops.
     var listeners: [Listener] = []
-    /// The listeners with TLS among them.
-    let secureListeners: [BoundListener]
     var connections: [ChannelToken: ClientConnection] = [:]
     /// How many connections there ever were.
     var opened = 0
@@ -82,7 +80,6 @@ final class GatewayLoop {
         pool = BufferPool(
             mostLargeBytes: min(memory.ledger.ceiling / 8 / plan.shared.doors.count, 8 << 20))
         meter = LoopMeter(isOn: plan.shared.isMetered)
-        secureListeners = plan.listeners.filter { $0.tls != nil }
         rate = CreationRate(plan.shared.limits.creationRate, now: events.now)
         for bound in plan.listeners {
             for socket in bound.sockets {

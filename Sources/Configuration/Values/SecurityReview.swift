@@ -1,0 +1,281 @@
+import Security
+
+/// Finds the settings of security that have no effect on a node.
+///
+/// One that should keep somebody out, or encrypt something, is an error. The others are worth a warning: nodes with
+/// different listeners often share their settings.
+package struct SecurityReview {
+    /// What a listener must have for a setting to count.
+    private enum Need {
+        case tls
+        case login
+        /// TLS or a login.
+        case principal
+
+        init?(_ key: String) {
+            if key.hasPrefix("ssl.") {
+                self = .tls
+            } else if key == "principal.builder.class" {
+                self = .principal
+            } else if key.hasPrefix("sasl.") && key != "sasl.server.max.receive.size"
+                || key == "connections.max.reauth.ms"
+            {
+                self = .login
+            } else {
+                return nil
+            }
+        }
+
+        func isMet(by security: SecurityProtocol) -> Bool {
+            switch self {
+            case .tls: security.usesTLS
+            case .login: security.requiresLogin
+            case .principal: security != .plaintext
+            }
+        }
+
+        var words: String {
+            switch self {
+            case .tls: "TLS"
+            case .login: "SASL"
+            case .principal: "TLS or SASL"
+            }
+        }
+    }
+
+    /// Why a setting has no effect.
+    private enum Finding {
+        /// Nobody gets in because of it.
+        case harmless(String)
+        /// A protection is lost, if the setting asks for one.
+        case lost(String)
+    }
+
+    private let configuration: BrokerConfiguration
+    private let values: SettingValues
+    /// The listeners that this node has or connects to, and their protocols.
+    private var listeners: [String: SecurityProtocol] = [:]
+
+    private static let clientAuthentication = "ssl.client.auth"
+    private static let handler = "sasl.server.callback.handler.class"
+    private static let authorization = [
+        "authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found",
+    ]
+    /// The settings that should protect something.
+    private static let protections =
+        BrokerSettings.security.filter { row in
+            !row.summary.hasPrefix("No effect") && !row.name.hasSuffix(".password")
+                && !row.name.hasPrefix("sasl.login.") && !plugins.contains(row.name)
+        }.map(\.name) + authorization
+
+    /// Settings that name a Java class which decides who gets in, and the classes whose work Strom does itself.
+    private static let classes = [
+        "principal.builder.class": ["DefaultKafkaPrincipalBuilder"],
+        "ssl.engine.factory.class": ["DefaultSslEngineFactory"],
+        "sasl.oauthbearer.jwt.validator.class": ["DefaultJwtValidator", "BrokerJwtValidator"],
+        handler: [
+            "PlainServerCallbackHandler", "ScramServerCallbackHandler", "SaslServerCallbackHandler",
+            "OAuthBearerValidatorCallbackHandler", "OAuthBearerUnsecuredValidatorCallbackHandler",
+        ],
+    ]
+    /// Other Java classes that an operator may rely on.
+    private static let plugins = [
+        "create.topic.policy.class.name", "alter.config.policy.class.name", "security.providers",
+        "ssl.provider",
+    ]
+
+    package init(_ configuration: BrokerConfiguration) {
+        self.configuration = configuration
+        values = SettingValues(configuration.layers)
+        for name in configuration.controllerListenerNames {
+            listeners[name] = configuration.protocols[name] ?? .plaintext
+        }
+        for endpoint in configuration.listeners { listeners[endpoint.name] = endpoint.security }
+        if configuration.adminListener?.security == .ssl { listeners["HTTPS"] = .ssl }
+    }
+
+    /// Whether a setting is about TLS, logins or rights, or is meant for one listener.
+    package static func concerns(_ name: String) -> Bool {
+        name.lowercased().hasPrefix("listener") || Need(name) != nil
+    }
+
+    /// Looks at settings that the configuration has.
+    ///
+    /// - Returns: a warning for each one that has no effect.
+    /// - Throws: the first one whose protection would be lost, in the order of the names.
+    package func check(_ settings: [String: String]) throws(SettingError) -> [SettingError] {
+        var warnings: [SettingError] = []
+        for (name, value) in settings.sorted(by: { $0.key < $1.key }) {
+            let value = trimmed(value)
+            switch finding(name, value) {
+            case nil: continue
+            case .lost(let reason) where !["", "none", "0"].contains(value.lowercased()):
+                throw .conflict([name], "\(name) would have no effect: \(reason)")
+            case .harmless(let reason), .lost(let reason):
+                warnings.append(.conflict([name], "\(name) has no effect: \(reason)"))
+            }
+        }
+        return warnings
+    }
+
+    /// Looks at settings that are changed while the node runs.
+    package func check(changed settings: [String: String]) throws(SettingError) {
+        // The search for misspellings is slow, and other clients wait meanwhile.
+        let settings = settings.filter {
+            settings.count <= 100 || BrokerSettings.row($0.key) != nil
+        }
+        // Such a change is for one node, and its answer has no room for a warning.
+        for warning in try check(settings)
+        where warning.names == [Self.clientAuthentication] { throw warning }
+        let prefix = SettingValues.prefix(of: "HTTPS")
+        guard configuration.protocols["HTTPS"] == nil,
+            let name = settings.keys.filter({ $0.hasPrefix(prefix) }).min()
+        else { return }
+        throw .conflict(
+            [name], "\(name) would have no effect: the admin listener changes only with a restart")
+    }
+
+    private func finding(_ name: String, _ value: String) -> Finding? {
+        let names = Set(listeners.keys).union(configuration.protocols.keys).sorted()
+        if ListenerSettingName.isCandidate(name),
+            let parts = ListenerSettingName(name, among: names)
+        {
+            guard Self.protections.contains(parts.key) else {
+                return switch finding(name, parts, value) {
+                case .lost(let reason), .harmless(let reason): .harmless(reason)
+                case nil: nil
+                }
+            }
+            return finding(name, parts, value)
+        }
+        guard let row = BrokerSettings.row(name), row.name == name else { return misspelling(name) }
+        return value.isEmpty || value == row.fallback ? nil : finding(ofGeneral: name, value)
+    }
+
+    /// Looks at a setting for all listeners.
+    private func finding(ofGeneral key: String, _ value: String) -> Finding? {
+        if Self.plugins.contains(key) { return .harmless("Strom cannot load Java classes") }
+        if Self.authorization.contains(key), configuration.authorization == nil {
+            return .harmless("authorizer.class.name is not set, so every client may do everything")
+        }
+        guard let need = Need(key) else { return nil }
+        if key == Self.clientAuthentication, value.lowercased() != "none",
+            !listeners.contains(where: { $0.value == .ssl && $0.key != "HTTPS" })
+        {
+            let reason = "it counts only for listeners with the protocol SSL, and there is none"
+            let isOpen = configuration.listeners.allSatisfy { $0.security == .plaintext }
+            return isOpen && configuration.roles.isBroker ? .lost(reason) : .harmless(reason)
+        }
+        guard listeners.values.contains(where: need.isMet) else {
+            return .harmless("no listener of this node uses \(need.words)")
+        }
+        return finding(ofUsed: key, value, at: Array(listeners.keys), mechanism: nil)
+    }
+
+    /// Looks at a setting for one listener.
+    private func finding(_ name: String, _ parts: ListenerSettingName, _ value: String) -> Finding?
+    {
+        guard let need = Need(parts.key) else {
+            return .lost("\(parts.key) cannot be set for one listener")
+        }
+        guard let security = listeners[parts.listener] else { return absence(parts, need) }
+        guard need.isMet(by: security) else {
+            return .lost(
+                "the listener \(parts.listener) has the protocol \(security.rawValue), without "
+                    + need.words)
+        }
+        guard parts.text == name else { return .lost("it is spelled \(parts.text)") }
+        if let word = parts.mechanism {
+            guard let mechanism = SaslMechanism(rawValue: word.uppercased()) else {
+                let reason = "Strom has no mechanism \(word.uppercased())"
+                return word == "gssapi" ? .harmless(reason) : .lost(reason)
+            }
+            guard Self.isRead(parts.key, for: mechanism) else {
+                return .lost("\(parts.key) cannot be set for the mechanism \(mechanism.rawValue)")
+            }
+            if parts.key == "sasl.jaas.config", let module = try? JaasEntry(value).module,
+                module != mechanism.loginModule
+            {
+                return .harmless("\(mechanism.rawValue) needs \(mechanism.loginModule)")
+            }
+            if parts.key == Self.handler, mechanism != .oauthBearer, value.contains("OAuthBearer") {
+                return .lost("its class checks tokens, and \(mechanism.rawValue) has passwords")
+            }
+            guard offers(mechanism, at: parts.listener) else {
+                // The module of a JAAS file is for both kinds of SCRAM.
+                let isShared = SaslMechanism.allCases.contains {
+                    $0.loginModule == mechanism.loginModule && offers($0, at: parts.listener)
+                }
+                return isShared && parts.key == "sasl.jaas.config"
+                    ? nil : .harmless("sasl.enabled.mechanisms does not have \(mechanism.rawValue)")
+            }
+        }
+        return finding(ofUsed: parts.key, value, at: [parts.listener], mechanism: parts.mechanism)
+    }
+
+    /// Looks at a setting whose listeners have the protocol that it needs.
+    private func finding(
+        ofUsed key: String, _ value: String, at names: [String], mechanism: String?
+    ) -> Finding? {
+        if Self.plugins.contains(key) { return .harmless("Strom cannot load Java classes") }
+        if key == "sasl.jaas.config", mechanism == nil {
+            return .harmless("it needs the prefix listener.name.LISTENER.MECHANISM.")
+        }
+        if key.hasPrefix("sasl.oauthbearer."),
+            !names.contains(where: { offers(.oauthBearer, at: $0) })
+        {
+            return .harmless("sasl.enabled.mechanisms does not have OAUTHBEARER")
+        }
+        guard let known = Self.classes[key], let last = value.split(separator: ".").last,
+            !known.contains(String(last))
+        else { return nil }
+        return .lost("Strom cannot load the Java class \(value)")
+    }
+
+    /// A listener of `listener.security.protocol.map` may be one of other nodes, unless one here lacks the setting.
+    private func absence(_ parts: ListenerSettingName, _ need: Need) -> Finding {
+        let reason =
+            "this node has no listener \(parts.listener), only "
+            + listeners.keys.sorted().joined(separator: ", ")
+        guard configuration.protocols[parts.listener] != nil else { return .lost(reason) }
+        let tail = parts.text.dropFirst(SettingValues.prefix(of: parts.listener).count)
+        let mayBeMeant = configuration.listeners.contains { listener in
+            (need.isMet(by: listener.security) || parts.key == Self.clientAuthentication)
+                && values.own(SettingValues.prefix(of: listener.name) + tail) == nil
+        }
+        return mayBeMeant ? .lost(reason) : .harmless(reason)
+    }
+
+    /// Looks at a name that no setting has.
+    private func misspelling(_ name: String) -> Finding? {
+        let text = name.lowercased()
+        guard text.utf8.count <= 512, BrokerSettings.leftover(name) == nil else { return nil }
+        // Behind a listener's prefix the key can begin at any dot. Plugins have prefixes of their own.
+        let dots = text.hasPrefix("listener") ? text.indices.filter { text[$0] == "." } : []
+        for start in [text.startIndex] + dots.map(text.index(after:)) {
+            let tail = String(text[start...])
+            guard nearest(to: tail, among: Self.protections) != nil,
+                let key = nearest(to: tail, among: BrokerSettings.all.map(\.name)),
+                Self.protections.contains(key)
+            else { continue }
+            guard start == text.startIndex else {
+                return .lost("it is not a setting; did you mean listener.name.LISTENER.\(key)?")
+            }
+            return values.own(key) == nil ? .lost("it is not a setting; did you mean \(key)?") : nil
+        }
+        return nil
+    }
+
+    /// A node does not know the mechanisms of a listener that only others have.
+    private func offers(_ mechanism: SaslMechanism, at listener: String) -> Bool {
+        configuration.logins[listener]?.mechanisms.contains(mechanism)
+            ?? listeners[listener]?.requiresLogin ?? false
+    }
+
+    private static func isRead(_ key: String, for mechanism: SaslMechanism) -> Bool {
+        key == "sasl.jaas.config" || key == "connections.max.reauth.ms"
+            || key.hasSuffix(".callback.handler.class")
+            || mechanism == .oauthBearer
+                && (key.hasPrefix("sasl.oauthbearer.") || key.hasPrefix("sasl.login."))
+    }
+}

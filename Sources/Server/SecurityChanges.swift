@@ -1,0 +1,115 @@
+import Cluster
+import Configuration
+import GatewayNetwork
+import KafkaGateway
+import TLS
+import Telemetry
+
+/// Follows the settings of TLS and SASL that are changed while the broker runs, and reports those that are not in force.
+struct SecurityChanges: Sendable {
+    /// What the broker was started with.
+    private let started: BrokerConfiguration
+    private let certificates: NodeTLS
+    private let logins: ChangedLogins
+    private let alerts: NodeAlerts
+    private let log: Log
+
+    init(_ broker: LocalBroker, _ listeners: [BoundListener], _ peers: PeerSecurity, _ log: Log) {
+        let (started, alerts) = (broker.configuration, broker.alerts)
+        var servers: [String: ListenerTLS] = [:]
+        for listener in listeners { servers[listener.name] = listener.tls }
+        let clients = [
+            (started.quorumListenerName, peers.quorum), (started.brokerListenerName, peers.brokers),
+        ].compactMap { name, tls in tls.map { (listener: name, tls: $0) } }
+        for (name, tls) in servers {
+            tls.observe { error in Self.report(error, at: name, alerts, log) }
+        }
+        for (name, tls) in clients {
+            tls.observe { error in
+                guard let error else { return }
+                log.error(
+                    "the new certificates cannot be used for connections to other nodes",
+                    ["listener": name, "reason": error.sentence])
+            }
+        }
+        self.started = started
+        self.alerts = alerts
+        self.log = log
+        certificates = NodeTLS(listeners: servers, peers: clients)
+        logins = peers.logins.changed
+    }
+
+    var hooks: SecurityHooks {
+        var hooks = SecurityHooks()
+        hooks.complaint = { complaint(about: $0, hasPeers: $1) }
+        hooks.take = { take($0) }
+        return hooks
+    }
+
+    private func complaint(about wanted: BrokerConfiguration, hasPeers: Bool) -> String? {
+        for name in [started.brokerListenerName, started.quorumListenerName] where hasPeers {
+            let (old, new) = (started.logins[name], wanted.logins[name])
+            if old?.tokens != new?.tokens {
+                return "the source of this node's tokens for the listener \(name) changes only "
+                    + "with a restart"
+            }
+            if old?.own != nil, new?.own == nil {
+                return "this node would have no login for the listener \(name) of the other nodes: "
+                    + "its sasl.jaas.config needs the options username and password"
+            }
+        }
+        do {
+            try certificates.check(wanted, hasPeers: hasPeers)
+            return nil
+        } catch {
+            return (error.setting.map { "\($0): " } ?? "") + error.sentence
+                + (error.advice.map { ". \($0)" } ?? "")
+        }
+    }
+
+    private func take(_ layers: BrokerLayers) {
+        // The settings of TLS hold even if others do not fit together.
+        var wanted = started
+        wanted.layers = layers
+        var problem: String?
+        do throws(SettingError) {
+            wanted = try BrokerConfiguration(layers)
+            // Older versions stored such settings.
+            try SecurityReview(wanted).check(changed: layers.broker)
+        } catch {
+            problem = error.message
+        }
+        certificates.take(wanted)
+        logins.take(
+            brokers: wanted.logins[started.brokerListenerName]?.own,
+            controllers: wanted.logins[started.quorumListenerName]?.own)
+        let subject = "strom config set"
+        guard let problem else {
+            alerts.clear(.unusedSetting, subject: subject)
+            return
+        }
+        let alert = NodeAlert(
+            .unusedSetting, subject: subject,
+            problem: "a setting that was changed with strom config set is not in force: \(problem)",
+            advice: "Correct it, or remove it with strom config delete.")
+        if alerts.raise(alert) { log.warning(alert.problem) }
+    }
+
+    private static func report(
+        _ error: TLSError?, at listener: String, _ alerts: NodeAlerts, _ log: Log
+    ) {
+        guard let error else {
+            alerts.clear(.unusedSetting, subject: listener)
+            return log.info("read new certificates", ["listener": listener])
+        }
+        log.error(
+            "the new certificates cannot be used; the old ones stay",
+            ["listener": listener, "reason": error.sentence])
+        alerts.raise(
+            NodeAlert(
+                .unusedSetting, subject: listener,
+                problem:
+                    "the listener \(listener) cannot use its new certificates: \(error.sentence)",
+                advice: "Correct the file or the setting. The next connection has it read again."))
+    }
+}

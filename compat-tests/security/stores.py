@@ -1,0 +1,296 @@
+"""Key and trust stores, and other settings of security: they take effect whole, or are refused with their place and cause."""
+
+import os
+import pathlib
+import shutil
+import socket
+import ssl
+import subprocess
+import time
+from collections.abc import Sequence
+
+from lib import jks
+from lib.certificates import Certificates
+from lib.cluster import Cluster, Node, free_ports, until
+from lib.strom import Broker, binary
+
+PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
+
+
+def strom(*words: str, text: str | None = None, **variables: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(
+        [binary(), *words],
+        input=text,
+        env=os.environ | variables,
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
+
+
+def write(certificates: Certificates, name: str, content: bytes | Sequence[str]) -> str:
+    path = pathlib.Path(certificates.home, name)
+    path.write_bytes(content if isinstance(content, bytes) else "\n".join(content).encode())
+    return str(path)
+
+
+def read(path: str) -> bytes:
+    return pathlib.Path(path).read_bytes()
+
+
+def shown(port: int, certificates: Certificates, own: str | None = None, ciphers: str | None = None) -> bytes | None:
+    """The broker's certificate, if the broker answers a request of this client."""
+    context = ssl.create_default_context(cafile=certificates.authority)
+    if own:
+        context.load_cert_chain(own)
+    if ciphers:
+        context.maximum_version = ssl.TLSVersion.TLSv1_2
+        context.set_ciphers(ciphers)
+    try:
+        with (
+            socket.create_connection(("127.0.0.1", port), 30) as plain,
+            context.wrap_socket(plain, server_hostname="localhost") as line,
+        ):
+            line.sendall(bytes.fromhex("0000000a0012000000000001ffff"))
+            return line.getpeercert(True) if line.recv(4) else None
+    except OSError:
+        return None
+
+
+def openssl(*words: str) -> bytes:
+    return subprocess.run(["openssl", *words], check=True, capture_output=True).stdout
+
+
+def brokers_and_commands_read_jks() -> None:
+    certificates = Certificates()
+    home, own, alice = certificates.home, certificates.broker(), certificates.client("alice")
+    signed = ["-CA", certificates.authority, "-CAkey", f"{home}/ca.key", "-addext", "subjectAltName=DNS:localhost"]
+    rsa = write(
+        certificates,
+        "rsa.pem",
+        openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=rsa", "-keyout", "-", *signed),
+    )
+    expired = certificates.expired()
+    end = ssl.cert_time_to_seconds(
+        openssl("x509", "-noout", "-enddate", "-in", expired).decode().strip().partition("=")[2]
+    )
+    until(lambda: time.time() > end + 1.1, "the certificate expires")
+    keys = jks.write(
+        f"{home}/keys.jks", {"old": expired, "ca": certificates.authority, "new": own, "rsa": rsa}, "store", "key"
+    )
+    trust = jks.write(f"{home}/trust.jks", {"own": own, "ca": certificates.authority}, "trust")
+    settings = [
+        "listeners=SSL://localhost:0",
+        "ssl.client.auth=required",
+        f"ssl.keystore.location={keys}",
+        "ssl.keystore.type=PKCS12",
+    ]
+    settings += [
+        "ssl.keystore.password=store",
+        "ssl.key.password=key",
+        f"ssl.truststore.location={trust}",
+        "ssl.truststore.password=trust",
+    ]
+    with Broker(settings) as broker:
+        for ciphers, expected in ("aECDSA", own), ("aRSA", rsa):
+            assert shown(broker.port, certificates, alice, ciphers) == openssl(
+                "x509", "-in", expected, "-outform", "DER"
+            ), ciphers
+        assert shown(broker.port, certificates) is None
+        assert broker.says("entry=old"), broker.last_words()
+        pkcs12 = write(certificates, "alice.p12", openssl("pkcs12", "-export", "-in", alice, "-passout", "pass:secret"))
+        for store in jks.write(f"{home}/alice.jks", {"alice": alice}, "secret"), pkcs12:
+            lines = ["security.protocol=SSL", f"ssl.truststore.location={trust}", "ssl.keystore.type=JKS"]
+            properties = write(
+                certificates, "client", [*lines, f"ssl.keystore.location={store}", "ssl.keystore.password=secret"]
+            )
+            listed = strom("topic", "list", "-b", f"localhost:{broker.port}", "--command-config", properties)
+            assert listed.returncode == 0, listed.stderr
+
+
+def unusable_files(certificates: Certificates) -> list[tuple[str, str]]:
+    """Paths that are neither a key store nor a trust store with the password `secret`, each with the cause."""
+    own = certificates.broker()
+    java = read(jks.write(f"{certificates.home}/whole.jks", {"own": own}, "secret"))
+    pkcs12 = openssl("pkcs12", "-export", "-in", own, "-passout", "pass:secret")
+    contents = [
+        (b"", "is empty"),
+        (b"hello", "is not PEM, PKCS#12 or JKS"),
+        (java[:-30], "ends too early"),
+        (java[:-1] + bytes([java[-1] ^ 1]), "is wrong, or the file is damaged"),
+        (pkcs12[:-30], "cut short"),
+        (openssl("pkcs12", "-export", "-in", own, "-passout", "pass:other"), "is wrong, or the file is damaged"),
+        (read(own) + read(certificates.authority)[:-100], "damaged certificate"),
+    ]
+    files = [
+        (write(certificates, f"unusable-{number}", content), cause) for number, (content, cause) in enumerate(contents)
+    ]
+    return [*files, (f"{certificates.home}/missing", "cannot read")]
+
+
+def every_unusable_store_is_refused_with_its_place_and_cause() -> None:
+    certificates = Certificates()
+    files = unusable_files(certificates)
+    own = certificates.broker()
+    settings = certificates.listener(own, "ssl.keystore.password=secret", "ssl.truststore.password=secret")
+    with Broker(settings) as broker:
+        address = ["-b", f"localhost:{broker.port}", "--command-config"]
+        reach, before = [*address, certificates.properties()], shown(broker.port, certificates)
+        for key in "ssl.keystore.location", "ssl.truststore.location":
+            for path, cause in files:
+                config = write(certificates, "server", [*settings, f"{key}={path}"])
+                client = write(certificates, "client", ["security.protocol=SSL", *settings[1:], f"{key}={path}"])
+                change = f"listener.name.ssl.{key}={path}"
+                for done, place in [
+                    (
+                        strom("serve", "--config", config, "--data-dir", f"{certificates.home}/data"),
+                        f"server:{len(settings) + 1}",
+                    ),
+                    (strom("config", "set", "--broker", str(broker.node), change, *reach), key),
+                    (strom("topic", "list", *address, client), key),
+                ]:
+                    assert done.returncode == 1 and all(part in done.stderr for part in (place, path, cause)), (
+                        key,
+                        cause,
+                        done,
+                    )
+        for change in "listener.name.SSL.ssl.client.auth=required", "listener.name.tls.ssl.client.auth=required":
+            done = strom("config", "set", "--broker", str(broker.node), change, *reach)
+            assert done.returncode == 1 and "would have no effect" in done.stderr, done
+        assert "listener.name.ssl" not in strom("config", "describe", "--broker", str(broker.node), *reach).stdout
+        assert before and shown(broker.port, certificates) == before
+
+
+def a_setting_for_a_listener_counts_in_any_spelling_and_beside_flags() -> None:
+    certificates = Certificates()
+    lines = [
+        "listeners=OUT_SIDE://:1",
+        "listener.security.protocol.map=OUT_SIDE:SSL",
+        *certificates.listener(certificates.broker())[1:],
+    ]
+    config = write(certificates, "server", [*lines, "listener.name.OUT.SIDE.ssl.client.auth=required"])
+    with Node([], ["--config", config, "--host", "127.0.0.1"]) as broker:
+        assert shown(broker.port, certificates) is None
+        assert shown(broker.port, certificates, certificates.client("alice"))
+    done = strom(
+        "serve",
+        "--config",
+        config,
+        "--data-dir",
+        f"{certificates.home}/data",
+        KAFKA_LISTENER_NAME_OUTSIDE_SSL_CLIENT_AUTH="required",
+    )
+    assert (
+        done.returncode == 1
+        and "KAFKA_LISTENER_NAME_OUTSIDE_SSL_CLIENT_AUTH" in done.stderr
+        and "only OUT_SIDE" in done.stderr
+    ), done
+    with Node(
+        [],
+        [
+            "--config",
+            write(certificates, "server", certificates.listener(certificates.broker())),
+            "--host",
+            "127.0.0.1",
+        ],
+    ) as broker:
+        assert shown(broker.port, certificates)
+
+
+def a_changed_demand_for_certificates_holds_after_a_restart_without_its_trust_store() -> None:
+    certificates = Certificates()
+    own, alice = certificates.broker(), certificates.client("alice")
+    trust = write(certificates, "trust.pem", read(certificates.authority))
+    with Broker(certificates.listener(own)) as broker:
+        changes = ["listener.name.ssl.ssl.client.auth=required", f"listener.name.ssl.ssl.truststore.location={trust}"]
+        done = strom(
+            "config",
+            "set",
+            "--broker",
+            str(broker.node),
+            *changes,
+            "-b",
+            f"localhost:{broker.port}",
+            "--command-config",
+            certificates.properties(),
+        )
+        assert done.returncode == 0, done
+        os.remove(trust)
+        broker.restart()
+        assert broker.says(f"cannot read {trust}"), broker.last_words()
+        assert shown(broker.port, certificates) is None
+        shutil.copy(certificates.authority, trust)
+        until(lambda: shown(broker.port, certificates, alice), "the listener reads the trust store")
+        assert shown(broker.port, certificates) is None
+
+
+def brokers_use_new_stores_and_passwords_for_their_own_connections() -> None:
+    old, new = Certificates(), Certificates()
+    first, second = old.broker("127.0.0.1"), new.broker("127.0.0.1")
+    both = write(old, "both.pem", read(old.authority) + read(new.authority))
+    inside = "listener.name.inside."
+
+    def login(password: str) -> str:
+        return (
+            f'{inside}plain.sasl.jaas.config={PLAIN} username="broker" password="{password}" user_broker="{password}";'
+        )
+
+    (port,) = free_ports(1)
+    shared = [
+        f"controller.quorum.voters=1@127.0.0.1:{port}",
+        "controller.listener.names=CONTROLLER",
+        "inter.broker.listener.name=INSIDE",
+        "listener.security.protocol.map=ADMIN:PLAINTEXT,INSIDE:SASL_SSL,CONTROLLER:PLAINTEXT",
+        "sasl.enabled.mechanisms=PLAIN",
+        f"{inside}ssl.client.auth=required",
+        login("first"),
+        *old.listener(first)[1:],
+    ]
+    listeners = "listeners=ADMIN://127.0.0.1:0,INSIDE://127.0.0.1:0"
+    nodes = [
+        Node([*shared, "node.id=1", f"{listeners},CONTROLLER://127.0.0.1:{port}"]),
+        Node([*shared, "node.id=2", "process.roles=broker", listeners]),
+    ]
+    with Cluster(nodes) as cluster:
+        cluster.start()
+        reach = ["-b", cluster.bootstrap]
+        key = f"{inside}ssl.keystore.location={second}"
+        early = strom("config", "set", "--broker", "2", key, *reach)
+        assert early.returncode == 1 and "could no longer connect" in early.stderr, early
+        for change in (
+            f"{inside}ssl.truststore.location={both}",
+            key,
+            f"{inside}ssl.truststore.location={new.authority}",
+            login("second"),
+        ):
+            for node in "1", "2":
+                done = strom("config", "set", "--broker", node, change, *reach)
+                assert done.returncode == 0, done
+        assert (
+            strom(
+                "topic",
+                "create",
+                "orders",
+                "--replication-factor",
+                "2",
+                "--partitions",
+                "2",
+                "--config",
+                "min.insync.replicas=2",
+                *reach,
+            ).returncode
+            == 0
+        )
+        for partition in "0", "1":
+            done = strom("produce", "orders", "--partition", partition, *reach, text="one\n")
+            assert done.returncode == 0, (done, [node.last_words() for node in nodes])
+
+
+CASES = [
+    brokers_and_commands_read_jks,
+    every_unusable_store_is_refused_with_its_place_and_cause,
+    a_setting_for_a_listener_counts_in_any_spelling_and_beside_flags,
+    a_changed_demand_for_certificates_holds_after_a_restart_without_its_trust_store,
+    brokers_use_new_stores_and_passwords_for_their_own_connections,
+]
