@@ -241,7 +241,10 @@ extension Broker {
         let directory = directories.first
         let checks = JoinChecks(
             configuration: startup.configuration, clusterID: directory.log.properties.clusterID)
-        guard directory.log.isNew else { return try checks.checkCluster(of: directory.path) }
+        guard directories.isNew else {
+            return try checks.checkCluster(
+                of: startup.metadataPlace.witness?.path ?? directory.path)
+        }
         if !startup.hasChosenNode { try checks.checkNodeID() }
     }
 
@@ -258,7 +261,7 @@ extension Broker {
             try JoinChecks(configuration: configuration, clusterID: broker.clusterID)
                 .checkAddress(host: endpoint.host, port: endpoint.port)
         } catch {
-            guard directory.log.isNew else {
+            guard directories.isNew else {
                 return log.warning(error.sentence, ["advice": error.advice ?? ""])
             }
             try directories.forget()

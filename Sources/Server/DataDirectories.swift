@@ -14,6 +14,8 @@ package struct DataDirectories {
     private let unusable: [String]
     /// Whether the first one can have partitions too.
     private let firstHoldsPartitions: Bool
+    /// Whether the node has never taken part; a new first directory beside one that was used makes no new node.
+    let isNew: Bool
 
     /// Opens the directories.
     ///
@@ -21,12 +23,14 @@ package struct DataDirectories {
     /// log, without which nothing else can be used.
     package init(_ startup: Startup, _ log: Log) throws(Failure) {
         let configuration = startup.configuration
+        try startup.metadataPlace.check(configuration)
         let metadata = configuration.metadataDirectory
         do throws(DirectoryFailure) {
             first = try DataDirectory(metadata, startup)
         } catch {
             throw error.failure
         }
+        isNew = first.log.isNew && !startup.metadataPlace.isReplaced
         try OnlyVoterCheck.refuseCopy(first, startup)
         let path = first.path
         if first.disk is PosixDisk, let (file, reason) = PrivateFiles.close(in: path) {
@@ -38,7 +42,7 @@ package struct DataDirectories {
         firstHoldsPartitions = names.contains { FileSystem.absolutePath($0) == path }
         var (others, unusable): ([DataDirectory], [String]) = ([], [])
         for name in names where FileSystem.absolutePath(name) != path {
-            try Self.checkMetadata(of: first, isNotIn: name, startup.host)
+            try Self.refuseFormatted(first, beside: name, startup.host)
             do throws(DirectoryFailure) {
                 others.append(
                     try DataDirectory(name, startup, of: first.log.properties.clusterID))
@@ -61,27 +65,18 @@ package struct DataDirectories {
         }
     }
 
-    /// Refuses to begin with new metadata if another directory has some, or has partitions.
-    private static func checkMetadata(
-        of first: DataDirectory, isNotIn name: String, _ host: any NodeHost
+    /// Refuses the first metadata of `kafka-storage format` if another directory has partitions.
+    private static func refuseFormatted(
+        _ first: DataDirectory, beside name: String, _ host: any NodeHost
     ) throws(Failure) {
-        let path = FileSystem.absolutePath(name)
-        guard !host.exists("\(path)/\(DataDirectory.metadataFolder)") else {
-            throw Failure(
-                "the metadata log is in \(name), but \(first.name) should have it",
-                advice: "Set metadata.log.dir=\(name).")
-        }
-        guard first.log.isNew, host.exists("\(path)/\(MetaProperties.fileName)") else {
-            return
-        }
-        // `kafka-storage format` gives all directories their identity before the first start.
-        let isFormatted = first.log.properties.isOfKafka
-        if isFormatted, !DirectoryChecks.hasPartitions(host.disk(at: path)) { return }
-        throw Failure(
-            "\(first.name) has no metadata log, but \(name) has partitions that need it",
-            advice:
-                "Mount the disk with the metadata log, or set metadata.log.dir to its directory.")
+        guard first.log.isNew, first.log.properties.isOfKafka,
+            DirectoryChecks.hasPartitions(host.disk(at: FileSystem.absolutePath(name)))
+        else { return }
+        throw MetadataPlace.failure(missingIn: first.name, for: name)
     }
+
+    /// Whether partitions lie beside the directory of the metadata log: a new cluster would set them aside.
+    var othersHavePartitions: Bool { others.contains { DirectoryChecks.hasPartitions($0.disk) } }
 
     private var all: [DataDirectory] { [first] + others }
 
@@ -127,7 +122,7 @@ package struct DataDirectories {
         var premises = Premises(
             disk: first.disk, clusterID: properties.clusterID, directoryID: properties.directoryID,
             wasStoppedClean: first.log.wasStoppedClean, endpoints: endpoints,
-            isNew: first.log.isNew, memory: Machine.memory, replacements: first.files)
+            isNew: isNew, memory: Machine.memory, replacements: first.files)
         premises.path = first.name
         premises.formerIDs = properties.formerIDs
         premises.isOfKafka = properties.isOfKafka

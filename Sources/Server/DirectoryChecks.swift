@@ -22,12 +22,19 @@ enum DirectoryChecks {
             startup.configuration.clusterID == nil,
             startup.host.exists("\(directory.path)/\(DataDirectory.metadataFolder)")
         else { return }
-        let properties = directory.log.properties
-        let premises = Premises(
-            disk: directory.disk, clusterID: properties.clusterID,
-            directoryID: properties.directoryID, wasStoppedClean: false, endpoints: [])
-        guard try stored(premises, in: directory).image.topics.count > 0 else { return }
+        guard try topicCount(on: directory.disk, directory.log.properties, directory.path) > 0
+        else { return }
         throw Failure(.withoutIdentity, directory.path)
+    }
+
+    /// How many topics the metadata log of a data directory has.
+    static func topicCount(
+        on disk: any Disk, _ properties: MetaProperties, _ path: String
+    ) throws(Failure) -> Int {
+        let premises = Premises(
+            disk: disk, clusterID: properties.clusterID, directoryID: properties.directoryID,
+            wasStoppedClean: false, endpoints: [])
+        return try stored(premises, of: properties.nodeID, at: path).image.topics.count
     }
 
     /// Refuses some of a node's directories without the others.
@@ -46,8 +53,9 @@ enum DirectoryChecks {
                 advice: Self.advice)
         }
         guard !first.log.isNew else { return }
-        let missing = try stored(directories.premises(endpoints: []), in: first)
-            .partitionsInOtherDirectories
+        let missing = try stored(
+            directories.premises(endpoints: []), of: first.log.properties.nodeID, at: first.path
+        ).partitionsInOtherDirectories
         guard let example = missing.first else { return }
         let more = missing.count > 1 ? " and \(missing.count - 1) more" : ""
         throw Failure(
@@ -64,14 +72,14 @@ enum DirectoryChecks {
     }
 
     private static func stored(
-        _ premises: Premises, in directory: DataDirectory
+        _ premises: Premises, of node: Int32, at path: String
     ) throws(Failure) -> StoredNode {
         var configuration = BrokerConfiguration()
-        configuration.nodeID = directory.log.properties.nodeID
+        configuration.nodeID = node
         do {
             return try StoredNode(premises.onScratchDisks(), configuration, now: .now())
         } catch {
-            throw Failure("a broker cannot start on \(directory.path): \(error.message)")
+            throw Failure("a broker cannot start on \(path): \(error.message)")
         }
     }
 }

@@ -11,7 +11,7 @@ package struct FirstStart {
     /// Whether the cluster begins without `strom.cluster.version`.
     let holdsFeatures: Bool
 
-    private static let fileName = "first-start.properties"
+    static let fileName = "first-start.properties"
     private static let (clusterKey, usersKey) = ("cluster.id", "strom.add.scram")
     private static let upgradeKey = MembershipConfiguration.featureUpgrade
 

@@ -43,7 +43,7 @@ package final class Node {
         try directories.begin()
         var premises = directories.premises(endpoints: [])
         premises.log = log
-        premises.formsQuorum = startup.formsQuorum
+        premises.formsQuorum = startup.formsQuorum && !directories.othersHavePartitions
         try equip(&premises)
         do {
             broker = try LocalBroker.start(
@@ -67,7 +67,7 @@ package final class Node {
     /// Takes the steps into the cluster that are possible now; requests of other nodes must be answered meanwhile.
     package func join(now: Timestamp) throws(Failure) -> Progress {
         if joining == nil, !broker.isServing {
-            joining = Joining(broker, isNew: directory.log.isNew)
+            joining = Joining(broker, isNew: directories.isNew)
         }
         do {
             let isDone = try joining?.advance(now: now, isElsewhere: isElsewhere)
@@ -84,7 +84,7 @@ package final class Node {
     private func isElsewhere() -> Bool {
         other = QuorumPlace.otherCluster(
             than: broker.clusterID, startup.configuration, startup.host)
-        if let other, !directory.log.isNew {
+        if let other, !directories.isNew {
             log.error(
                 "a controller belongs to another cluster than the data directory; correct its address, or log.dirs",
                 ["address": "\(other.address)", "cluster": other.id, "own": broker.clusterID])
@@ -97,8 +97,13 @@ package final class Node {
     /// It returns if another start can succeed: another new broker was faster and has the same node id, or the
     /// cluster turns out to have another id.
     private func forgetIdentity(after error: ClusterError) throws(Failure) {
-        let isNew = directory.log.isNew
+        let isNew = directories.isNew
         switch error {
+        case .inconsistentClusterID where startup.metadataPlace.isReplaced:
+            throw Failure(
+                "the cluster at \(other.map { "\($0.address)" } ?? "") has the ID \(other?.id ?? ""), "
+                    + "but the data directories belong to \(broker.clusterID)",
+                advice: "Correct the addresses of the controllers, or log.dirs.")
         case .inconsistentClusterID:
             // The cluster was down when this node guessed its id.
             if isNew, startup.given.clusterID == nil { return try directories.forget() }
@@ -109,7 +114,7 @@ package final class Node {
                     "Delete the data directory \(directory.path), which has no records, and "
                     + "start the node again while the cluster runs. If CLUSTER_ID is set, correct it."
             )
-        case .duplicateBroker:
+        case .duplicateBroker where isNew:
             try directories.forget()
             if startup.hasChosenNode { return }
             throw Failure(

@@ -9,26 +9,24 @@ import TLS
 
 /// What a node is called, as far as the settings do not say it.
 package enum NodeIdentity {
-    /// Completes the settings: from the data directory, or from the cluster that the node joins.
+    /// Completes the settings: from the data directories, or from the cluster that the node joins.
     ///
     /// A node that joins gets the cluster's id and a free node id. The data directory keeps both, so
     /// the address may be given again at later starts, or left out.
     static func complete(
-        _ given: inout GivenSettings, directory: String, joining addresses: [BootstrapAddress],
-        on host: any NodeHost
+        _ given: inout GivenSettings, from place: MetadataPlace,
+        joining addresses: [BootstrapAddress], _ wait: JoinWait
     ) throws(Failure) {
-        let known = properties(in: directory, on: host)
+        let known = place.properties
         if let known, !given.namesNode { given.adopt(nodeID: known.nodeID) }
+        if let id = place.inheritedClusterID { given.adopt(clusterID: id) }
         guard !addresses.isEmpty else { return }
         let login = login(given)
         given.adopt(bootstrapServers: addresses.map(\.description))
         guard known == nil else { return }
         let security = try security(given)
         do throws(ClientError) {
-            let client = KafkaClient(
-                bootstrap: addresses,
-                identity: .ofJoining(login), security: security)
-            let cluster = try client.members()
+            let cluster = try wait.members(at: addresses, as: .ofJoining(login), security)
             given.adopt(clusterID: cluster.id)
             if !given.namesNode { given.adopt(nodeID: (cluster.nodes.max() ?? 0) + 1) }
         } catch {
@@ -46,7 +44,10 @@ package enum NodeIdentity {
             "Check sasl.mechanism.inter.broker.protocol, and the user and password in the "
                 + "listener's sasl.jaas.config."
         case .notSecure: "Check the listener's protocol and its ssl.* settings on both nodes."
-        default: "--join takes the address of a running broker of the cluster."
+        default:
+            "--join takes the address of a running broker of the cluster."
+                + (JoinWait.canPass(error)
+                    ? " \(JoinWait.setting) sets how long a node waits." : "")
         }
     }
 

@@ -26,6 +26,7 @@ package struct Startup {
     let sparePorts: [UInt16]
     let given: GivenSettings
     let host: any NodeHost
+    let metadataPlace: MetadataPlace
     private let place: QuorumPlace
     /// Whether the data directory has no identity yet.
     private let isNew: Bool
@@ -40,9 +41,13 @@ package struct Startup {
         isJoining = !sources.join.isEmpty
         hasChosenNode = !given.namesNode && !sources.join.isEmpty
         let directory = Self.dataDirectory(of: given)
-        isNew = NodeIdentity.properties(in: directory, on: host) == nil
+        metadataPlace = MetadataPlace([directory] + Self.logDirectories(of: given), on: host)
+        isNew = metadataPlace.first.properties == nil
         if isNew { FirstStart.adopt(&given, from: directory, on: host) }
-        try NodeIdentity.complete(&given, directory: directory, joining: sources.join, on: host)
+        let wait = JoinWait(
+            limitMs: Int64(Self.value(JoinWait.setting, given)) ?? 0,
+            log: { [given] in Self.logs(given, on: host).log("broker") })
+        try NodeIdentity.complete(&given, from: metadataPlace, joining: sources.join, wait)
         var configuration: BrokerConfiguration
         let unused: [SettingError]
         do {
@@ -55,10 +60,7 @@ package struct Startup {
                 given.explained(error),
                 advice: error.advice ?? "docs/CONFIGURATION.md describes every setting.")
         }
-        logs = host.logs(
-            level: Self.value("strom.log.level", given),
-            format: LogFormat(rawValue: Self.value("strom.log.format", given).lowercased()) ?? .text
-        )
+        logs = Self.logs(given, on: host)
         requiresData = Self.value("strom.require.data", given).lowercased() == "true"
         publishedPort = Int(Self.value("strom.published.port", given)) ?? 0
         // A client in the container is told the same port as one on the host.
@@ -133,6 +135,12 @@ package struct Startup {
     package static func dataDirectories(_ sources: SettingSources) throws(Failure) -> [String] {
         let given = try given(sources)
         return [dataDirectory(of: given)] + logDirectories(of: given)
+    }
+
+    private static func logs(_ given: GivenSettings, on host: any NodeHost) -> Logs {
+        host.logs(
+            level: value("strom.log.level", given),
+            format: LogFormat(rawValue: value("strom.log.format", given).lowercased()) ?? .text)
     }
 
     private static func logDirectories(of given: GivenSettings) -> [String] {

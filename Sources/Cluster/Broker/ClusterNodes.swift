@@ -26,6 +26,11 @@ package struct ClusterNodes: Equatable {
         (try? load(from: disk))?.own
     }
 
+    /// Whether the node of a data directory knows others that it can ask for the metadata.
+    package static func areKnown(on disk: any Disk) -> Bool {
+        (try? load(from: disk))?.addresses.isEmpty == false
+    }
+
     /// Reads the file; there are no addresses if it does not exist.
     static func load(from disk: any Disk) throws(Errno) -> ClusterNodes {
         let bytes = try CheckpointFile.read(fileName, on: disk) ?? []
@@ -119,9 +124,11 @@ extension Premises {
         guard !isNew, configuration.quorum.voters.isEmpty else { return }
         do throws(Errno) {
             let known = configuration.quorum.bootstrapServers
-            let others = try ClusterNodes.load(from: disk).addresses.filter { !known.contains($0) }
-            configuration.quorum.bootstrapServers += others
+            let stored = try ClusterNodes.load(from: disk).addresses
+            configuration.quorum.bootstrapServers += stored.filter { !known.contains($0) }
             guard !configuration.quorum.bootstrapServers.isEmpty else { return }
+            // The next start may come before the metadata does, and without these addresses.
+            if stored.isEmpty { try ClusterNodes(addresses: known).store(on: disk) }
             formerIDs.append(directoryID)
             directoryID = .random(using: &random)
             (isNew, formsQuorum) = (true, false)

@@ -10,7 +10,7 @@ extension BrokerSettings {
             "Id of this node. It is unique in the cluster."),
         Setting(
             "initial.broker.registration.timeout.ms", .int, "60000",
-            "No effect yet. Maximum time in milliseconds that a starting broker waits for its registration."
+            "Time in milliseconds for which a new node tries to reach the cluster of --join before it gives up. Other waits of a start have no limit."
         ),
         Setting(
             "broker.heartbeat.interval.ms", .int, "2000",

@@ -16,11 +16,14 @@ package struct Replacements: Sendable {
     private static func temporary(_ path: String) -> String { path + ".tmp" }
 
     /// Writes `bytes` beside the file at `path`, whose old content holds until ``place()``.
+    ///
+    /// Of two calls with the same path, the later one counts.
     package mutating func add(_ path: String, _ bytes: [UInt8]) throws(Errno) {
         let file = try disk.open(Self.temporary(path), .truncate)
         try file.write(bytes, at: 0)
         // What it refuses shows when the file is synced.
         try? file.startWriteBack()
+        files.removeAll { $0.path == path }
         files.append((path, file))
     }
 

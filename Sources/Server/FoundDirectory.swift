@@ -1,0 +1,51 @@
+import LogEngine
+import Syscalls
+
+/// What a look at a data directory shows, before it is locked and without a change.
+struct FoundDirectory {
+    /// The path as the settings have it.
+    let name: String
+    let path: String
+    /// Nil if it has no identity.
+    let properties: MetaProperties?
+    private let host: any NodeHost
+
+    /// What can be there before a broker has served from the directory.
+    private static let earlyNames = [
+        MetaProperties.fileName, FirstStart.fileName, ".lock", "bootstrap.checkpoint", "lost+found",
+    ]
+
+    init(_ name: String, on host: any NodeHost) {
+        self.name = name
+        self.host = host
+        path = FileSystem.absolutePath(name)
+        properties = NodeIdentity.properties(in: path, on: host)
+    }
+
+    var disk: any Disk { host.disk(at: path) }
+
+    /// The names in it; none if it cannot be read, which is reported when it is opened.
+    private var entries: [String] { ((try? disk.list("")) ?? []).map(\.name) }
+
+    /// Whether it has more than an interrupted first start leaves beside the metadata log.
+    var isUsed: Bool { properties != nil && Self.showUse(entries) }
+
+    var hasMetadata: Bool { host.exists("\(path)/\(DataDirectory.metadataFolder)") }
+
+    /// Whether it was used, and has no folder of the metadata log.
+    var isUsedWithoutMetadata: Bool {
+        guard properties != nil, !hasMetadata else { return false }
+        let entries = entries
+        return Self.showUse(entries) && !entries.contains(DataDirectory.metadataFolder)
+    }
+
+    /// Whether a node has taken part with its metadata log; an interrupted start can leave the folder without that.
+    var hasQuorumState: Bool {
+        (try? disk.list(DataDirectory.metadataFolder))?.contains { $0.name == "quorum-state" }
+            == true
+    }
+
+    private static func showUse(_ entries: [String]) -> Bool {
+        entries.contains { !earlyNames.contains($0) && !$0.hasSuffix(".tmp") }
+    }
+}
