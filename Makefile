@@ -81,6 +81,7 @@ operator: ## Follows the manual's procedures on three to five nodes under load f
 upgrade: $(if $(STROM_BEFORE),,.build-$(RELEASED)/strom) ## Upgrades clusters of the last release under load; builds it unless STROM_BEFORE=PATH names it.
 	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/operator/upgrade $(ARGS)
 	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/operator/runbooks
+	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/tier/run --only upgraded
 
 .build-$(RELEASED)/strom:
 	mkdir -p $(@D)/source

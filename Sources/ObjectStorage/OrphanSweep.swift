@@ -23,34 +23,60 @@ package struct OrphanSweep: Sendable {
         self.prefix = prefix
     }
 
-    /// Looks at all objects, and returns the number of those that it deleted.
+    /// What a pass has done.
+    package struct Result: Equatable, Sendable {
+        package fileprivate(set) var deleted = 0
+        /// How many calls have failed, and why the first did.
+        package fileprivate(set) var failures = 0
+        package fileprivate(set) var firstFailure: String?
+
+        fileprivate mutating func note(_ error: ObjectStoreError, at subject: String) {
+            failures += 1
+            firstFailure = firstFailure ?? "\(subject): \(error.reason)"
+        }
+    }
+
+    /// Looks at all objects; one that cannot be deleted stays for a later pass, and this one goes on.
     ///
-    /// Of the keys that `references` is given, it returns those in use. If it cannot know, it throws, and nothing is
-    /// deleted.
+    /// Of the keys that `references` is given, it returns all that it cannot prove to be orphans. If it throws, or the
+    /// store cannot list, the pass ends, and the objects behind need two more.
     package mutating func pass(
         at now: Timestamp, references: ([String]) throws(ObjectStoreError) -> Set<String>
-    ) throws(ObjectStoreError) -> Int {
+    ) throws(ObjectStoreError) -> Result {
         let limit = Timestamp(rawValue: now.rawValue - Self.grace)
         let before = suspects
-        // A pass that fails begins anew.
         suspects = []
-        var found: Set<String> = []
-        var deleted = 0
+        var result = Result()
         var last: String?
         while case let page = try store.list(prefix, after: last), let end = page.last?.key {
             last = end
             let old = page.filter { $0.modified < limit }.map(\.key)
             let used = old.isEmpty ? [] : try references(old)
-            let orphans = old.filter { !used.contains($0) }
-            let condemned = orphans.filter(before.contains)
-            try store.delete(condemned)
-            deleted += condemned.count
-            for key in orphans where !before.contains(key) && found.count < Self.mostSuspects {
-                found.insert(key)
+            for key in old where !used.contains(key) {
+                if before.contains(key) {
+                    try delete(key, &result)
+                } else if suspects.count < Self.mostSuspects {
+                    suspects.insert(key)
+                }
             }
         }
-        try store.deleteUploads(under: prefix, before: limit)
-        suspects = found
-        return deleted
+        do throws(ObjectStoreError) {
+            try store.deleteUploads(under: prefix, before: limit)
+        } catch {
+            result.note(error, at: "unfinished uploads")
+        }
+        return result
+    }
+
+    /// An object that stays is no suspect of the next pass, so that such objects cannot take the place of all others.
+    private func delete(_ key: String, _ result: inout Result) throws(ObjectStoreError) {
+        do throws(ObjectStoreError) {
+            try store.delete([key])
+            result.deleted += 1
+        } catch {
+            result.note(error, at: key)
+            // It throws if the whole store is away.
+            if case .unavailable = error { _ = try store.list(key, after: nil) }
+        }
     }
 }

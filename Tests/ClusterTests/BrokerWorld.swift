@@ -25,7 +25,8 @@ final class BrokerWorld {
 
     /// With `smallTail` logs that are shorter leave their indexes and the like to the next start.
     init(
-        seed: UInt64 = 1, smallTail: Int = 0, others: [DirectoryPremises] = [],
+        seed: UInt64 = 1, disk: SimulatedDisk? = nil, smallTail: Int = 0,
+        others: [DirectoryPremises] = [],
         store: SimulatedStore? = nil, hasNetwork: Bool = false,
         _ configure: (inout BrokerConfiguration) -> Void = { _ in }
     ) throws {
@@ -33,7 +34,8 @@ final class BrokerWorld {
         self.smallTail = smallTail
         self.store = store
         self.hasNetwork = hasNetwork
-        disk = SimulatedDisk(seed: seed)
+        let disk = disk ?? SimulatedDisk(seed: seed)
+        self.disk = disk
         configure(&configuration)
         self.others = others
         broker = try Self.start(

@@ -20,13 +20,52 @@ import Testing
         try withStore { store in
             var sweep = OrphanSweep(store, prefix: "a/")
             for deleted in [0, 1, 0] {
-                let count = try sweep.pass(at: .now()) { keys in
+                let result = try sweep.pass(at: .now()) { keys in
                     #expect(!keys.contains("a/new"))
                     return ["a/used"]
                 }
-                #expect(count == deleted)
+                #expect(result.deleted == deleted && result.failures == 0)
             }
             #expect(try store.list("", after: nil).map(\.key) == ["a/new", "a/used", "b/old"])
+        }
+    }
+
+    /// A store that cannot delete one object, nor list uploads.
+    private struct Stubborn: ObjectStore {
+        let store: FolderStore
+        let error: ObjectStoreError
+
+        func put(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError) {
+            try store.put(key, body)
+        }
+        func size(of key: String) throws(ObjectStoreError) -> Int { try store.size(of: key) }
+        func deleteUploads(under _: String, before _: Timestamp) throws(ObjectStoreError) {
+            throw error
+        }
+
+        func read(_ key: String, in range: Range<Int>) throws(ObjectStoreError) -> [UInt8] {
+            try store.read(key, in: range)
+        }
+
+        func list(_ prefix: String, after key: String?) throws(ObjectStoreError) -> [StoredObject] {
+            try store.list(prefix, after: key)
+        }
+
+        func delete(_ keys: [String]) throws(ObjectStoreError) {
+            guard !keys.contains("a/old") else { throw error }
+            try store.delete(keys)
+        }
+    }
+
+    @Test(arguments: [ObjectStoreError.refused("no"), .unavailable("no")])
+    func `a call that fails concerns only its object`(error: ObjectStoreError) throws {
+        try withStore { store in
+            var sweep = OrphanSweep(Stubborn(store: store, error: error), prefix: "")
+            #expect(try sweep.pass(at: .now()) { _ in [] }.firstFailure == "unfinished uploads: no")
+            let result = try sweep.pass(at: .now()) { _ in [] }
+            #expect(
+                result.deleted == 2 && result.failures == 2 && result.firstFailure == "a/old: no")
+            #expect(try store.list("", after: nil).map(\.key) == ["a/new", "a/old"])
         }
     }
 
@@ -40,8 +79,8 @@ import Testing
                 }
             }
             // The failed pass has forgotten its suspects.
-            #expect(try sweep.pass(at: .now()) { Set($0) } == 0)
-            #expect(try sweep.pass(at: .now()) { _ in [] } == 0)
+            #expect(try sweep.pass(at: .now()) { Set($0) }.deleted == 0)
+            #expect(try sweep.pass(at: .now()) { _ in [] }.deleted == 0)
             #expect(try store.list("", after: nil).count == 4)
         }
     }

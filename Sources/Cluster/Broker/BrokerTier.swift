@@ -13,8 +13,8 @@ final class BrokerTier: Sendable {
     let pending = Lock<[ObjectIdentifier: Replica]>([:])
     /// What the last pass over the objects found, by cluster; empty if this node did not make it as the controller.
     let sweeps = Lock<[String: OrphanSweep]>([:])
-    /// The version of each page that this node has written to the catalog.
-    let catalogVersions = Lock<[String: [Int64]]>([:])
+    let catalogWriter = Lock(CatalogWriter())
+    let history: HistoryCheck
     let lostObjects: LostObjects
     private let runningJobs = Lock<Set<Job>>([])
     private let readers: TierThreads?
@@ -29,7 +29,7 @@ final class BrokerTier: Sendable {
 
     /// Work for all partitions; each has a thread, so that it does not wait for uploads.
     enum Job: CaseIterable {
-        case sweep, catalog, compaction, cache, lostObjects
+        case sweep, history, catalog, compaction, cache, lostObjects
     }
 
     /// Opens the store of `premises`, if they have one.
@@ -83,7 +83,7 @@ final class BrokerTier: Sendable {
             Tier.Surroundings(
                 store: store, files: files, clock: premises.clock,
                 cacheBytes: configuration.cacheBytes, memoryBytes: memoryBytes, run: read,
-                pace: pace, random: random
+                pace: pace, random: random, segmentsInPage: premises.segmentsInPage
             ) { [clock = premises.clock] key, error in
                 if error.isLoss { lostObjects.suspect(key, at: clock()) }
                 guard warnings.withLock({ $0.count < 100 && $0.insert(key).inserted }) else {
@@ -92,6 +92,7 @@ final class BrokerTier: Sendable {
                 notices.log.error(
                     "cannot read from the object store", ["object": key, "reason": error.reason])
             })
+        history = HistoryCheck(process: tier.newID())
     }
 
     /// The settings in force.
@@ -126,6 +127,8 @@ final class BrokerTier: Sendable {
             runningJobs.withLock { _ = $0.remove(job) }
         }
     }
+
+    func isRunning(_ job: Job) -> Bool { runningJobs.withLock { $0.contains(job) } }
 
     /// Has the cache make way for producers.
     func tidyCache(at now: Instant) {

@@ -63,6 +63,8 @@ package struct Premises: Sendable {
     ///
     /// Without it, a broker without threads waits itself.
     package var storeWork: Tier.Executor?
+    /// How many segments a page of a manifest lists; a simulation takes few.
+    package var segmentsInPage = ManifestPage.usualCount
     /// Counts the bytes that producers write.
     let produced = ChangeCount()
 

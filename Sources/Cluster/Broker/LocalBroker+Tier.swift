@@ -22,7 +22,7 @@ extension LocalBroker {
                 }
                 broker.compactInTier(tier, now: round.trustedTime)
             },
-            tierSweepChore, tierCatalogChore(configuration),
+            tierSweepChore, HistoryCheck.chore, CatalogWriter.chore(configuration),
             Chore { broker, round in
                 guard let tier = broker.hosting.tier else { return }
                 tier.tidyCache(at: round.now)
@@ -44,15 +44,15 @@ extension LocalBroker {
         switch step {
         case nil: return
         case .ask(let proposal): ask(for: proposal, of: replica, in: tier, now: times.wallTime)
-        case .confirm(let log, let pointer):
+        case .confirm(let log, let pointer, let start):
             tier.run { [weak self] in
                 do throws(ObjectStoreError) {
                     try replica.confirm(
-                        pointer, in: log, at: times.now, restMs: tier.restMs(after:))
+                        pointer, from: start, in: log, at: times.now, restMs: tier.restMs(after:))
                 } catch {
                     guard let self, !isStopping else { return }
                     notices.log.warning(
-                        "cannot read the manifest of a partition; its segments stay on the disk",
+                        "cannot read the manifest of a partition, or check its segments; they stay on the disk",
                         ["partition": "\(replica.partition)", "reason": error.reason])
                 }
             }
@@ -62,10 +62,10 @@ extension LocalBroker {
             tier.run { [weak self] in
                 let result = Result { () throws(TierFailure) in
                     if round.isFirst { try tier.checkIsStore(of: image) }
-                    return try round.run(now: times.trustedTime, producerExpirationMs: expirationMs)
-                    {
-                        tier.pace($0)
-                    }
+                    return try round.run(
+                        now: times.trustedTime, inPages: image.tierVersion >= 2,
+                        producerExpirationMs: expirationMs
+                    ) { tier.pace($0) }
                 }
                 self?.end(result, of: replica, in: epoch, tier, now: times.wallTime)
             }

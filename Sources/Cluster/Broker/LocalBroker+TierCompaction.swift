@@ -28,6 +28,8 @@ extension LocalBroker {
         guard let compaction = replica.tierCompaction(at: begun, now: now) else { return }
         let end = begun.advanced(byMilliseconds: TierCopying.longestCompactionMs)
         do throws(TierFailure) {
+            let due = try compaction.dueTime()
+            guard due <= now else { return replica.putOff(compaction, until: due) }
             let part = try compaction.run(within: limits) { byteCount in
                 clock() < end && replica.compactsInTier && tier.pace(byteCount)
             }

@@ -1,4 +1,3 @@
-import Bytes
 import KafkaProtocol
 import LogEngine
 import ObjectStorage
@@ -89,7 +88,20 @@ final class LostObjects: Sendable {
             guard error.isLoss, key == folder.key(ofManifest: pointer.manifest) else { throw error }
             return .lost(listed)
         }
-        let segment = manifest.segments.first {
+        if let page = manifest.pages.first(where: { folder.key(of: $0) == key }) {
+            do throws(ObjectStoreError) {
+                _ = try objects.segments(of: page)
+                return nil
+            } catch {
+                guard error.isLoss else { throw error }
+                return .lost(listed)
+            }
+        }
+        guard case .segment(let offset)? = TierObjectName(key)?.kind else { return nil }
+        let segments = try manifest.page(holding: offset).map { page throws(ObjectStoreError) in
+            try objects.segments(of: page)
+        }
+        let segment = (segments ?? manifest.segments).first {
             $0.endOffset > pointer.startOffset && folder.key(of: $0) == key
         }
         guard let segment else { return nil }
@@ -109,12 +121,11 @@ extension MetadataImage {
     fileprivate func tieredPartition(
         withObject key: String
     ) -> (topic: String, folder: TierFolder, pointer: TierPointer)? {
-        let parts = Array(key.split(separator: "/").suffix(3))
-        guard parts.count == 3, let name = tierName, let id = Uuid(String(parts[0])),
-            let index = Int32(parts[1]), let topic = topics[id],
-            let pointer = topic.partition(index)?.tier
+        guard let name = tierName, let object = TierObjectName(key),
+            let topic = topics[object.topicID],
+            let pointer = topic.partition(object.partition.rawValue)?.tier
         else { return nil }
-        let partition = PartitionIndex(rawValue: index)
-        return (topic.name, TierFolder(cluster: name, topicID: id, partition: partition), pointer)
+        let folder = TierFolder(cluster: name, topicID: topic.id, partition: object.partition)
+        return (topic.name, folder, pointer)
     }
 }

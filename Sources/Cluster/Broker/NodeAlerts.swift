@@ -22,6 +22,8 @@ package struct NodeAlert: Sendable, Equatable {
         case lostObjects
         /// The settings of a node in a cluster have no login for the other nodes.
         case missingLogin
+        /// A copy or backup of the cluster has used its name in the object store, or this is one.
+        case otherHistory
     }
 
     package let kind: Kind

@@ -9,8 +9,9 @@ import Syscalls
 enum MetadataPage {
     static let name = "metadata"
 
-    static func contents(_ image: MetadataImage, now: Timestamp) -> ByteBuffer {
-        var batches = MetadataBatches(epoch: image.epoch, now: now)
+    /// The same facts give the same bytes.
+    static func contents(_ image: MetadataImage) -> ByteBuffer {
+        var batches = MetadataBatches(epoch: image.epoch, now: Timestamp(rawValue: 0))
         image.forEachRecord { record in
             if holds(record) { batches.add(record) }
         }
@@ -42,16 +43,55 @@ enum MetadataPage {
     }
 }
 
-/// The page that the leader of a partition of `__consumer_offsets` writes: a batch with each offset, or no bytes.
+/// The offsets of groups: for each partition of `__consumer_offsets` a batch with each offset, or no bytes.
+///
+/// Each broker writes one page with a ``Section`` for each partition that it leads. While the cluster may have older
+/// builds, each partition has a page of its own.
 enum GroupsPage {
     static let prefix = "groups-"
+    static let brokerPrefix = "committed-"
 
-    static func contents(_ positions: [GroupPosition], now: Timestamp) -> ByteBuffer {
+    /// The partition, its leader epoch and the size of the batch, 4 bytes each and big-endian; then the batch.
+    struct Section: Sendable {
+        let partition: Int32
+        let epoch: Int32
+        let positions: [GroupPosition]
+    }
+
+    static func contents(_ sections: [Section]) -> ByteBuffer {
+        var writer = ByteWriter()
+        for section in sections {
+            let batch = contents(section.positions)
+            writer.write(section.partition)
+            writer.write(section.epoch)
+            writer.write(Int32(batch.count))
+            writer.write(batch.bytes)
+        }
+        return writer.intoBuffer()
+    }
+
+    static func sections(in contents: RawSpan) -> [Section]? {
+        var reader = ByteReader(contents)
+        var sections: [Section] = []
+        while reader.remaining > 0, !reader.failed {
+            let (partition, epoch) = (reader.read(Int32.self), reader.read(Int32.self))
+            let count = Int(reader.read(Int32.self))
+            guard let positions = positions(in: reader.readBytes(count)) else { return nil }
+            sections.append(Section(partition: partition, epoch: epoch, positions: positions))
+        }
+        return reader.failed ? nil : sections
+    }
+
+    /// It has no times, so a group that commits the same offsets again changes no byte.
+    static func contents(_ positions: [GroupPosition]) -> ByteBuffer {
         guard !positions.isEmpty else { return ByteBuffer() }
+        let never = Timestamp(rawValue: 0)
         var batch = RecordBatchBuilder()
-        for position in positions {
-            CoordinatorRecord.offset(group: position.group, position.partition, position.committed)
-                .append(to: &batch, now: now)
+        for position in positions.sorted(by: GroupPosition.isInOrder) {
+            var committed = position.committed
+            (committed.commitTimestamp, committed.expireTimestamp) = (never, nil)
+            CoordinatorRecord.offset(group: position.group, position.partition, committed)
+                .append(to: &batch, now: never)
         }
         return batch.finish()
     }

@@ -1,4 +1,5 @@
 import Bytes
+import Configuration
 import KafkaMessages
 package import KafkaProtocol
 import LogEngine
@@ -43,7 +44,7 @@ extension LocalBroker {
         var producers = ProducerIdsRecord()
         producers.nextProducerId = stored.image.nextProducerID + Self.unknownProducerIDs
         var records: [MetadataRecord] = [
-            .featureLevel(.init(name: SupportedFeature.tierVersion, level: 1)),
+            .featureLevel(.init(name: SupportedFeature.tierVersion, level: image.firstTierVersion)),
             .producerIDs(producers),
         ]
         stored.image.forEachRecord { record in
@@ -52,6 +53,12 @@ extension LocalBroker {
             case .topic(let topic) where TopicName.isInternal(topic.name): return
             case .config(let config) where TopicName.isInternal(config.resourceName): return
             default: records.append(record)
+            }
+        }
+        let kept = stored.keptRetention(beside: configuration.layers.given)
+        for topic in kept.keys.sorted() {
+            for (name, value) in kept[topic, default: [:]].sorted(by: { $0.key < $1.key }) {
+                records.append(.config(ConfigRecord(.topic(topic), name: name, value: value)))
             }
         }
         for partition in stored.partitions {
@@ -74,7 +81,8 @@ extension LocalBroker {
             directories: [image.directoryOfNewReplica(on: nodeID)])
         if let pointer = partition.pointer {
             do throws(ObjectStoreError) {
-                new.tier = try tier.log(of: topic, index, in: name).inherit(pointer, of: old.name)
+                new.tier = try tier.log(of: topic, index, in: name).inherit(
+                    pointer, of: old.name, inPages: image.firstTierVersion >= 2)
             } catch {
                 throw .storage(
                     "the manifest of \(partition.name) cannot be copied: \(error.reason)")

@@ -34,6 +34,8 @@ package struct StoredCluster: Sendable {
     /// In the order of their names.
     package private(set) var partitions: [Partition] = []
     package let positions: [GroupPosition]
+    /// What the settings of each broker said of retention.
+    let retention: [(node: Int32, defaults: RetentionDefaults)]
     /// When the last page was stored.
     package let modified: Timestamp
     /// The keys of damaged pages, in whose place older ones were read.
@@ -47,18 +49,37 @@ package struct StoredCluster: Sendable {
         let catalog = TierCatalog(of: name, in: store)
         let metadata = try catalog.read(MetadataPage.name) { MetadataPage.image(in: $0, of: name) }
         let groups = try catalog.read(GroupsPage.prefix, GroupsPage.positions)
+        let committed = try catalog.read(GroupsPage.brokerPrefix, GroupsPage.sections)
+        let retention = try catalog.read(RetentionDefaults.prefix) { RetentionDefaults($0) }
         let offsets = try catalog.read(OffsetsPage.prefix, OffsetsPage.rows)
         guard let image = metadata.contents.first else {
             throw .damaged("the catalog of cluster \(name) has no metadata that can be read")
         }
         self.name = name
         self.image = image
-        positions = groups.contents.flatMap(\.self).filter { position in
+        self.retention = zip(retention.versions, retention.contents).map { version, defaults in
+            (Int32(version.page.dropFirst(RetentionDefaults.prefix.count)) ?? -1, defaults)
+        }
+        let single = zip(groups.versions, groups.contents).map { version, positions in
+            GroupsPage.Section(
+                partition: Int32(version.page.dropFirst(GroupsPage.prefix.count)) ?? -1,
+                epoch: Int32(clamping: version.numbers.first ?? 0), positions: positions)
+        }
+        // In one epoch a broker's page is newer than that of the partition.
+        var newest: [Int32: GroupsPage.Section] = [:]
+        for section in single + committed.contents.joined()
+        where section.epoch >= newest[section.partition]?.epoch ?? .min {
+            newest[section.partition] = section
+        }
+        let all = newest.values.flatMap(\.positions).sorted(by: GroupPosition.isInOrder)
+        positions = all.filter { position in
             image.topics[position.partition.topic].map { position.committed.isOf(topic: $0.id) }
                 ?? false
         }
-        modified = max(metadata.modified, groups.modified, offsets.modified)
-        damagedPages = metadata.damaged + groups.damaged + offsets.damaged
+        modified = max(metadata.modified, groups.modified, committed.modified, offsets.modified)
+        damagedPages =
+            metadata.damaged + groups.damaged + committed.damaged + offsets.damaged
+            + retention.damaged
         let rows = Dictionary(grouping: offsets.contents.joined(), by: \.topicID)
         let since = Timestamp(rawValue: metadata.modified.rawValue - Self.proposalMs)
         for topic in image.topics.all.sorted(by: { $0.name < $1.name }) where !topic.isInternal {

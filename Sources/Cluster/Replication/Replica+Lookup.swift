@@ -49,29 +49,35 @@ extension Replica {
                 try replicaID == Self.debuggingID ? state.checkService() : state.checkLeading()
                 try state.check(currentLeaderEpoch)
                 if replicaID == -1 { try state.checkCaughtUp(query) }
+                let localStart = state.startOfOwnRecords
                 return LookupGround(
                     view: state.log?.view(), epochs: state.log?.epochs, epoch: state.leaderEpoch,
                     start: state.startOffset,
                     isTiered: state.tier != nil && state.configuration.remoteStorageEnable,
                     tier: state.tier?.pointer,
-                    tiered: state.tier?.range(
-                        holding: state.startOffset, before: state.log?.startOffset),
+                    localStart: localStart,
+                    tiered: state.tier?.range(holding: state.startOffset, before: localStart),
                     end: replicaID != -1
                         ? state.endOffset
                         : isolation == .readCommitted
                             ? state.lastStableOffset : state.highWatermark)
             }
-            if let tiered = ground.tiered,
-                let found = try ground.find(query, in: tiered, for: tierReader, limit, memory)
+            if case .timestamp = query,
+                let found = try ground.findInTier(
+                    query, orElse: nil, for: tierReader, limit, memory)
             {
-                return found
+                return FoundOffset(found)
             }
+            let local: FoundOffset?
             do throws(LogError) {
-                return try ground.find(query, limit, memory)
+                local = try ground.find(query, limit, memory)
             } catch {
                 if isOutdated(ground.view, after: error) { continue }
                 throw .log(error)
             }
+            guard case .maxTimestamp = query else { return local }
+            return try ground.findInTier(query, orElse: local, for: tierReader, limit, memory)
+                .map { FoundOffset($0) } ?? local
         }
     }
 
@@ -98,33 +104,31 @@ private struct LookupGround: Sendable {
     /// Whether segments are to go to the object store, and what it holds.
     let isTiered: Bool
     let tier: TierPointer?
-    /// The records that only the object store has.
+    /// See ``Replica/State/startOfOwnRecords``.
+    let localStart: Offset?
+    /// The records before it.
     let tiered: TieredRange?
     let end: Offset
 
-    /// Looks among the records that only the object store has.
-    ///
-    /// - Returns: nil if the log is to be asked.
-    func find(
-        _ query: OffsetQuery, in tiered: TieredRange, for reader: TierReader, _ limit: Int,
-        _ memory: Decompression.Memory
-    ) throws(ReplicaError) -> FoundOffset? {
-        guard let view else { return nil }
+    /// Looks for a time among the records that only the object store has; `local` is the log's answer.
+    func findInTier(
+        _ query: OffsetQuery, orElse local: FoundOffset?, for reader: @autoclosure () -> TierReader,
+        _ limit: Int, _ memory: Decompression.Memory
+    ) throws(ReplicaError) -> TimedOffset? {
+        guard let tiered, let localStart, start < min(end, localStart) else { return nil }
+        let offsets = start..<min(end, localStart)
         do throws(TierPause) {
-            let time: Timestamp
-            switch query {
-            case .timestamp(let asked): time = asked
-            case .maxTimestamp:
-                time = try tiered.log.largestTimestamp(in: tiered.pointer, from: start, for: reader)
-                let local = try? view.offsetOfMaxTimestamp(
-                    upTo: end, expandingTo: limit, taking: memory)
-                guard time >= local?.timestamp ?? .none else { return nil }
-            default: return nil
+            if case .timestamp(let time) = query {
+                return try tiered.log.offset(
+                    atOrAfter: time, among: offsets, in: tiered.pointer, for: reader(),
+                    expandingTo: limit, taking: memory)
             }
-            return try tiered.log.offset(
-                atOrAfter: time, upTo: min(end, view.startOffset), in: tiered.pointer, from: start,
-                for: reader, expandingTo: limit, taking: memory
-            ).map { FoundOffset($0) }
+            let known = local.map {
+                TimedOffset(offset: $0.offset, timestamp: $0.timestamp, leaderEpoch: $0.leaderEpoch)
+            }
+            return try tiered.log.offsetOfMaxTimestamp(
+                among: offsets, orElse: known, in: tiered.pointer, for: reader(),
+                expandingTo: limit, taking: memory)
         } catch {
             throw ReplicaError(error)
         }
@@ -155,11 +159,11 @@ private struct LookupGround: Sendable {
             return FoundOffset(
                 offset: next, timestamp: .none, leaderEpoch: epochs?.epoch(at: next) ?? epoch)
         case .maxTimestamp:
-            return try view?.offsetOfMaxTimestamp(
+            return try view?.starting(at: localStart ?? start).offsetOfMaxTimestamp(
                 upTo: end, expandingTo: limit, taking: memory
             ).map { FoundOffset($0) }
         case .timestamp(let time):
-            return try view?.offset(
+            return try view?.starting(at: localStart ?? start).offset(
                 atOrAfter: time, upTo: end, expandingTo: limit, taking: memory
             ).map { FoundOffset($0) }
         }

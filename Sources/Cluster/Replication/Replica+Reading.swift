@@ -243,9 +243,8 @@ extension Replica.State {
             tiered: tier?.range(holding: offset, before: localStart(for: request)))
     }
 
-    /// Consumers get no copy of what the object store has compacted: the tombstone for a value there may be gone.
     private func localStart(for request: ReadRequest) -> Offset? {
-        log.map { request.replicaID == -1 ? max($0.startOffset, replacedEnd) : $0.startOffset }
+        request.replicaID == -1 ? startOfOwnRecords : log?.startOffset
     }
 
     /// Where the asker's log parts from ours; nil where it does not.

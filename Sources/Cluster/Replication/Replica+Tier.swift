@@ -47,34 +47,45 @@ extension Replica {
         case round(TierRound, LeaderEpoch)
         /// The controller is to be asked for a new pointer.
         case ask(TierCopying.Proposal)
-        /// The manifest that another broker has written is to be read.
-        case confirm(TieredLog, TierPointer)
+        /// The store is to show the segments from this offset on, which this process has not uploaded.
+        case confirm(TieredLog, TierPointer, from: Offset)
     }
+
+    /// A lost segment is looked for again after so long.
+    private static let confirmationMs: Int64 = 60_000
 
     /// Begins what is due.
     func takeTierStep(at now: Instant, trustedTime: Timestamp) -> TierStep? {
-        let step = state.withLock { $0.takeTierStep(at: now) }
-        if case .round(let round, _)? = step, !round.isDue(now: trustedTime) {
+        let (step, last) = state.withLock { ($0.takeTierStep(at: now), $0.tier?.lastRound) }
+        guard case .round(let round, _)? = step else { return step }
+        guard round.isDue(now: trustedTime, after: last?.isSettled == true ? last?.basis : nil)
+        else {
             state.withLock { $0.tier?.copying.end() }
             return nil
         }
+        let basis = round.basis
+        state.withLock { $0.tier?.lastRound = (basis, false) }
         return step
     }
 
-    /// Does the step ``TierStep/confirm(_:_:)``; the caller may wait for the object store.
+    /// Does the step ``TierStep/confirm(_:_:from:)``; the caller may wait for the object store.
     func confirm(
-        _ pointer: TierPointer, in log: TieredLog, at now: Instant, restMs: (Int) -> Int64
+        _ pointer: TierPointer, from start: Offset, in log: TieredLog, at now: Instant,
+        restMs: (Int) -> Int64
     ) throws(ObjectStoreError) {
-        do throws(ObjectStoreError) {
-            _ = try log.manifest(pointer)
-        } catch {
-            state.withLock { $0.tier?.copying.fail(at: now, restMs: restMs) }
-            throw error
-        }
+        var end = start
+        let result = Result { () throws(ObjectStoreError) in try log.confirm(pointer, from: &end) }
         state.withLock { state in
-            state.tier?.confirmedEnd = pointer.endOffset
-            state.tier?.copying.end()
+            guard let tier = state.tier else { return }
+            let reached = min(end, pointer.endOffset, tier.pointer?.endOffset ?? .zero)
+            // Without the manifest nothing is confirmed, also if the log begins behind it.
+            if end > start || (try? result.get()) != nil { tier.confirmedEnd = reached }
+            guard case .success = result else { return tier.copying.fail(at: now, restMs: restMs) }
+            tier.nextConfirmation =
+                end < pointer.endOffset ? now.advanced(byMilliseconds: Self.confirmationMs) : nil
+            tier.copying.end()
         }
+        try result.get()
     }
 
     /// Whether the controller has not decided about a pointer yet.
@@ -96,7 +107,9 @@ extension Replica {
                 return nil
             }
             switch result {
-            case .success(nil): tier.copying.end()
+            case .success(nil):
+                tier.lastRound?.isSettled = true
+                tier.copying.end()
             case .success(let pointer?): return tier.propose(pointer, in: epoch, at: now)
             case .failure(let failure):
                 if case .log(.corruptBatch(let offset)) = failure {
@@ -120,7 +133,10 @@ extension ReplicaTier {
         let proposal = TierCopying.Proposal(
             pointer: pointer, previous: self.pointer, leaderEpoch: epoch, askedAt: now)
         copying.propose(proposal)
-        confirmedEnd = pointer?.endOffset ?? .zero
+        // The round has checked its own uploads.
+        let end = pointer?.endOffset ?? .zero
+        confirmedEnd =
+            confirmedEnd < self.pointer?.endOffset ?? .zero ? min(confirmedEnd, end) : end
         return proposal
     }
 }
@@ -182,10 +198,17 @@ extension Replica.State {
         configuration.copiesToTier ? tier?.pointer?.cleanedTo ?? .zero : .zero
     }
 
+    /// From here on consumers read the log.
+    ///
+    /// They get no copy of what the object store has compacted: the tombstone for a value there may be gone.
+    var startOfOwnRecords: Offset? { log.map { max($0.startOffset, replacedEnd) } }
+
     fileprivate mutating func takeTierStep(at now: Instant) -> Replica.TierStep? {
         guard isOnline, let tier, let tiered = tier.log, let log else { return nil }
         if let proposal = tier.copying.takeOverdue(at: now) { return .ask(proposal) }
-        let unconfirmed = tier.pointer.flatMap { $0.endOffset > tier.confirmedEnd ? $0 : nil }
+        let unconfirmed = tier.pointer.flatMap {
+            $0.endOffset > tier.confirmedEnd && tier.nextConfirmation ?? now <= now ? $0 : nil
+        }
         let isOff = !configuration.remoteStorageEnable && configuration.remoteLogDeleteOnDisable
         // That needs no object store, so it does not wait after a failure there.
         let givesUp = isOff && isLeading && tier.pointer != nil
@@ -193,7 +216,9 @@ extension Replica.State {
             return nil
         }
         if givesUp { return .ask(tier.propose(nil, in: leaderEpoch, at: now)) }
-        if let unconfirmed { return .confirm(tiered, unconfirmed) }
+        if let unconfirmed {
+            return .confirm(tiered, unconfirmed, from: max(tier.confirmedEnd, log.startOffset))
+        }
         let round = TierRound(
             tiered, view: log.view(), epochs: log.epochs, pointer: tier.pointer,
             stableOffset: lastStableOffset, startOffset: startOffset, configuration: configuration,

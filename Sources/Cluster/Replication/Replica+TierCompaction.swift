@@ -16,9 +16,21 @@ extension Replica {
                 pointer.cleanedTo < pointer.endOffset, tier.copying.mayCompact(at: instant),
                 state.log?.agrees(with: pointer) == true
             else { return nil }
+            if let next = tier.nextCompaction, now < next.time, next.pointer == pointer,
+                next.configuration == state.configuration
+            {
+                return nil
+            }
             return TierCompaction(
                 log, pointer: pointer, configuration: state.configuration, now: now
             ) { self.state.withLock { $0.tier?.pointer?.startOffset ?? .zero } }
+        }
+    }
+
+    /// Notes that a compaction is not due, so that nobody reads the manifest again to find that out.
+    func putOff(_ compaction: TierCompaction, until time: Timestamp) {
+        state.withLock {
+            $0.tier?.nextCompaction = (time, compaction.pointer, compaction.configuration)
         }
     }
 

@@ -1,6 +1,8 @@
+import Configuration
 import KafkaProtocol
 import LogEngine
 import ObjectStorage
+import Syscalls
 
 /// What a replica knows of its partition in the object store.
 ///
@@ -12,10 +14,16 @@ final class ReplicaTier {
     var pointer: TierPointer?
     /// Records before it were deleted.
     var deletedBefore: Offset
-    /// This broker has seen a manifest that reaches up to here: the leader may write to another store by mistake.
+    /// The store has shown this broker the segments up to here: the leader may write to another one by mistake.
     var confirmedEnd = Offset.zero
+    /// The segment there was lost; the store is asked again at this time.
+    var nextConfirmation: Instant?
     /// What the leader does there.
     var copying = TierCopying()
+    /// What the last round began with, and whether it found nothing to do.
+    var lastRound: (basis: TierRound.Basis, isSettled: Bool)?
+    /// No compaction is due before this time, while pointer and settings stay.
+    var nextCompaction: (time: Timestamp, pointer: TierPointer, configuration: TopicConfiguration)?
 
     init(_ log: TieredLog?, deletedBefore: Offset) {
         self.log = log

@@ -14,6 +14,13 @@ package struct TimedOffset: Equatable, Sendable {
     }
 }
 
+extension TimedOffset? {
+    /// Whether a record with this timestamp and offset would be a better answer to the question for the largest one.
+    func isBeaten(by timestamp: Int64, at offset: Offset) -> Bool {
+        map { (timestamp, $0.offset) > ($0.timestamp.rawValue, offset) } ?? (timestamp >= 0)
+    }
+}
+
 extension LogView {
     /// The first record before `end` whose timestamp is not smaller (F-16); nil where there is none.
     ///
@@ -49,30 +56,52 @@ extension LogView {
         upTo end: Offset, expandingTo limit: Int = Decompression.largestBatch,
         taking memory: Decompression.Memory = { _ in }
     ) throws(LogError) -> TimedOffset? {
-        var best: (segment: SegmentReader, timestamp: Int64)?
-        for segment in segments(after: startOffset) {
-            let largest = try largestTimestamp(of: segment, limit, memory)
-            if largest > best?.timestamp ?? -1 { best = (segment, largest) }
-        }
-        guard let best else { return nil }
-        return try first(
-            in: best.segment, atOrAfter: best.timestamp, upTo: end, limit, memory)
+        try latestRecord(before: endOffset, limit, memory).flatMap { $0.offset < end ? $0 : nil }
     }
 
-    private func largestTimestamp(
-        of segment: SegmentReader, _ limit: Int, _ memory: Decompression.Memory
-    ) throws(LogError) -> Int64 {
-        // Of a segment that begins below the start, the records that are left must be asked.
-        guard segment.baseOffset < startOffset else {
-            do throws(Errno) { return try segment.largestTimestamp() } catch { throw .disk(error) }
+    /// The first record with the largest timestamp of those before `end`.
+    ///
+    /// The index of a segment also counts records that were deleted, and batches that compaction has emptied.
+    func latestRecord(
+        before end: Offset, _ limit: Int, _ memory: Decompression.Memory
+    ) throws(LogError) -> TimedOffset? {
+        var bounds: [(segment: SegmentReader, timestamp: Int64)] = []
+        for segment in segments(after: startOffset) where segment.baseOffset < end {
+            do throws(Errno) { bounds.append((segment, try segment.largestTimestamp())) } catch {
+                throw .disk(error)
+            }
         }
+        var best: TimedOffset?
+        for (segment, bound) in bounds.sorted(by: { $0.timestamp > $1.timestamp })
+        where best.isBeaten(by: bound, at: segment.baseOffset) {
+            var found = try first(in: segment, atOrAfter: bound, upTo: end, limit, memory)
+            if found == nil {
+                let largest = try largestTimestamp(of: segment, before: end, limit, memory)
+                found = try first(in: segment, atOrAfter: largest, upTo: end, limit, memory)
+            }
+            if let found, best.isBeaten(by: found.timestamp.rawValue, at: found.offset) {
+                best = found
+            }
+        }
+        return best
+    }
+
+    /// The largest timestamp of the records that are left in a segment before `end`.
+    private func largestTimestamp(
+        of segment: SegmentReader, before end: Offset, _ limit: Int, _ memory: Decompression.Memory
+    ) throws(LogError) -> Int64 {
         var largest: Int64 = -1
-        try forEachBatch(of: segment, from: startOffset) { header, position throws(LogError) in
-            if header.maxTimestamp > largest {
-                try records(of: segment, header, position, limit, memory) { offset, timestamp in
-                    if offset >= startOffset { largest = max(largest, timestamp) }
-                    return true
-                }
+        let start = max(startOffset, segment.baseOffset)
+        try forEachBatch(of: segment, from: start) { header, position throws(LogError) in
+            guard header.baseOffset < end else { return false }
+            guard header.recordCount > 0, header.maxTimestamp > largest else { return true }
+            guard header.baseOffset < start || header.nextOffset > end else {
+                largest = header.maxTimestamp
+                return true
+            }
+            try records(of: segment, header, position, limit, memory) { offset, timestamp in
+                if offset >= start, offset < end { largest = max(largest, timestamp) }
+                return true
             }
             return true
         }
@@ -132,7 +161,8 @@ extension LogView {
         of segment: SegmentReader, _ header: RecordBatchHeader, _ position: Int, _ limit: Int,
         _ memory: Decompression.Memory, _ body: (Offset, Int64) -> Bool
     ) throws(LogError) {
-        if header.attributes.usesLogAppendTime {
+        guard header.recordCount > 0 else { return }
+        if header.attributes.usesLogAppendTime, header.recordCount > header.lastOffsetDelta {
             // All records have the batch's time; only the first one that is visible is of interest.
             _ = body(max(header.baseOffset, startOffset), header.maxTimestamp)
             return

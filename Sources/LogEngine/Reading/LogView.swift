@@ -15,6 +15,13 @@ package struct LogView: Sendable {
     let removals: Int
     let lease: ReaderLease
 
+    /// The same view without the records before `offset`.
+    package func starting(at offset: Offset) -> LogView {
+        LogView(
+            startOffset: min(max(startOffset, offset), endOffset), endOffset: endOffset,
+            closed: closed, active: active, removals: removals, lease: lease)
+    }
+
     /// The segment that holds `offset`, or the first after it.
     private func segment(holding offset: Offset) -> SegmentReader? {
         if let active, offset >= active.baseOffset { return SegmentReader(active) }

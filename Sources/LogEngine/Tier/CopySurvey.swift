@@ -12,7 +12,8 @@ struct CopySurvey {
     private var details = SegmentDetails()
     private var epochs = EpochHistory()
     private var firstTimestamp: Int64?
-    private var largestTimestamp: Int64 = -1
+    /// It counts batches without records too, which keep their timestamps.
+    private var latestTimestamp: Int64 = -1
     private let now: Timestamp
 
     init(from start: Offset, producers: ProducerStates? = nil, now: Timestamp) {
@@ -27,7 +28,7 @@ struct CopySurvey {
         byteCount += header.byteCount
         epochs.assign(header.leaderEpoch, at: header.baseOffset)
         firstTimestamp = firstTimestamp ?? header.maxTimestamp
-        largestTimestamp = max(largestTimestamp, header.maxTimestamp)
+        latestTimestamp = max(latestTimestamp, header.maxTimestamp)
         _ = producers.takeIn(
             header, header.isControl ? TransactionMarker(of: batch) : nil, now: now)
     }
@@ -46,12 +47,13 @@ struct CopySurvey {
         details.aborted = aborted
         details.producers = producers.snapshot
         let bytes = details.bytes
-        let latest = largestTimestamp >= 0 ? Timestamp(rawValue: largestTimestamp) : modified
+        let latest = latestTimestamp >= 0 ? Timestamp(rawValue: latestTimestamp) : modified
         return SegmentCopy(
             segment: TieredSegment(
                 id: id, baseOffset: start, endOffset: end, byteCount: byteCount,
                 detailsByteCount: bytes.count, firstTimestamp: firstTimestamp ?? -1,
-                largestTimestamp: largestTimestamp, latestTime: latest),
+                largestTimestamp: details.chunks.map(\.largestTimestamp).max() ?? -1,
+                latestTime: latest),
             epochs: epochs.entries, producers: producers, batches: batches, details: bytes)
     }
 }

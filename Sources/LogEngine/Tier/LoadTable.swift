@@ -19,6 +19,25 @@ struct LoadTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     /// How often a reader found a value, and how often it did not.
     private(set) var hits = 0
     private(set) var misses = 0
+    /// The values that readers still need; they go last.
+    var claims = ReaderClaims<Key>()
+
+    /// Claims a value that a reader is about to ask for.
+    ///
+    /// - Throws: ``TierPause/loading`` if it would have to be loaded, and the reader must wait for room.
+    mutating func claim(
+        _ key: Key, _ request: ReaderClaims<Key>.Request, for reader: TierReader?, now: Instant
+    ) throws(TierPause) {
+        let entry = entries[key]
+        if case .failed(_, let until) = entry, now < until { return }
+        if claims.claim(key, request, for: reader, at: now) { return }
+        switch entry {
+        case .loaded, .loading: return
+        case .failed, nil:
+            if let reader { claims.enqueue(reader, for: request, at: now) }
+            throw .loading
+        }
+    }
 
     /// Returns a value, or notes who waits for it.
     /// - Returns: nil if the caller is to load it.
@@ -56,7 +75,9 @@ struct LoadTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
 
     /// Ends a load with an error, unless somebody else has brought the value meanwhile.
     mutating func fail(_ key: Key, with error: ObjectStoreError, until: Instant) {
-        if case .loading = entries[key] { entries[key] = .failed(error, until: until) }
+        guard case .loading = entries[key] else { return }
+        entries[key] = .failed(error, until: until)
+        claims.release(key)
     }
 
     /// - Returns: the values that had to go.
@@ -71,17 +92,21 @@ struct LoadTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         return [replaced].compactMap(\.self) + shrink(to: limit)
     }
 
-    /// Takes out the values that were used longest ago.
+    /// Takes out the values that were used longest ago, and claimed ones only if that is not enough.
     ///
     /// Two always stay: a read that finds nothing at the end of one chunk needs the next one too.
     mutating func shrink(to limit: Int) -> [Value] {
         var discarded: [Value] = []
+        var passes = 0
         while byteCount > limit, valueCount > 2 {
-            if oldest.isEmpty { sortByUse() }
-            let (key, lastUse) = oldest.removeLast()
-            guard case .loaded(_, _, lastUse) = entries[key], let value = remove(key) else {
-                continue
+            if oldest.isEmpty {
+                sortByUse()
+                passes += 1
             }
+            let (key, lastUse) = oldest.removeLast()
+            guard passes > 1 || !claims.holds(key), case .loaded(_, _, lastUse) = entries[key],
+                let value = remove(key)
+            else { continue }
             discarded.append(value)
         }
         return discarded
@@ -98,6 +123,7 @@ struct LoadTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     mutating func remove(_ key: Key) -> Value? {
         guard case .loaded(let value, let size, _) = entries[key] else { return nil }
         entries[key] = nil
+        claims.release(key)
         byteCount -= size
         valueCount -= 1
         return value

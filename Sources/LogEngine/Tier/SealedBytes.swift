@@ -6,7 +6,7 @@ import Syscalls
 /// | bytes | |
 /// |---|---|
 /// | 2 | what it is |
-/// | 2 | the version of the format, 1 |
+/// | 2 | the version of the format |
 /// | 4 | CRC-32C of all that follows |
 enum SealedBytes {
     /// What a frame holds.
@@ -19,14 +19,13 @@ enum SealedBytes {
         case catalog = 0x5343
     }
 
-    private static let format: UInt16 = 1
     private static let headerByteCount = 8
 
     /// A writer that has written the header.
-    static func writer(_ kind: Kind, capacity: Int) -> ByteWriter {
+    static func writer(_ kind: Kind, version: UInt16 = 1, capacity: Int) -> ByteWriter {
         var writer = ByteWriter(capacity: headerByteCount + capacity)
         writer.write(kind.rawValue)
-        writer.write(format)
+        writer.write(version)
         writer.write(UInt32(0))
         return writer
     }
@@ -39,12 +38,18 @@ enum SealedBytes {
         return unsafe buffer.bytes.withUnsafeBytes { unsafe Array($0) }
     }
 
-    /// Reads the header; the reader has failed unless the bytes are whole and of this kind.
-    static func open(_ kind: Kind, _ reader: inout ByteReader, of bytes: RawSpan) {
-        let isRight = reader.read(UInt16.self) == kind.rawValue && reader.read() == format
+    /// Reads the header and returns the version; the reader has failed unless the bytes are whole and of this kind.
+    @discardableResult
+    static func open(
+        _ kind: Kind, upTo newest: UInt16 = 1, _ reader: inout ByteReader, of bytes: RawSpan
+    ) -> UInt16 {
+        let (found, version) = (reader.read(UInt16.self), reader.read(UInt16.self))
         let checksum = reader.read(UInt32.self)
-        guard isRight, !reader.failed,
-            checksum == CRC32C.checksum(bytes.extracting(headerByteCount...))
-        else { return reader.fail() }
+        if found != kind.rawValue || !(1...newest ~= version) || reader.failed
+            || checksum != CRC32C.checksum(bytes.extracting(headerByteCount...))
+        {
+            reader.fail()
+        }
+        return version
     }
 }

@@ -16,7 +16,7 @@ struct SegmentDetails: Sendable, Equatable {
     struct Chunk: Sendable, Equatable {
         let position: Int
         let baseOffset: Offset
-        /// -1 if no record has a timestamp.
+        /// No record has a larger one; -1 if none has a timestamp.
         var largestTimestamp: Int64
     }
 
@@ -33,15 +33,15 @@ struct SegmentDetails: Sendable, Equatable {
 
     /// Adds a batch that lies at `position`.
     mutating func note(_ header: RecordBatchHeader, at position: Int) {
+        let timestamp = header.recordCount > 0 ? header.maxTimestamp : -1
         if let last = chunks.last, position + header.byteCount - last.position <= Self.largestChunk
         {
-            chunks[chunks.count - 1].largestTimestamp = max(
-                last.largestTimestamp, header.maxTimestamp)
+            chunks[chunks.count - 1].largestTimestamp = max(last.largestTimestamp, timestamp)
         } else {
             chunks.append(
                 Chunk(
                     position: position, baseOffset: header.baseOffset,
-                    largestTimestamp: header.maxTimestamp))
+                    largestTimestamp: timestamp))
         }
     }
 

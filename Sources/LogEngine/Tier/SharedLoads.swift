@@ -64,11 +64,13 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     ///
     /// Without a reader nobody is told: it will be needed soon.
     func value(
-        of key: Key, for reader: TierReader?, _ load: @escaping Load
+        of key: Key, for reader: TierReader?, claiming request: ReaderClaims<Key>.Request? = nil,
+        _ load: @escaping Load
     ) throws(TierPause) -> Value {
         let now = clock()
         if let found = try state.withLock({ state throws(TierPause) in
-            try state.find(key, for: reader, now: now)
+            if let request { try state.claim(key, request, for: reader, now: now) }
+            return try state.find(key, for: reader, now: now)
         }) {
             return found
         }
@@ -80,6 +82,23 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         case .failed(let error, _): throw .failed(error)
         case .loading, nil: throw .loading
         }
+    }
+
+    /// Notes that a reader still needs a value that it has claimed.
+    func renew(_ key: Key) {
+        let now = clock()
+        state.withLock { _ = $0.claims.renew(key, at: now) }
+    }
+
+    /// Ends the claim to a value.
+    func release(_ key: Key) {
+        state.withLock { $0.claims.release(key) }
+        tellWaiting()
+    }
+
+    /// Has the readers that wait for room ask again.
+    func tellWaiting() {
+        for reader in state.withLock({ $0.claims.waiting }) { reader.tell() }
     }
 
     /// Returns a value that is there, or loads it on the caller's thread, which may wait.

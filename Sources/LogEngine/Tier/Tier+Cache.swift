@@ -14,9 +14,12 @@ extension Tier {
     /// Whether ``tidyCache(besideProducers:)`` may have something to do.
     package var hasCachedChunks: Bool { chunks.byteCount > 0 }
 
-    /// Takes out of the cache what would harm producers; to be called a few times a second.
+    /// Takes out of the cache what would harm producers, and has readers that wait for room ask again.
+    ///
+    /// To be called a few times a second.
     package func tidyCache(besideProducers: Bool) {
         makeRoom()
+        chunks.tellWaiting()
         let now = clock()
         let due = freshChunks.withLock { $0.takeDue(at: now) }
         guard besideProducers else { return }

@@ -26,12 +26,15 @@ package final class Tier: Sendable {
         /// Gives new objects their names.
         package var random: any RandomNumberGenerator & Sendable
         package var report: TierObjects.Report
+        /// How many segments a new page of a manifest lists.
+        package var segmentsInPage: Int
 
         package init(
             store: any ObjectStore, files: OpenFiles,
             clock: @escaping @Sendable () -> Instant, cacheBytes: Int, memoryBytes: Int,
             run: @escaping Executor, pace: @escaping @Sendable (Int) -> Bool = { _ in true },
             random: any RandomNumberGenerator & Sendable,
+            segmentsInPage: Int = ManifestPage.usualCount,
             report: @escaping TierObjects.Report
         ) {
             self.store = store
@@ -43,6 +46,7 @@ package final class Tier: Sendable {
             self.pace = pace
             self.random = random
             self.report = report
+            self.segmentsInPage = segmentsInPage
         }
     }
 
@@ -50,6 +54,13 @@ package final class Tier: Sendable {
         let segment: Uuid
         let chunk: Int
     }
+
+    struct SegmentPart: Hashable {
+        let segment: Uuid
+        let offsets: Range<Offset>
+    }
+
+    static let mostLatestRecords = 4096
 
     /// So many bytes are loaded at a time, or one batch.
     package static var largestChunk: Int { SegmentDetails.largestChunk }
@@ -59,11 +70,15 @@ package final class Tier: Sendable {
 
     package let store: any ObjectStore
     let cache: ChunkFiles
+    /// Manifests, and the objects of their pages.
     let manifests: SharedLoads<Uuid, TierManifest>
     let details: SharedLoads<Uuid, SegmentDetails>
     let producers: SharedLoads<Uuid, ProducerStates>
     let chunks: SharedLoads<ChunkKey, ClosedSegment>
     let freshChunks = Lock(FreshChunks<ChunkKey>())
+    /// The first record with the largest timestamp, in the chunks where a lookup has searched for it.
+    let latestRecords = Lock<[SegmentPart: TimedOffset?]>([:])
+    let segmentsInPage: Int
     let diskShare = Lock(Int.max)
     let clock: @Sendable () -> Instant
     private let random: Lock<any RandomNumberGenerator & Sendable>
@@ -78,6 +93,7 @@ package final class Tier: Sendable {
         random = Lock(surroundings.random)
         pace = surroundings.pace
         report = surroundings.report
+        segmentsInPage = surroundings.segmentsInPage
         let cache = try ChunkFiles(in: Self.directory, surroundings.files)
         self.cache = cache
         manifests = SharedLoads(limit: surroundings.memoryBytes / 2, clock: clock, run: run)

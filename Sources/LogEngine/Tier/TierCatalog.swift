@@ -4,11 +4,13 @@ package import Syscalls
 
 /// Pages in the object store that describe a cluster, so that it can be restored without its disks.
 ///
-/// A running cluster only writes them. Each version of a page is a new object, `strom-catalog/CLUSTER/PAGE/VERSION`, and
+/// Each version of a page is a new object, `strom-catalog/CLUSTER/PAGE/VERSION`, and
 /// a listing finds the newest. Calls wait for the object store.
 package struct TierCatalog: Sendable {
     /// What the keys of all catalogs begin with.
     package static let root = "strom-catalog/"
+    /// The page whose versions are empty, and tell by their names who has used the cluster's name.
+    package static let marks = "history"
     /// The version before the newest is the spare.
     private static let keptVersions = 2
 
@@ -24,31 +26,78 @@ package struct TierCatalog: Sendable {
     package static func clusters(
         in store: any ObjectStore
     ) throws(ObjectStoreError) -> [(name: String, modified: Timestamp)] {
-        let times = try store.listAll(root).map { object in
-            (String(object.key.dropFirst(root.count).prefix { $0 != "/" }), object.modified)
+        let times = try store.listAll(root).compactMap { object in
+            let parts = object.key.dropFirst(root.count).split(separator: "/")
+            return parts.count < 2 || parts[1] == marks ? nil : (String(parts[0]), object.modified)
         }
         return Dictionary(times, uniquingKeysWith: max).map { (name: $0.key, modified: $0.value) }
             .sorted { ($0.modified, $0.name) > ($1.modified, $1.name) }
     }
 
-    /// Stores a page, and deletes its old versions.
-    ///
-    /// Versions are compared number by number, so a late write of an old leader replaces nothing.
-    package func write(
+    /// A stored version of a page.
+    package struct Version: Sendable, Equatable {
+        package let key: String
+        package let page: String
+        package let numbers: [Int64]
+        package let id: Uuid
+        package let modified: Timestamp
+
+        fileprivate init?(_ object: StoredObject) {
+            let parts = Array(object.key.split(separator: "/").suffix(2))
+            guard parts.count == 2, let id = Uuid(String(parts[1].suffix(22))) else { return nil }
+            (key, page, self.id, modified) = (object.key, String(parts[0]), id, object.modified)
+            numbers = parts[1].dropLast(22).split(separator: "-").compactMap { Int64($0) }
+        }
+    }
+
+    /// All versions of all pages.
+    package func versions() throws(ObjectStoreError) -> [Version] {
+        try store.listAll(prefix).compactMap(Version.init)
+    }
+
+    /// Stores a version of a page, and returns its key.
+    @discardableResult
+    package func add(
         _ page: String, version: [Int64], as id: Uuid, _ contents: RawSpan
-    ) throws(ObjectStoreError) {
+    ) throws(ObjectStoreError) -> String {
         var writer = SealedBytes.writer(.catalog, capacity: contents.byteCount)
         writer.write(contents)
         let numbers = version.map { String(max($0, 0)) }
             .map { String(repeating: "0", count: 20 - $0.count) + $0 + "-" }
-        let folder = "\(prefix)\(page)/"
-        try store.put("\(folder)\(numbers.joined())\(id)", SealedBytes.seal(writer))
-        try store.delete(try store.listAll(folder).dropLast(Self.keptVersions).map(\.key))
+        let key = "\(prefix)\(page)/\(numbers.joined())\(id)"
+        try store.putAndCheck(key, SealedBytes.seal(writer))
+        return key
+    }
+
+    /// Stores a page, and deletes its old versions.
+    ///
+    /// Versions are compared number by number, so a late write of an old leader replaces nothing. The only writer of a
+    /// page saves a listing if it passes the result of its last call as `known`.
+    ///
+    /// - Returns: the keys of the versions that are left; nil if the store may have more.
+    @discardableResult
+    package func write(
+        _ page: String, version: [Int64], as id: Uuid, _ contents: RawSpan, known: [String]? = nil
+    ) throws(ObjectStoreError) -> [String]? {
+        let key = try add(page, version: version, as: id, contents)
+        do throws(ObjectStoreError) {
+            let keys =
+                if let known { (known + [key]).sorted() } else {
+                    try store.listAll("\(prefix)\(page)/").map(\.key)
+                }
+            try store.delete(keys.dropLast(Self.keptVersions))
+            return keys.suffix(Self.keptVersions)
+        } catch {
+            // The page is stored, and old versions do no harm.
+            return nil
+        }
     }
 
     /// The newest sound version of some pages.
     package struct Pages<Contents> {
         package fileprivate(set) var contents: [Contents] = []
+        /// The version of each.
+        package fileprivate(set) var versions: [Version] = []
         /// When the last of them was stored.
         package fileprivate(set) var modified = Timestamp(rawValue: 0)
         /// The keys of newer versions that are damaged.
@@ -79,12 +128,14 @@ package struct TierCatalog: Sendable {
             var reader = ByteReader(span)
             SealedBytes.open(.catalog, &reader, of: span)
             let contents = reader.readBytes(reader.remaining)
-            guard !reader.failed, let decoded = decode(contents) else {
+            guard !reader.failed, let version = Version(object), let decoded = decode(contents)
+            else {
                 pages.damaged.append(object.key)
                 continue
             }
             done.insert(page)
             pages.contents.append(decoded)
+            pages.versions.append(version)
             pages.modified = max(pages.modified, object.modified)
         }
         return pages

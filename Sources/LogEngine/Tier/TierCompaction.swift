@@ -19,8 +19,8 @@ package struct CompactedPart: Sendable {
 /// a ``TierRound`` puts its result into the manifest.
 package struct TierCompaction: Sendable {
     private let log: TieredLog
-    private let pointer: TierPointer
-    private let configuration: TopicConfiguration
+    package let pointer: TierPointer
+    package let configuration: TopicConfiguration
     private let now: Timestamp
     private let startOffset: @Sendable () -> Offset
 
@@ -45,12 +45,14 @@ package struct TierCompaction: Sendable {
         within limits: CompactionLimits = CompactionLimits(),
         pace: @escaping @Sendable (Int) -> Bool = { _ in true }
     ) throws(TierFailure) -> CompactedPart? {
+        guard try dueTime() <= now else { return nil }
         let manifest = try TierFailure.ofStore { () throws(ObjectStoreError) in
-            try log.manifest(pointer)
+            var manifest = try log.manifest(pointer)
+            try manifest.dissolvePages(from: 0, log.contents(of:))
+            return manifest
         }
-        let old = Array(manifest.segments.prefix { !isDirty($0) || isOldEnough($0) })
-        guard dirtiness(of: old).isDue else { return nil }
-        let sieve = try sieve(for: old.filter(isDirty), within: limits, pace)
+        let old = Array(manifest.segments.prefix { mayCompact($0.span) })
+        let sieve = try sieve(for: old.filter { isDirty($0.span) }, within: limits, pace)
         let sources = old.filter { $0.baseOffset < sieve.end }
         let groups = SegmentGroups.groups(
             of: sources, bytes: min(configuration.segmentBytes, log.tier.cache.largestFile)
@@ -68,23 +70,49 @@ package struct TierCompaction: Sendable {
 
     // MARK: What is due
 
-    private func isDirty(_ segment: TieredSegment) -> Bool { segment.endOffset > pointer.cleanedTo }
+    private func isDirty(_ span: SegmentSpan) -> Bool { span.endOffset > pointer.cleanedTo }
 
     private func hasExpired(_ segment: TieredSegment) -> Bool { segment.endOffset <= startOffset() }
 
-    private func isOldEnough(_ segment: TieredSegment) -> Bool {
+    private func mayCompact(_ span: SegmentSpan) -> Bool {
         let lag = configuration.minCompactionLagMs
-        return lag <= 0 || segment.latestTime.rawValue <= now.rawValue.subtractingSaturated(lag)
+        return !isDirty(span) || lag <= 0
+            || span.latestTime.rawValue <= now.rawValue.subtractingSaturated(lag)
     }
 
-    private func dirtiness(of segments: [TieredSegment]) -> Dirtiness {
-        let dirty = segments.filter(isDirty)
-        let latest = now.rawValue.subtractingSaturated(configuration.maxCompactionLagMs)
-        return Dirtiness(
-            dirtyBytes: dirty.reduce(0) { $0 + $1.byteCount },
-            totalBytes: segments.reduce(0) { $0 + $1.byteCount },
-            isOverdue: dirty.contains { $0.firstTimestamp > 0 && $0.firstTimestamp < latest },
-            threshold: configuration.minCleanableDirtyRatio)
+    /// No compaction is due before this time, as long as pointer and settings stay; it waits for the object store.
+    package func dueTime() throws(TierFailure) -> Timestamp {
+        let spans = try TierFailure.ofStore { () throws(ObjectStoreError) in try self.spans() }
+        let sum = { (time: Int64, lag: Int64) in time > .max - lag ? Int64.max : time + lag }
+        let old = spans.prefix(while: mayCompact)
+        let dirty = old.filter(isDirty)
+        let first = dirty.map(\.firstTimestamp).min() ?? .max
+        let overdue = sum(first, configuration.maxCompactionLagMs)
+        let dirtiness = Dirtiness(
+            dirtyBytes: dirty.reduce(0) { $0 + Int($1.byteCount) },
+            totalBytes: old.reduce(0) { $0 + Int($1.byteCount) },
+            isOverdue: overdue < now.rawValue, threshold: configuration.minCleanableDirtyRatio)
+        guard !dirtiness.isDue else { return now }
+        let next = spans.dropFirst(old.count).first?.latestTime.rawValue ?? .max
+        let time = min(overdue, sum(next, configuration.minCompactionLagMs))
+        return Timestamp(rawValue: max(time, now.rawValue + 1))
+    }
+
+    /// The segments as far as they may be compacted, and the next; a page stands for its own if they are all alike.
+    private func spans() throws(ObjectStoreError) -> [SegmentSpan] {
+        let manifest = try log.manifest(pointer)
+        var spans: [SegmentSpan] = []
+        for page in manifest.pages {
+            let span = page.span
+            if !isDirty(span) || span.baseOffset >= pointer.cleanedTo && mayCompact(span) {
+                spans.append(span)
+                continue
+            }
+            let parts = page.segments(in: try log.contents(of: page)).map(\.span)
+            spans += parts
+            guard parts.allSatisfy(mayCompact) else { return spans }
+        }
+        return spans + manifest.segments.map(\.span)
     }
 
     // MARK: The work

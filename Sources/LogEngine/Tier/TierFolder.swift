@@ -29,6 +29,13 @@ package struct TierFolder: Hashable, Sendable {
         return "\(path(in: segment.origin ?? cluster))\(offset)-\(segment.id).segment"
     }
 
+    /// The key of a manifest's page.
+    package func key(of page: ManifestPage) -> String {
+        key(ofPage: page.id, in: page.origin ?? cluster)
+    }
+
+    func key(ofPage id: Uuid, in cluster: String) -> String { "\(path(in: cluster))page-\(id)" }
+
     /// The key of a manifest.
     package func key(ofManifest id: Uuid) -> String { "\(manifestPrefix)\(id)" }
 }

@@ -1,25 +1,22 @@
 package import Bytes
 package import KafkaProtocol
-package import Syscalls
+import ObjectStorage
+import Syscalls
 
 /// The list of a partition's segments in the object store.
 ///
 /// A manifest is never changed: each change writes a new one, and the metadata log tells which is valid. Its segments
-/// follow each other without a gap (T1).
-///
-/// Behind the header of ``SealedBytes`` it has, all big-endian:
-///
-/// | bytes | |
-/// |---|---|
-/// | 16, 4 | topic, partition |
-/// | 8, 8 | offset after the last record, and after the last compacted one |
-/// | 4 | number of epochs, then for each of them: |
-/// | 4, 8 | epoch, offset of its first record |
-/// | 4 | number of segments, then each ``TieredSegment`` |
+/// follow each other without a gap (T1). It lists the newest ones itself, and the others in pages, so that a change
+/// moves few bytes.
 package struct TierManifest: Sendable, Equatable {
+    /// Reads the object of a page.
+    typealias PageReader = (ManifestPage) throws(ObjectStoreError) -> TierManifest
+
     /// Oldest first.
+    package private(set) var pages: [ManifestPage] = []
+    /// The segments behind the pages, oldest first; at least one if there are pages.
     package private(set) var segments: [TieredSegment] = []
-    /// The leader epochs of the records.
+    /// The leader epochs of the records in ``segments``.
     package private(set) var epochs = EpochHistory()
 
     /// The offset after the last record, also if all segments have expired; nil if there never was one.
@@ -27,40 +24,53 @@ package struct TierManifest: Sendable, Equatable {
     /// All records before it were compacted.
     package private(set) var cleanedTo = Offset.zero
 
-    package init() {}
+    init(
+        pages: [ManifestPage] = [], segments: [TieredSegment] = [],
+        epochs: EpochHistory = EpochHistory(), endOffset: Offset? = nil, cleanedTo: Offset = .zero
+    ) {
+        self.pages = pages
+        self.segments = segments
+        self.epochs = epochs
+        self.endOffset = endOffset
+        self.cleanedTo = cleanedTo
+    }
 
     /// The size of all segments in bytes.
-    package var byteCount: Int64 { segments.reduce(0) { $0 + Int64($1.byteCount) } }
+    var byteCount: Int64 {
+        pages.reduce(segments[...].span?.byteCount ?? 0) { $0 + $1.span.byteCount }
+    }
 
     /// The pointer to this manifest, which is stored as `byteCount` bytes under the name `id`.
     ///
     /// - Returns: nil if it never had a segment.
     package func pointer(_ id: Uuid, byteCount: Int, from startOffset: Offset) -> TierPointer? {
         guard let endOffset else { return nil }
-        let first = segments.first
+        let first = pages.first?.span ?? segments.first?.span
         return TierPointer(
             manifest: id, manifestByteCount: byteCount,
             startOffset: min(max(startOffset, first?.baseOffset ?? endOffset), endOffset),
             endOffset: endOffset, cleanedTo: cleanedTo, lastEpoch: epochs.latest?.epoch ?? .none,
             byteCount: self.byteCount,
-            oldestTime: first?.latestTime ?? Timestamp(rawValue: .max))
+            oldestTime: first?.oldestTime ?? Timestamp(rawValue: .max))
     }
 
-    /// The position of the segment that holds `offset`; nil if there is none.
-    func place(of offset: Offset) -> Int? {
-        var low = 0
-        var high = segments.count
-        while low < high {
-            let middle = (low + high) / 2
-            if segments[middle].endOffset <= offset { low = middle + 1 } else { high = middle }
-        }
-        return low < segments.count && segments[low].baseOffset <= offset ? low : nil
+    /// The page that lists the segment with `offset`.
+    package func page(holding offset: Offset) -> ManifestPage? {
+        let index = pages.partitioningIndex { $0.span.endOffset <= offset }
+        return index < pages.count && pages[index].span.baseOffset <= offset ? pages[index] : nil
     }
 
-    // MARK: Changes
+    /// The one of ``segments`` that holds `offset`.
+    func segment(holding offset: Offset) -> TieredSegment? {
+        let index = segments.partitioningIndex { $0.endOffset <= offset }
+        return index < segments.count && segments[index].baseOffset <= offset
+            ? segments[index] : nil
+    }
+
+    // MARK: The end
 
     /// Adds a segment that was uploaded.
-    package mutating func append(_ copy: SegmentCopy) {
+    mutating func append(_ copy: SegmentCopy) {
         if segments.isEmpty { self = TierManifest() }
         precondition(endOffset ?? copy.segment.baseOffset == copy.segment.baseOffset)
         segments.append(copy.segment)
@@ -68,15 +78,9 @@ package struct TierManifest: Sendable, Equatable {
         for entry in copy.epochs { epochs.assign(entry.epoch, at: entry.startOffset) }
     }
 
-    /// Removes the oldest segments.
-    package mutating func removeFirst(_ count: Int) {
-        segments.removeFirst(count)
-        guard let start = segments.first?.baseOffset ?? endOffset else { return }
-        epochs.truncateFromStart(to: start)
-    }
-
     /// Removes the newest segment.
-    package mutating func removeLast() {
+    mutating func removeLast(_ read: PageReader) throws(ObjectStoreError) {
+        if segments.count == 1, !pages.isEmpty { try dissolvePages(from: pages.count - 1, read) }
         guard let last = segments.popLast() else { return }
         end(at: last.baseOffset)
     }
@@ -93,88 +97,97 @@ package struct TierManifest: Sendable, Equatable {
         epochs.truncateFromEnd(to: offset)
     }
 
+    // MARK: The beginning
+
+    /// Removes the oldest segments as far as they have expired; it reads a page only if a part of it may have.
+    ///
+    /// A page that is lost stays until all of it has expired.
+    mutating func expire(by retention: TierRetention, _ read: PageReader) throws(ObjectStoreError) {
+        var retention = retention
+        while let page = pages.first {
+            if !retention.takes(page.span) {
+                guard retention.mayTakeFirst(of: page.span) else { return }
+                do throws(ObjectStoreError) {
+                    let left = page.segments(in: try read(page)).drop { retention.takes($0.span) }
+                    if let span = left.span { return pages[0].span = span }
+                } catch {
+                    guard error.isLoss else { throw error }
+                    return
+                }
+            }
+            pages.removeFirst()
+        }
+        removeFirst(segments.prefix { retention.takes($0.span) }.count)
+    }
+
+    /// Removes all segments.
+    mutating func removeAll() {
+        pages = []
+        removeFirst(segments.count)
+    }
+
+    private mutating func removeFirst(_ count: Int) {
+        segments.removeFirst(count)
+        guard let start = segments.first?.baseOffset ?? endOffset else { return }
+        epochs.truncateFromStart(to: start)
+    }
+
     /// Puts compacted segments in the place of their sources, of which the oldest may have expired.
     ///
     /// Nothing changes if the sources have changed in another way.
-    mutating func replace(with part: CompactedPart) {
-        guard let start = segments.first?.baseOffset else { return }
+    mutating func replace(with part: CompactedPart, _ read: PageReader) throws(ObjectStoreError) {
+        var whole = self
+        try whole.dissolvePages(from: 0, read)
+        guard let start = whole.segments.first?.baseOffset else { return }
         let sources = part.sources.drop { $0.endOffset <= start }
-        guard !sources.isEmpty, segments.starts(with: sources) else { return }
-        segments.replaceSubrange(
+        guard !sources.isEmpty, whole.segments.starts(with: sources) else { return }
+        whole.segments.replaceSubrange(
             ..<sources.count, with: part.segments.drop { $0.endOffset <= start })
-        cleanedTo = part.cleanedTo
+        whole.cleanedTo = part.cleanedTo
+        self = whole
     }
 
     /// Makes it a manifest for a new cluster; the objects stay in the folder of `cluster`.
     mutating func inherit(from cluster: String) {
+        for index in pages.indices where pages[index].origin == nil {
+            pages[index].origin = cluster
+        }
         for index in segments.indices where segments[index].origin == nil {
             segments[index].origin = cluster
         }
     }
 
-    /// How many of the oldest segments retention removes.
+    // MARK: Pages
+
+    /// Moves the oldest of ``segments`` into pages of `count`, until no more than that are left.
     ///
-    /// `localByteCount` is the size of what follows them on the disk. A limit below zero means none, as in Kafka.
-    package func countExpired(
-        before startOffset: Offset, bytes: Int64, milliseconds: Int64, localByteCount: Int64,
-        now: Timestamp
-    ) -> Int {
-        var excess = bytes < 0 ? -1 : byteCount + localByteCount - bytes
-        return segments.prefix { segment in
-            let isTooOld =
-                milliseconds >= 0 && now.rawValue - segment.latestTime.rawValue > milliseconds
-            let isTooMuch = excess >= Int64(segment.byteCount)
-            excess -= Int64(segment.byteCount)
-            return isTooOld || isTooMuch || segment.endOffset <= startOffset
-        }.count
-    }
-}
-
-// MARK: - Bytes
-
-extension TierManifest {
-    private static let segmentByteCount = 69
-
-    /// What the object holds.
-    package func bytes(for folder: TierFolder) -> [UInt8] {
-        var writer = SealedBytes.writer(
-            .manifest, capacity: 32 + segments.count * Self.segmentByteCount)
-        writer.write(folder.topicID)
-        writer.write(folder.partition.rawValue)
-        writer.write(endOffset?.rawValue ?? -1)
-        writer.write(cleanedTo.rawValue)
-        writer.write(Int32(epochs.entries.count))
-        for entry in epochs.entries {
-            writer.write(entry.epoch.rawValue)
-            writer.write(entry.startOffset.rawValue)
+    /// `store` uploads the object of a page, and returns its name and size.
+    mutating func fillPages(
+        of count: Int, _ store: (TierManifest) throws(ObjectStoreError) -> (Uuid, byteCount: Int)
+    ) throws(ObjectStoreError) {
+        var rest = segments[...]
+        defer { removeFirst(segments.count - rest.count) }
+        while rest.count > count, let span = rest.prefix(count).span {
+            var contents = TierManifest(segments: Array(rest.prefix(count)), epochs: epochs)
+            contents.end(at: span.endOffset)
+            contents.epochs.truncateFromStart(to: span.baseOffset)
+            let (id, byteCount) = try store(contents)
+            pages.append(ManifestPage(id: id, byteCount: byteCount, span: span))
+            rest.removeFirst(count)
         }
-        writer.write(Int32(segments.count))
-        for segment in segments { segment.write(to: &writer) }
-        return SealedBytes.seal(writer)
     }
 
-    /// Reads an object; nil if it is damaged, or the manifest of another partition.
-    package init?(_ bytes: [UInt8], of folder: TierFolder) {
-        let span = unsafe bytes.span.bytes
-        var reader = ByteReader(span)
-        SealedBytes.open(.manifest, &reader, of: span)
-        guard reader.readUuid() == folder.topicID, reader.read() == folder.partition.rawValue
-        else { return nil }
-        let end = Offset(rawValue: reader.read())
-        cleanedTo = Offset(rawValue: reader.read())
-        for _ in 0..<max(0, reader.read(Int32.self)) where !reader.failed {
-            let epoch = LeaderEpoch(rawValue: reader.read())
-            epochs.assign(epoch, at: Offset(rawValue: reader.read()))
+    /// Takes the segments of the pages from `index` on back into ``segments``.
+    mutating func dissolvePages(from index: Int, _ read: PageReader) throws(ObjectStoreError) {
+        var (older, entries) = ([TieredSegment](), [EpochHistory.Entry]())
+        for page in pages[index...] {
+            let contents = try read(page)
+            older += page.segments(in: contents)
+            entries += contents.epochs.entries
         }
-        for _ in 0..<max(0, reader.read(Int32.self)) where !reader.failed {
-            let segment = TieredSegment(from: &reader)
-            let expected = segments.last?.endOffset ?? segment.baseOffset
-            guard segment.isPossible, segment.baseOffset == expected else { return nil }
-            segments.append(segment)
-        }
-        endOffset = end < .zero ? nil : end
-        guard !reader.failed, reader.remaining == 0,
-            segments.last.map({ $0.endOffset == end }) ?? true
-        else { return nil }
+        entries += epochs.entries
+        (pages, segments, epochs) = (Array(pages[..<index]), older + segments, EpochHistory())
+        for entry in entries { epochs.assign(entry.epoch, at: entry.startOffset) }
+        if let start = segments.first?.baseOffset { epochs.truncateFromStart(to: start) }
     }
 }

@@ -35,6 +35,21 @@ package struct TierObjects: Sendable {
         return manifest
     }
 
+    /// The segments of a page that still count.
+    package func segments(of page: ManifestPage) throws(ObjectStoreError) -> [TieredSegment] {
+        Array(page.segments(in: try contents(of: page)))
+    }
+
+    /// What the object of a page lists.
+    func contents(of page: ManifestPage) throws(ObjectStoreError) -> TierManifest {
+        let key = folder.key(of: page)
+        guard var contents = TierManifest(try read(key, in: 0..<page.byteCount), of: folder),
+            contents.pages.isEmpty, page.segments(in: contents).span == page.span
+        else { throw damaged(key) }
+        if let origin = page.origin { contents.inherit(from: origin) }
+        return contents
+    }
+
     /// The pointer that reaches furthest: `known`, or that to a manifest which was stored after it and since `time`.
     ///
     /// A manifest names only committed records whose objects are stored, so it can be used without the metadata log.
@@ -72,6 +87,11 @@ package struct TierObjects: Sendable {
             try self.details(of: segment)
         }
         if wholly { try forEachBatch(of: segment, details) { _, _ in true } }
+    }
+
+    /// Has the store show a segment with its size.
+    func checkSize(of segment: TieredSegment) throws(ObjectStoreError) {
+        try checkSize(of: folder.key(of: segment), is: segment.byteCount + segment.detailsByteCount)
     }
 
     func details(of segment: TieredSegment) throws(ObjectStoreError) -> SegmentDetails {
@@ -118,8 +138,19 @@ package struct TierObjects: Sendable {
 
     /// Reads a part of an object, and reports what an operator should know.
     func read(_ key: String, in range: Range<Int>) throws(ObjectStoreError) -> [UInt8] {
+        try reporting(key) { () throws(ObjectStoreError) in try store.read(key, in: range) }
+    }
+
+    func checkSize(of key: String, is expected: Int) throws(ObjectStoreError) {
+        let size = try reporting(key) { () throws(ObjectStoreError) in try store.size(of: key) }
+        guard size == expected else { throw damaged(key) }
+    }
+
+    private func reporting<Value>(
+        _ key: String, _ body: () throws(ObjectStoreError) -> Value
+    ) throws(ObjectStoreError) -> Value {
         do throws(ObjectStoreError) {
-            return try store.read(key, in: range)
+            return try body()
         } catch {
             if case .unavailable = error {} else { report(key, error) }
             throw error

@@ -44,31 +44,54 @@ package struct TierRound: Sendable {
     /// Whether the object store has nothing of the partition yet.
     package var isFirst: Bool { pointer == nil }
 
-    /// Whether ``run(now:producerExpirationMs:pace:)`` may have something to do.
+    /// All that decides what a round does, except the time.
+    package struct Basis: Equatable, Sendable {
+        fileprivate let pointer: TierPointer?
+        fileprivate let numbers: [Int64]
+    }
+
+    package var basis: Basis {
+        let offsets = [
+            startOffset, stableOffset, view.startOffset, view.closed.last?.endOffset ?? .none,
+            view.endOffset,
+        ]
+        return Basis(
+            pointer: pointer,
+            numbers: offsets.map(\.rawValue) + [
+                Int64(epochs.latest?.epoch.rawValue ?? -1), configuration.retention.bytes,
+                configuration.copiesToTier ? 1 : 0,
+            ])
+    }
+
+    /// Whether ``run(now:inPages:producerExpirationMs:pace:)`` may have something to do.
     ///
-    /// Nobody is asked for it.
-    package func isDue(now: Timestamp) -> Bool {
-        if hasUpload(after: pointer?.endOffset) { return true }
-        guard let pointer else { return false }
+    /// Nobody is asked for it. `settled` is the basis of the last round that found nothing to do.
+    package func isDue(now: Timestamp, after settled: Basis? = nil) -> Bool {
+        guard let pointer else { return hasUpload(after: nil) && basis != settled }
         let age = now.rawValue &- pointer.oldestTime.rawValue
         let (milliseconds, bytes) = configuration.retention
-        return compacted != nil || min(startOffset, pointer.endOffset) > pointer.startOffset
-            || pointer.byteCount > 0
-                && (milliseconds >= 0 && age > milliseconds
-                    || bytes >= 0 && pointer.byteCount + localByteCount(pointer.endOffset) > bytes)
+        if compacted != nil || pointer.byteCount > 0 && milliseconds >= 0 && age > milliseconds {
+            return true
+        }
+        let mayChange =
+            hasUpload(after: pointer.endOffset)
+            || min(startOffset, pointer.endOffset) > pointer.startOffset
+            || pointer.byteCount > 0 && bytes >= 0
+                && pointer.byteCount + localByteCount(pointer.endOffset) > bytes
             || !epochs.agree(
                 with: pointer.lastEpoch, upTo: pointer.endOffset, logEnd: view.endOffset)
+        return mayChange && basis != settled
     }
 
     /// Does the work.
     ///
     /// The caller may wait for the disk and the object store.
     ///
-    /// `pace` is called before bytes are uploaded. It may wait, and returns false to end the round.
+    /// `inPages` needs nodes that all read the pages of manifests. `pace` is called before bytes are uploaded. It may wait, and returns false to end the round.
     ///
     /// - Returns: what the object store holds now; nil if nothing has changed.
     package func run(
-        now: Timestamp, producerExpirationMs: Int64 = .max,
+        now: Timestamp, inPages: Bool = true, producerExpirationMs: Int64 = .max,
         pace: @escaping @Sendable (Int) -> Bool = { _ in true }
     ) throws(TierFailure) -> TierPointer? {
         let before = try pointer.map { pointer throws(TierFailure) in
@@ -76,14 +99,15 @@ package struct TierRound: Sendable {
         }
         var manifest = before ?? TierManifest()
         try leaveOutDiverged(of: &manifest, now: now, pace)
-        if let compacted, configuration.cleanupPolicy.contains(.compact) {
-            manifest.replace(with: compacted)
+        try TierFailure.ofStore { () throws(ObjectStoreError) in
+            if let compacted, configuration.cleanupPolicy.contains(.compact) {
+                try manifest.replace(with: compacted, log.contents(of:))
+            }
+            let byteCount = manifest.byteCount + localByteCount(manifest.endOffset ?? .zero)
+            let retention = TierRetention(
+                configuration, byteCount: byteCount, startOffset: startOffset, now: now)
+            try manifest.expire(by: retention, log.contents(of:))
         }
-        let count = manifest.countExpired(
-            before: startOffset, bytes: configuration.retention.bytes,
-            milliseconds: configuration.retention.milliseconds,
-            localByteCount: localByteCount(manifest.endOffset ?? .zero), now: now)
-        manifest.removeFirst(count)
         if let pointer, manifest != before || hasUpload(after: manifest.endOffset) {
             try checkStore(has: pointer, orElse: before?.segments.last)
         }
@@ -100,7 +124,7 @@ package struct TierRound: Sendable {
             }
         }
         return try TierFailure.ofStore { () throws(ObjectStoreError) in
-            try log.store(manifest, from: startOffset)
+            try log.store(manifest, from: startOffset, inPages: inPages)
         }
     }
 
@@ -112,10 +136,11 @@ package struct TierRound: Sendable {
     {
         try TierFailure.ofStore { () throws(ObjectStoreError) in
             do throws(ObjectStoreError) {
-                _ = try log.objects.manifest(pointer)
+                try log.objects.checkSize(
+                    of: log.folder.key(ofManifest: pointer.manifest), is: pointer.manifestByteCount)
             } catch {
                 guard error.isLoss, let segment else { throw error }
-                _ = try log.objects.details(of: segment)
+                try log.objects.checkSize(of: segment)
             }
         }
     }
@@ -130,7 +155,9 @@ package struct TierRound: Sendable {
         {
             // The log does not have the records before its start, so it cannot upload them again.
             guard last.baseOffset < view.startOffset, startOffset < view.startOffset else {
-                manifest.removeLast()
+                try TierFailure.ofStore { () throws(ObjectStoreError) in
+                    try manifest.removeLast(log.contents(of:))
+                }
                 continue
             }
             guard view.startOffset < last.endOffset else { break }
@@ -138,7 +165,7 @@ package struct TierRound: Sendable {
                 to: try log.storePart(of: last, before: view.startOffset, now: now, pace))
         }
         if configuration.copiesToTier, manifest.endOffset ?? view.startOffset < view.startOffset {
-            manifest.removeFirst(manifest.segments.count)
+            manifest.removeAll()
         }
     }
 

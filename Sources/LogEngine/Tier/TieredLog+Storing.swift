@@ -1,3 +1,4 @@
+import Bytes
 import KafkaProtocol
 package import ObjectStorage
 import Syscalls
@@ -8,36 +9,59 @@ extension TieredLog {
     func store(
         _ copy: SegmentCopy, _ pace: @escaping @Sendable (Int) -> Bool
     ) throws(ObjectStoreError) {
-        try tier.store.put(folder.key(of: copy.segment), PacedCopy(copy: copy, pace: pace))
+        try tier.store.putAndCheck(folder.key(of: copy.segment), PacedCopy(copy: copy, pace: pace))
     }
 
-    /// Uploads a manifest under a new name.
+    /// Uploads a manifest under a new name, and before it the pages that it fills.
     ///
     /// - Returns: the pointer to it; nil if there never was a segment.
     func store(
-        _ manifest: TierManifest, from startOffset: Offset
+        _ manifest: TierManifest, from startOffset: Offset, inPages: Bool
     ) throws(ObjectStoreError) -> TierPointer? {
-        let id = tier.newID()
-        let bytes = manifest.bytes(for: folder)
-        guard let pointer = manifest.pointer(id, byteCount: bytes.count, from: startOffset) else {
-            return nil
+        guard manifest.endOffset != nil else { return nil }
+        var manifest = manifest
+        if inPages {
+            try manifest.fillPages(of: tier.segmentsInPage) { contents throws(ObjectStoreError) in
+                try store(contents) { folder.key(ofPage: $0, in: folder.cluster) }
+            }
         }
-        try tier.store.put(folder.key(ofManifest: id), bytes)
-        tier.manifests.keep(manifest, bytes.count, as: id)
-        return pointer
+        let (id, byteCount) = try store(manifest, as: folder.key(ofManifest:))
+        return manifest.pointer(id, byteCount: byteCount, from: startOffset)
+    }
+
+    private func store(
+        _ list: TierManifest, as key: (Uuid) -> String
+    ) throws(ObjectStoreError) -> (Uuid, byteCount: Int) {
+        let (id, bytes) = (tier.newID(), list.bytes(for: folder))
+        try tier.store.putAndCheck(key(id), bytes)
+        tier.manifests.keep(list, bytes.count, as: id)
+        return (id, bytes.count)
     }
 
     /// Stores a manifest that names the segments of the same partition in another cluster.
     ///
     /// Nothing of that cluster is copied or changed.
     package func inherit(
-        _ pointer: TierPointer, of cluster: String
+        _ pointer: TierPointer, of cluster: String, inPages: Bool
     ) throws(ObjectStoreError) -> TierPointer? {
         let origin = TierFolder(
             cluster: cluster, topicID: folder.topicID, partition: folder.partition)
         var manifest = try TierObjects(in: origin, of: tier.store).manifest(pointer)
         manifest.inherit(from: cluster)
-        return try store(manifest, from: pointer.startOffset)
+        return try store(manifest, from: pointer.startOffset, inPages: inPages)
+    }
+}
+
+extension ObjectStore {
+    /// Stores an object, and has the store show it with its size: an upload that is reported as done may have failed.
+    func putAndCheck(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError) {
+        try put(key, body)
+        do throws(ObjectStoreError) {
+            if try size(of: key) == body.count { return }
+        } catch {
+            guard error.isLoss else { throw error }
+        }
+        throw .unavailable("the store has accepted \(key), but lacks all or a part of it")
     }
 }
 

@@ -1,7 +1,7 @@
 import Bytes
 package import KafkaProtocol
 package import ObjectStorage
-package import Syscalls
+import Syscalls
 
 /// The part of a partition's log that the object store holds.
 ///
@@ -21,10 +21,12 @@ package struct TieredLog: Sendable {
     private static let readAhead = 3
 
     /// A place in the object store.
-    private struct Place {
+    struct Place {
         let segment: TieredSegment
         let details: SegmentDetails
         var chunk: Int
+
+        var key: Tier.ChunkKey { Tier.ChunkKey(segment: segment.id, chunk: chunk) }
     }
 
     // MARK: Batches
@@ -51,10 +53,15 @@ package struct TieredLog: Sendable {
         var next = offset
         while next < min(end, pointer.endOffset) {
             let place = try place(of: next, in: manifest, for: reader)
-            let chunk = try chunk(place, for: reader)
+            guard maxBytes > 0 || wholeFirstBatch else {
+                // The fetch is full, or the reader is sent to another broker.
+                tier.chunks.renew(place.key)
+                return nil
+            }
+            let chunk = try chunk(place, for: reader, within: tier.cacheCapacity)
             readAhead(of: place, in: manifest)
             let view = LogView(of: chunk, from: chunk.baseOffset)
-            let found = try slice(place, for: reader) { () throws(LogError) in
+            let found = try use(place, for: reader) { () throws(LogError) in
                 try view.slice(
                     from: max(next, chunk.baseOffset), upTo: end, maxBytes: maxBytes,
                     wholeFirstBatch: wholeFirstBatch)
@@ -62,7 +69,8 @@ package struct TieredLog: Sendable {
             if let (batches, behind) = found {
                 if batches.offset + batches.count == chunk.size {
                     let now = tier.clock()
-                    tier.freshChunks.withLock { $0.notePassed(key(of: place), at: now) }
+                    tier.freshChunks.withLock { $0.notePassed(place.key, at: now) }
+                    tier.chunks.release(place.key)
                 }
                 let aborted = place.details.aborted.filter {
                     $0.lastOffset >= offset && $0.firstOffset < behind
@@ -70,72 +78,27 @@ package struct TieredLog: Sendable {
                 return Batches(slice: batches, end: behind, aborted: aborted)
             }
             // The last records of a chunk may have been compacted away.
-            let isBehindAll = try slice(place, for: reader) { () throws(LogError) in
+            let isBehindAll = try use(place, for: reader) { () throws(LogError) in
                 try view.batch(at: max(next, chunk.baseOffset)) == nil
             }
             guard isBehindAll else { return nil }
+            tier.chunks.release(place.key)
             next = chunk.endOffset
         }
         return nil
     }
 
     /// Reads a chunk; one whose file is gone is loaded again.
-    private func slice<Result>(
+    func use<Result>(
         _ place: Place, for reader: TierReader, _ body: () throws(LogError) -> Result
     ) throws(TierPause) -> Result {
         do throws(LogError) {
             return try body()
         } catch {
-            tier.chunks.forget(key(of: place))
-            _ = try chunk(place, for: reader)
+            tier.chunks.forget(place.key)
+            _ = try chunk(place, for: reader, within: .max)
             throw .failed(.unavailable("the cached segment cannot be read: \(error)"))
         }
-    }
-
-    // MARK: Times
-
-    /// Finds the first record before `end` whose timestamp is not smaller.
-    ///
-    /// The parameters are those of ``LogView/offset(atOrAfter:upTo:expandingTo:taking:)``.
-    package func offset(
-        atOrAfter timestamp: Timestamp, upTo end: Offset, in pointer: TierPointer,
-        from start: Offset, for reader: TierReader,
-        expandingTo limit: Int = Decompression.largestBatch,
-        taking memory: Decompression.Memory = { _ in }
-    ) throws(TierPause) -> TimedOffset? {
-        let time = timestamp.rawValue
-        for segment in try manifest(pointer, for: reader).segments
-        where segment.largestTimestamp >= time && segment.endOffset > start
-            && segment.baseOffset < end
-        {
-            let details = try details(of: segment, for: reader)
-            for (number, chunk) in details.chunks.enumerated()
-            where chunk.largestTimestamp >= time && details.end(of: number, in: segment) > start
-                && chunk.baseOffset < end
-            {
-                let place = Place(segment: segment, details: details, chunk: number)
-                let file = try self.chunk(place, for: reader)
-                let view = LogView(of: file, from: max(start, file.baseOffset))
-                let found = try slice(place, for: reader) { () throws(LogError) in
-                    try view.offset(
-                        atOrAfter: timestamp, upTo: end, expandingTo: limit, taking: memory)
-                }
-                if let found { return found }
-            }
-        }
-        return nil
-    }
-
-    /// The largest timestamp of a record in the object store; -1 if there is none.
-    ///
-    /// Records before `start` may count too, if their segment has later ones.
-    package func largestTimestamp(
-        in pointer: TierPointer, from start: Offset, for reader: TierReader
-    ) throws(TierPause) -> Timestamp {
-        let segments = try manifest(pointer, for: reader).segments.filter {
-            $0.endOffset > start
-        }
-        return Timestamp(rawValue: segments.map(\.largestTimestamp).max() ?? -1)
     }
 
     // MARK: Producers
@@ -183,17 +146,36 @@ package struct TieredLog: Sendable {
         (try objects.manifest(pointer), pointer.manifestByteCount)
     }
 
+    /// What the object of a page lists.
+    func contents(
+        of page: ManifestPage, for reader: TierReader?
+    ) throws(TierPause) -> TierManifest {
+        try tier.manifests.value(of: page.id, for: reader) { () throws(ObjectStoreError) in
+            (try objects.contents(of: page), page.byteCount)
+        }
+    }
+
+    /// The same for a caller that may wait for the object store.
+    func contents(of page: ManifestPage) throws(ObjectStoreError) -> TierManifest {
+        try tier.manifests.loaded(page.id) { () throws(ObjectStoreError) in
+            (try objects.contents(of: page), page.byteCount)
+        }
+    }
+
     private func place(
-        of offset: Offset, in manifest: TierManifest, for reader: TierReader
+        of offset: Offset, in manifest: TierManifest, for reader: TierReader?
     ) throws(TierPause) -> Place {
-        guard let segment = manifest.place(of: offset).map({ manifest.segments[$0] }) else {
+        let list = try manifest.page(holding: offset).map { page throws(TierPause) in
+            try contents(of: page, for: reader)
+        }
+        guard let segment = (list ?? manifest).segment(holding: offset) else {
             throw .failed(.damaged("the manifest has no segment with offset \(offset)"))
         }
         let details = try details(of: segment, for: reader)
         return Place(segment: segment, details: details, chunk: details.chunk(holding: offset))
     }
 
-    private func details(
+    func details(
         of segment: TieredSegment, for reader: TierReader?
     ) throws(TierPause) -> SegmentDetails {
         try tier.details.value(of: segment.id, for: reader) { () throws(ObjectStoreError) in
@@ -211,16 +193,16 @@ package struct TieredLog: Sendable {
         ProducerStates(snapshot: try objects.details(of: segment).producers, end: segment.endOffset)
     }
 
-    private func key(of place: Place) -> Tier.ChunkKey {
-        Tier.ChunkKey(segment: place.segment.id, chunk: place.chunk)
-    }
-
-    private func chunk(
-        _ place: Place, for reader: TierReader?
+    /// A chunk, which stays claimed until it is released; the claims of all readers may have `limit` bytes.
+    func chunk(
+        _ place: Place, for reader: TierReader?, within limit: Int
     ) throws(TierPause) -> ClosedSegment {
-        try tier.chunks.value(of: key(of: place), for: reader) { () throws(ObjectStoreError) in
+        let byteCount = place.details.range(of: place.chunk, in: place.segment).count
+        return try tier.chunks.value(
+            of: place.key, for: reader, claiming: .init(byteCount: byteCount, limit: limit)
+        ) { () throws(ObjectStoreError) in
             let (chunk, now) = (try download(place), tier.clock())
-            tier.freshChunks.withLock { $0.noteStored(key(of: place), at: now) }
+            tier.freshChunks.withLock { $0.noteStored(place.key, at: now) }
             return (chunk, chunk.size)
         }
     }
@@ -243,30 +225,30 @@ package struct TieredLog: Sendable {
         return stored
     }
 
-    /// Has the next chunks loaded, also those of the next segment.
+    /// Has the next chunks loaded, also those of the next segment, as long as half of the cache is unclaimed.
     private func readAhead(of place: Place, in manifest: TierManifest) {
         // In a small cache the next chunks would take the place of the one that is read.
-        guard tier.cacheCapacity >= 4 * Self.readAhead * SegmentDetails.largestChunk else {
-            return
-        }
+        let capacity = tier.cacheCapacity
+        guard capacity >= 4 * Self.readAhead * SegmentDetails.largestChunk else { return }
         var place = place
         for _ in 0..<Self.readAhead {
             if place.chunk + 1 < place.details.chunks.count {
                 place.chunk += 1
             } else {
-                guard let next = manifest.place(of: place.segment.endOffset),
-                    let details = try? details(of: manifest.segments[next], for: nil)
+                let end = place.segment.endOffset
+                guard end != manifest.endOffset,
+                    let next = try? self.place(of: end, in: manifest, for: nil)
                 else { return }
-                place = Place(segment: manifest.segments[next], details: details, chunk: 0)
+                place = next
             }
-            _ = try? chunk(place, for: nil)
+            _ = try? chunk(place, for: nil, within: capacity / 2)
         }
     }
 }
 
 extension LogView {
     /// One chunk of a segment.
-    fileprivate init(of chunk: ClosedSegment, from startOffset: Offset) {
+    init(of chunk: ClosedSegment, from startOffset: Offset) {
         self.init(
             startOffset: startOffset, endOffset: chunk.endOffset, closed: [chunk], active: nil,
             removals: 0, lease: ReaderLease())

@@ -19,7 +19,7 @@ package struct TieredSegment: Sendable, Equatable {
     package let detailsByteCount: Int
     /// The largest timestamp of the first batch; -1 if it has none.
     let firstTimestamp: Int64
-    /// -1 if no record has a timestamp.
+    /// No record has a larger one; -1 if none has a timestamp.
     package let largestTimestamp: Int64
     /// The time from which the age of the records counts.
     package let latestTime: Timestamp
@@ -37,9 +37,7 @@ extension TieredSegment {
         firstTimestamp = reader.read()
         largestTimestamp = reader.read()
         latestTime = Timestamp(rawValue: reader.read())
-        let name = reader.readBytes(Int(reader.read(UInt8.self)))
-        guard !name.isEmpty else { return }
-        origin = unsafe name.withUnsafeBytes { unsafe String(decoding: $0, as: UTF8.self) }
+        origin = reader.readOrigin(Int(reader.read(UInt8.self)))
     }
 
     func write(to writer: inout ByteWriter) {
@@ -58,5 +56,14 @@ extension TieredSegment {
 
     var isPossible: Bool {
         baseOffset >= .zero && baseOffset < endOffset && byteCount > 0 && detailsByteCount > 0
+    }
+}
+
+extension ByteReader {
+    /// Reads the name of a cluster; nil if it has no bytes.
+    mutating func readOrigin(_ count: Int) -> String? {
+        let name = readBytes(count)
+        guard !name.isEmpty else { return nil }
+        return unsafe name.withUnsafeBytes { unsafe String(decoding: $0, as: UTF8.self) }
     }
 }

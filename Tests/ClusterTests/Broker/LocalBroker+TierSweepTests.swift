@@ -8,15 +8,17 @@ import Testing
 @testable import Cluster
 
 @Suite struct LocalBrokerTierSweepTests {
+    private static let orphan = "/AAAAAAAAAAEAAAAAAAAAAg/0/manifest-AAAAAAAAAAEAAAAAAAAAAg"
+
     @Test func `objects that no partition refers to are deleted, and no others`() throws {
         let tiered = try TieredBroker()
         let (world, store) = (tiered.world, tiered.store)
         try tiered.append(20)
         tiered.tick(4)
         let name = try #require(world.broker.image.tierName)
-        let orphan = "\(name)/topic/0/orphan"
-        store.objects[orphan] = [1]
-        store.objects["other/topic/0/object"] = [1]
+        let orphan = name + Self.orphan
+        let foreign = ["other" + Self.orphan, "\(name)/notes.txt", "\(name)/saved" + Self.orphan]
+        for key in foreign + [orphan] { store.objects[key] = [1] }
         tiered.tick(everyMs: OrphanSweep.intervalMs)
         #expect(store.objects[orphan] != nil)
         tiered.tick(2, everyMs: OrphanSweep.intervalMs)
@@ -26,10 +28,7 @@ import Testing
         _ = try world.broker.controller.deleteTopics([.init(name: "t")], now: world.now)
         world.settle()
         tiered.tick(3, everyMs: OrphanSweep.intervalMs)
-        #expect(
-            store.objects.keys.filter { !$0.hasPrefix(TierCatalog.root) } == [
-                "other/topic/0/object"
-            ])
+        #expect(Set(store.objects.keys.filter { !$0.hasPrefix(TierCatalog.root) }) == Set(foreign))
     }
 
     @Test func `a partition whose manifest is lost keeps its objects, and others are swept`() throws
@@ -40,7 +39,7 @@ import Testing
         tiered.tick(6)
         store.objects = store.objects.filter { !$0.key.contains("manifest") }
         let segments = store.objects.keys.filter { $0.hasSuffix(".segment") }
-        let orphan = "\(try #require(world.broker.image.tierName))/topic/0/orphan"
+        let orphan = try #require(world.broker.image.tierName) + Self.orphan
         store.objects[orphan] = [1]
         try world.restart()
         tiered.tick(4, everyMs: OrphanSweep.intervalMs)

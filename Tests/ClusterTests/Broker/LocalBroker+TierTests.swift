@@ -58,6 +58,43 @@ import Testing
         }
     }
 
+    @Test func `a segment stays on the disk while the store does not show it (T3)`() throws {
+        let world = try TieredBroker()
+        try world.alter("local.retention.bytes", "-1")
+        try world.append(20)
+        world.tick(4)
+        let key = world.store.objects.keys.filter { $0.hasSuffix(".segment") }.sorted()[2]
+        let object = world.store.objects[key]
+        world.store.objects[key]?.removeLast()
+        try world.world.restart()
+        try world.alter("local.retention.bytes", "1")
+        try world.append(10)
+        world.tick(6)
+        #expect(try world.localStart == 6)
+        #expect(try world.replica.offset(for: .latestTiered)?.offset.rawValue == 26)
+        #expect(world.world.broker.alerts.all(of: .lostObjects).map(\.subject) == [key])
+        world.store.objects[key] = object
+        world.tick(4, everyMs: 60_000)
+        #expect(try world.localStart == 27)
+    }
+
+    @Test(arguments: [false, true])
+    func `tiering begins with pages unless older builds may join, and keeps them`(upgrades: Bool)
+        throws
+    {
+        let tiered = try TieredBroker(upgrades: upgrades)
+        try tiered.append(4)
+        tiered.tick(4)
+        #expect(tiered.world.broker.image.tierVersion == (upgrades ? 2 : 1))
+        for (level, direction) in [(2, FeatureUpdate.Direction.upgrade), (1, .unsafeDowngrade)] {
+            _ = try tiered.world.broker.controller.updateFeatures(
+                [FeatureUpdate(SupportedFeature.tierVersion, to: Int16(level), direction)],
+                now: tiered.world.now)
+            tiered.world.settle()
+            #expect(tiered.world.broker.image.tierVersion == 2)
+        }
+    }
+
     @Test func `the tail is written and read without the object store (TI10)`() throws {
         let world = try TieredBroker()
         try world.append(20)

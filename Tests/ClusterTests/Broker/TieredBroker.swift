@@ -16,10 +16,15 @@ final class TieredBroker {
 
     init(
         store: SimulatedStore = SimulatedStore(), seed: UInt64 = 1,
-        settings: [String: String] = [:], restoring stored: StoredCluster? = nil
+        settings: [String: String] = [:], restoring stored: StoredCluster? = nil,
+        backup: SimulatedDisk? = nil, upgrades: Bool = true
     ) throws {
         self.store = store
-        world = try BrokerWorld(seed: seed, store: store) { $0.tierQuickly(settings) }
+        world = try BrokerWorld(seed: seed, disk: backup, store: store) {
+            $0.tierQuickly(settings)
+            $0.membership.upgradesFeatures = upgrades
+        }
+        guard backup == nil else { return }
         if let stored {
             _ = try world.broker.restore(stored, now: world.now)
             world.settle()
@@ -61,6 +66,26 @@ final class TieredBroker {
             [ResourceChange(.topic("t"), [change])], now: world.now)
         #expect(decision.value.allSatisfy { $0.error == nil })
         world.settle()
+    }
+
+    /// Has a group commit an offset of the partition.
+    func commit(_ offset: Int64, by group: String) throws {
+        let (broker, now) = (world.broker, world.now)
+        if broker.image.topics[TopicName.consumerOffsets] == nil {
+            _ = try broker.createAutomatically(TopicName.consumerOffsets, now: now)
+            world.settle()
+        }
+        var request = CommitRequest()
+        request.offsets = [
+            (try replica.partition, CommittedOffset(offset: offset, commitTimestamp: now))
+        ]
+        _ = try broker.groups.partition(of: group, in: broker.image)
+            .commit(request, for: group, now: broker.clock(), wallTime: now)
+    }
+
+    /// What a restore would find.
+    var stored: StoredCluster {
+        get throws { try StoredCluster(world.broker.image.tierName ?? "", in: store) }
     }
 
     /// Where the log begins on the disk.

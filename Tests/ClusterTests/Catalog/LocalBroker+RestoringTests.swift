@@ -26,23 +26,11 @@ import Testing
             restoring: StoredCluster(name, in: old.store))
     }
 
-    private func commit(_ offset: Int64, by group: String) throws {
-        let (broker, now) = (old.world.broker, old.world.now)
-        _ = try broker.createAutomatically(TopicName.consumerOffsets, now: now)
-        old.world.settle()
-        var request = CommitRequest()
-        request.offsets = [
-            (try old.replica.partition, CommittedOffset(offset: offset, commitTimestamp: now))
-        ]
-        _ = try broker.groups.partition(of: group, in: broker.image)
-            .commit(request, for: group, now: broker.clock(), wallTime: now)
-    }
-
     @Test func `records, settings and group offsets come back, and the rest is reported (TI6)`()
         throws
     {
-        try commit(5, by: "behind")
-        try commit(20, by: "current")
+        try old.commit(5, by: "behind")
+        try old.commit(20, by: "current")
         try old.world.create("plain")
         try old.world.append(["a"], to: old.world.replica("plain"))
         old.tick(6)
@@ -55,17 +43,19 @@ import Testing
         new.tick()
         let (image, before) = (new.world.broker.image, old.world.broker.image)
         #expect(try new.world.values(in: new.replica) == Array(old.values.prefix(18)))
-        #expect(image.overrides(of: .topic("t")) == before.overrides(of: .topic("t")))
+        #expect(
+            image.overrides(of: .topic("t"))
+                == before.overrides(of: .topic("t")).merging(["retention.ms": "-1"]) { $1 })
         #expect(image.topics["plain"] != nil && image.nextProducerID > before.nextProducerID)
         #expect(new.world.broker.groups.positions.map(\.committed.offset) == [5, 18])
         #expect(try new.world.append(["next"], to: new.replica).baseOffset.rawValue == 18)
     }
 
     @Test func `segments that were uploaded after the last catalog are found`() throws {
-        let catalog = old.store.objects.filter { $0.key.hasPrefix(TierCatalog.root) }
+        let catalog = old.store.objects.filter { $0.key.contains("/metadata/") }
         try old.append(10)
         old.tick(2)
-        #expect(old.store.objects.filter { $0.key.hasPrefix(TierCatalog.root) } == catalog)
+        #expect(old.store.objects.filter { $0.key.contains("/metadata/") } == catalog)
         let new = try restored()
         #expect(try new.world.values(in: new.replica) == Array(old.values.prefix(27)))
     }
@@ -88,6 +78,15 @@ import Testing
             nil
         #expect(try stored.replaceLostManifests() == [old.replica.partition])
         #expect(stored.partitions[0].missing == Offset(rawValue: 18)..<Offset(rawValue: 30))
+    }
+
+    @Test func `objects of an inherited cluster stay while it runs`() throws {
+        let new = try restored(settings: ["strom.tier.inherited.clusters": name])
+        _ = try new.world.broker.deleteRecords(of: new.replica, before: Offset(rawValue: 9))
+        old.store.setTime(old.world.wall)
+        old.tick(2, everyMs: OrphanSweep.intervalMs)
+        new.tick(6, everyMs: OrphanSweep.intervalMs)
+        #expect(try old.world.values(in: old.replica) == old.values)
     }
 
     @Test(arguments: [false, true])

@@ -1,3 +1,4 @@
+import Bytes
 import Configuration
 import KafkaProtocol
 import LogEngine
@@ -71,6 +72,20 @@ import Testing
         let found = try test.log.view().offsetOfMaxTimestamp(upTo: test.log.endOffset)
         #expect(found?.offset.rawValue == 2)
         #expect(found?.timestamp.rawValue == 80)
+    }
+
+    @Test func `a batch that compaction has emptied has no largest timestamp`() throws {
+        let test = try TestLog()
+        try test.append(batch: TestBatch(times: [10, 50]))
+        let full = TestBatch(at: 90, baseOffset: 2, leaderEpoch: 0).bytes
+        var buffer = ByteBuffer()
+        let found = RecordBatchHeader(unsafe full.span.bytes)
+        let header = try #require(found).writeEmpty(into: &buffer)
+        try test.log.append(copyOf: buffer.bytes, header: header, now: test.now)
+        try test.log.roll()
+        try test.append(at: 20)
+        let largest = try test.log.view().offsetOfMaxTimestamp(upTo: test.log.endOffset)
+        #expect(largest?.offset.rawValue == 1 && largest?.timestamp.rawValue == 50)
     }
 
     @Test func `the epoch of the record is told with it`() throws {

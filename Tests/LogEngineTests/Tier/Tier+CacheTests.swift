@@ -41,6 +41,36 @@ struct Tier_CacheTests {
         #expect(try all > 4 && count(world, afterMs: 2000) == all)
     }
 
+    @Test func `many cold partitions in a small cache are downloaded once`() throws {
+        let world = try TierTest()
+        var pointers: [(log: TieredLog, pointer: TierPointer, reader: TierReader)] = []
+        let owners = (0..<12).map { _ in TestOwner() }
+        for _ in 0..<40 { try world.test.append(2) }
+        for (index, owner) in owners.enumerated() {
+            let log = world.tier.log(
+                of: world.log.folder.topicID, PartitionIndex(rawValue: Int32(index)), in: "cluster")
+            let pointer = try #require(try world.round(in: log).run(now: world.test.now))
+            pointers.append((log, pointer, TierReader(ObjectIdentifier(owner)) {}))
+        }
+        world.tier.resizeCache(to: 4000)
+        let stored = world.store.takeMovedBytes().filter { $0.key.hasSuffix(".segment") }
+        var positions = pointers.map { _ in Offset.zero }
+        // A consumer that takes a minute for each fetch.
+        for _ in 0..<300 {
+            world.pass(milliseconds: 60_000)
+            for (index, (log, pointer, reader)) in pointers.enumerated() {
+                let found = try? log.read(
+                    from: positions[index], upTo: pointer.endOffset, maxBytes: 400,
+                    wholeFirstBatch: true, in: pointer, for: reader)
+                positions[index] = found?.end ?? positions[index]
+            }
+        }
+        #expect(positions == pointers.map(\.pointer.endOffset))
+        #expect(world.store.takeMovedBytes() == stored)
+    }
+
+    private final class TestOwner {}
+
     @Test func `the cache works again after its directory was deleted`() throws {
         let world = try TierTest.filled()
         let end = try #require(world.pointer?.endOffset)

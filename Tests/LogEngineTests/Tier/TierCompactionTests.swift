@@ -11,7 +11,7 @@ struct TierCompactionTests {
     private let world: TierTest
 
     init() throws {
-        world = try TierTest { configuration in
+        world = try TierTest(segmentsInPage: 2) { configuration in
             configuration.cleanupPolicy = .compact
             configuration.minCleanableDirtyRatio = 0
             configuration.deleteRetentionMs = 1000
@@ -85,6 +85,28 @@ struct TierCompactionTests {
         try write(["d"])
         try take(part())
         #expect(try records() == ["a@3", "c@6", "d@7"])
+    }
+
+    @Test func `the time of the next compaction follows from the lags`() throws {
+        let begun = world.test.now.rawValue
+        for key in ["a", "b", "c", "d", "e", "f", "g"] {
+            try write([key])
+            pass(100)
+        }
+        var configuration = world.test.log.configuration
+        func dueTime() throws -> Int64 {
+            try TierCompaction(
+                world.log, pointer: #require(world.pointer), configuration: configuration,
+                now: world.test.now
+            ) { .zero }.dueTime().rawValue - begun
+        }
+        #expect(try dueTime() == 700)
+        configuration.minCompactionLagMs = 5000
+        #expect(try dueTime() == 5000)
+        (configuration.minCompactionLagMs, configuration.minCleanableDirtyRatio) = (0, 1)
+        #expect(try dueTime() == .max - begun)
+        configuration.maxCompactionLagMs = 9000
+        #expect(try dueTime() == 9000)
     }
 
     @Test func `an aborted record replaces nothing, also if its marker is not uploaded yet`() throws

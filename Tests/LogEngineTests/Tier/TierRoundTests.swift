@@ -68,6 +68,29 @@ struct TierRoundTests {
         #expect(world.store.misuse == nil)
     }
 
+    @Test func `an upload that the store has only claimed to take counts for nothing (T2)`() throws
+    {
+        let world = try TierTest(segmentsInPage: 2)
+        world.store.faults.emptyAnswers = 0.3
+        for _ in 0..<200 {
+            try world.test.append(2)
+            try? world.upload()
+        }
+        let objects = TierObjects(in: world.log.folder, of: world.store)
+        #expect(try world.segments().count > 10)
+        for segment in try world.segments() { try objects.check(segment, wholly: true) }
+    }
+
+    @Test func `a round that found nothing to do is not repeated without news (TI12)`() throws {
+        let world = try TierTest.filled()
+        world.test.log.configuration.retentionBytes = Int64(world.test.log.size - 1)
+        let (round, now) = (world.round(), world.test.now)
+        #expect(try round.isDue(now: now) && round.run(now: now) == nil)
+        #expect(!world.round().isDue(now: now, after: round.basis))
+        try world.test.append(2)
+        #expect(world.round().isDue(now: now, after: round.basis))
+    }
+
     @Test func `nothing expires while the manifest cannot be read (TI5)`() throws {
         let (old, new) = (try TierTest(), try TierTest { $0.retentionBytes = 1 })
         for world in [old, new] {

@@ -17,7 +17,10 @@ final class TierTest {
     let reader = TierReader(ObjectIdentifier(TierTest.self)) {}
     private let clock = Lock(Instant(nanoseconds: 0))
 
-    init(_ configure: (inout TopicConfiguration) -> Void = { _ in }) throws {
+    init(
+        segmentsInPage: Int = ManifestPage.usualCount,
+        _ configure: (inout TopicConfiguration) -> Void = { _ in }
+    ) throws {
         test = try TestLog { configuration in
             configuration.segmentBytes = 1200
             configuration.remoteStorageEnable = true
@@ -28,7 +31,8 @@ final class TierTest {
             Tier.Surroundings(
                 store: store, files: OpenFiles(on: test.disk),
                 clock: { [clock] in clock.withLock { $0 } }, cacheBytes: 20 << 20,
-                memoryBytes: 1 << 20, run: { $0() }, random: SeededGenerator(seed: 1)
+                memoryBytes: 1 << 20, run: { $0() }, random: SeededGenerator(seed: 1),
+                segmentsInPage: segmentsInPage
             ) { _, _ in })
         log = tier.log(of: Uuid(high: 1, low: 2), PartitionIndex(rawValue: 0), in: "cluster")
     }
@@ -46,9 +50,11 @@ final class TierTest {
     }
 
     /// A round of the leader, with all records committed.
-    func round(startOffset: Offset? = nil, compacted: CompactedPart? = nil) -> TierRound {
+    func round(
+        startOffset: Offset? = nil, compacted: CompactedPart? = nil, in other: TieredLog? = nil
+    ) -> TierRound {
         TierRound(
-            log, view: test.log.view(), epochs: test.log.epochs, pointer: pointer,
+            other ?? log, view: test.log.view(), epochs: test.log.epochs, pointer: pointer,
             stableOffset: test.log.lastStableOffset(highWatermark: test.log.endOffset),
             startOffset: startOffset ?? pointer?.startOffset ?? test.log.startOffset,
             configuration: test.log.configuration, compacted: compacted)
@@ -59,6 +65,13 @@ final class TierTest {
         let found = round()
         guard found.isDue(now: test.now) else { return }
         pointer = try found.run(now: test.now) ?? pointer
+    }
+
+    /// All segments, as a broker without a cache finds them.
+    func segments() throws -> [TieredSegment] {
+        let objects = TierObjects(in: log.folder, of: store)
+        let manifest = try objects.manifest(#require(pointer))
+        return try manifest.pages.flatMap(objects.segments(of:)) + manifest.segments
     }
 
     /// Reads everything between two offsets from the object store.

@@ -60,8 +60,8 @@ struct TieredLogTests {
             let expected = try view.offset(
                 atOrAfter: Timestamp(rawValue: time), upTo: pointer.endOffset)
             let found = try world.log.offset(
-                atOrAfter: Timestamp(rawValue: time), upTo: pointer.endOffset, in: pointer,
-                from: .zero, for: world.reader)
+                atOrAfter: Timestamp(rawValue: time), among: .zero..<pointer.endOffset, in: pointer,
+                for: world.reader)
             #expect(found == expected)
         }
     }

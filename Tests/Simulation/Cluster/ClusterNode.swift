@@ -124,6 +124,7 @@ final class ClusterNode {
             premises in
             equip(&premises, on: stage)
             premises.store = world.store
+            premises.segmentsInPage = 3
         }
         life = try SimulatedProcess(
             node: process.node, number: process.number, broker: node.broker, disks: disks,

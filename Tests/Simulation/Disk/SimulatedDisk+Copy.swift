@@ -1,9 +1,9 @@
 internal import LogEngine
-internal import Syscalls
+package import Syscalls
 
 extension SimulatedDisk {
     /// Another disk with all files as readers see them now, and everything durable.
-    func copy(seed: UInt64) throws(Errno) -> SimulatedDisk {
+    package func copy(seed: UInt64) throws(Errno) -> SimulatedDisk {
         let copy = SimulatedDisk(seed: seed)
         var directories = [""]
         for (path, bytes) in files.sorted(by: { $0.key < $1.key }) {

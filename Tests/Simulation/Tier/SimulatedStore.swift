@@ -30,6 +30,9 @@ package final class SimulatedStore: ObjectStore {
             faults.refusals = 0.1
             faults.lostAnswers = 0.1
             faults.lateWrites = 0.1
+            faults.emptyAnswers = 0.05
+            faults.shortPages = 0.1
+            faults.expiredCredentials = 0.02
             return faults
         }
     }
@@ -42,6 +45,7 @@ package final class SimulatedStore: ObjectStore {
         var random: SeededGenerator
         var faults = Faults()
         var calls = 0
+        var movedBytes: [String: Int] = [:]
         var failingCall: Int?
         var misuse: String?
         var lockedKeys: Set<String> = []
@@ -80,10 +84,18 @@ package final class SimulatedStore: ObjectStore {
     }
 
     /// Sets the time that new objects get.
-    func setTime(_ now: Int64) { state.withLock { $0.now = now } }
+    package func setTime(_ now: Int64) { state.withLock { $0.now = now } }
 
     /// How many calls there were.
     package var calls: Int { state.withLock { $0.calls } }
+
+    /// How many bytes of each object were uploaded and downloaded since the last call.
+    package func takeMovedBytes() -> [String: Int] {
+        state.withLock { state in
+            defer { state.movedBytes = [:] }
+            return state.movedBytes
+        }
+    }
 
     /// Loses the answer of the call with this number, counted from now.
     package func failCall(_ number: Int) {
@@ -111,6 +123,7 @@ package final class SimulatedStore: ObjectStore {
             let isLost = try state.begin()
             try state.useKey()
             state.times[key] = state.now
+            state.movedBytes[key, default: 0] += stored.count
             if let known = state.objects[key], known != stored {
                 state.misuse = "\(key) was stored with other bytes"
             }
@@ -137,6 +150,7 @@ package final class SimulatedStore: ObjectStore {
             guard range.upperBound <= object.count else {
                 throw .damaged("\(key) ends before byte \(range.upperBound)")
             }
+            state.movedBytes[key, default: 0] += range.count
             return Array(object[range])
         }
     }

@@ -1,6 +1,7 @@
 internal import Cluster
 internal import KafkaProtocol
 internal import LogEngine
+internal import Syscalls
 
 extension TierWorld {
     /// What holds at any time.
@@ -91,6 +92,29 @@ extension TierWorld {
             "TI9", Set(keys).count == keys.count, "a key is twice before \(cleanedTo): \(seen)")
     }
 
+    /// F-16, F-18: a time is answered with a record that a reader gets.
+    private func checkTimes(of seen: [Int64], in replica: Replica) throws {
+        let time = { [self] (offset: Int64) in times[values[Int(offset)]] ?? 0 }
+        let largest = seen.map(time).max() ?? .max
+        var cases = [(query: OffsetQuery.maxTimestamp, time: largest)]
+        for offset in seen where random.happens(0.05) {
+            cases.append((.timestamp(Timestamp(rawValue: time(offset))), time(offset)))
+        }
+        for (query, least) in cases {
+            var answer = Result { try replica.offset(for: query) }
+            for _ in 0..<200 where (try? answer.map { _ in true }.get()) == nil {
+                useStore()
+                answer = Result { try replica.offset(for: query) }
+            }
+            let (found, right) = (
+                try answer.get()?.offset.rawValue, seen.first { time($0) >= least }
+            )
+            try hold(
+                "F-18", found == right,
+                "\(query) is answered with \(found ?? -1), not \(right ?? -1)")
+        }
+    }
+
     /// Every record can be read, and the object store has what the manifest names.
     func checkEverything() throws {
         try checkQuickly()
@@ -113,6 +137,7 @@ extension TierWorld {
         try checkKeys(
             seen, from: replica.status.startOffset.rawValue,
             cleanedTo: pointer?.cleanedTo.rawValue ?? 0)
+        try checkTimes(of: seen, in: replica)
         let localStart = try replica.offset(for: .earliestLocal)?.offset ?? .zero
         note(
             "\(values.count) records, \(localStart) begin on the disk, \(pointer.map { "\($0)" } ?? "-")"

@@ -18,8 +18,10 @@ extension TierWorld {
         let first = lastValue + 1
         for _ in 0..<random.number(in: 1..<4) {
             lastValue += 1
+            let time = wall - Int64(random.number(in: 0..<random.pick([1, 1, 200_000])))
+            times[lastValue] = time
             builder.append(
-                timestamp: wall, key: Self.key(of: lastValue), value: Self.bytes(of: lastValue))
+                timestamp: time, key: Self.key(of: lastValue), value: Self.bytes(of: lastValue))
         }
         var bytes = builder.finish()
         guard let header = RecordBatchHeader(bytes.bytes) else { return }
@@ -83,6 +85,15 @@ extension TierWorld {
             for body in next { body() }
         }
         sync()
+    }
+
+    /// Takes a snapshot of the disk while the broker runs.
+    func backUp() throws {
+        guard backup == nil, !disk.isDown, let copy = try? disk.copy(seed: random.next()) else {
+            return
+        }
+        note("back up")
+        backup = copy
     }
 
     // MARK: Crashes

@@ -10,7 +10,7 @@ internal import Syscalls
 ///
 /// - `TierWorld+Steps`: clients, upkeep, and the threads for the object store
 /// - `TierWorld+Checks`: what must hold
-/// - `TierWorld+Ending`: orphans are deleted, and the cluster is restored
+/// - `TierWorld+Ending`: orphans are deleted, a backup starts, and the cluster is restored
 package final class TierWorld: CrashWorld {
     static let topic = "t"
 
@@ -31,6 +31,10 @@ package final class TierWorld: CrashWorld {
     let work = Lock<[@Sendable () -> Void]>([])
     /// The value of each record, by its offset.
     var values: [Int64] = []
+    /// The timestamp of the record with each value.
+    var times: [Int64: Int64] = [:]
+    /// An earlier copy of the disk.
+    var backup: SimulatedDisk?
     /// The values of a batch that was refused because the machine stopped; it may be on the disk all the same.
     var unanswered: [Int64] = []
     /// All records before it were acknowledged.
@@ -81,6 +85,7 @@ package final class TierWorld: CrashWorld {
         var premises = Premises.alone(on: disk, wasStoppedClean: clean)
         premises.clock = { Instant(nanoseconds: time.withLock { $0 } * 1_000_000) }
         premises.store = store
+        premises.segmentsInPage = 1 + Int(seed % 4)
         premises.storeWork = { body in work.withLock { $0.append(body) } }
         return try LocalBroker.start(
             premises, configuration: configuration, random: SeededGenerator(seed: seed),
@@ -100,7 +105,9 @@ package final class TierWorld: CrashWorld {
         note("all faults end")
         pass(40, stepMs: 1_100)
         try checkEverything()
+        try checkIdle()
         try sweep()
+        try runBackup()
         try restore()
     }
 
@@ -115,7 +122,8 @@ package final class TierWorld: CrashWorld {
 
     private func step() throws {
         switch random.number(in: 0..<100) {
-        case 0..<35: append()
+        case 0..<34: append()
+        case 34: try backUp()
         case 35..<45: sync()
         case 45..<60: tick()
         case 60..<75: useStore()

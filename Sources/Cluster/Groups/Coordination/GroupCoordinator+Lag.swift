@@ -5,14 +5,16 @@ package struct GroupPosition: Sendable {
     package let group: String
     package let partition: TopicPartition
     package let committed: CommittedOffset
+
+    static func isInOrder(_ left: GroupPosition, _ right: GroupPosition) -> Bool {
+        (left.group, left.partition) < (right.group, right.partition)
+    }
 }
 
 extension GroupCoordinator {
     /// What all groups that are coordinated here have committed, in order.
     package var positions: [GroupPosition] {
-        all.flatMap { (try? $0.positions()) ?? [] }.sorted {
-            ($0.group, $0.partition) < ($1.group, $1.partition)
-        }
+        all.flatMap { (try? $0.positions()) ?? [] }.sorted(by: GroupPosition.isInOrder)
     }
 }
 

@@ -92,6 +92,9 @@ extension Draft {
                 "The metadata has facts of this level that an older version of Strom could not "
                 + "read, and a downgrade would not remove them."
         }
+        guard update.feature != SupportedFeature.tierVersion || present < 2 else {
+            return "The object store has manifests that an older version of Strom could not read."
+        }
         guard update.feature == SupportedFeature.metadataVersion else { return nil }
         return direction == .safeDowngrade
             ? "Refusing to perform the requested downgrade because it might delete metadata information."

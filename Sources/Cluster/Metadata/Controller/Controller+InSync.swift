@@ -94,8 +94,9 @@ extension Draft {
         if let error = wanted.complaint(aboutEpochsOf: before, ledBy: leader) {
             return Answer(index, error)
         }
-        if image.features[SupportedFeature.tierVersion, default: 0] == 0 {
-            let update = FeatureUpdate(SupportedFeature.tierVersion, to: 1, .upgrade)
+        if image.tierVersion == 0 {
+            let update = FeatureUpdate(
+                SupportedFeature.tierVersion, to: image.firstTierVersion, .upgrade)
             guard unsupported(update) == nil else { return Answer(index, .unsupportedVersion) }
             setLevel(of: update.feature, to: update.level)
         }

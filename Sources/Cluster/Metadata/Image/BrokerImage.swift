@@ -76,7 +76,7 @@ package struct SupportedFeature: Sendable, Hashable {
     /// At level 1 the controller keeps the replicas that can lead without being in sync (KIP-966).
     package static let eligibleLeaders = "eligible.leader.replicas.version"
 
-    /// At level 1 the metadata log says what the object store holds of partitions.
+    /// At level 1 the metadata log says what the object store holds of partitions; at 2 manifests have pages.
     ///
     /// The controller finalizes it with the first segment there, so that clusters without tiered storage can go back
     /// to an older version.
@@ -91,7 +91,7 @@ package struct SupportedFeature: Sendable, Hashable {
         SupportedFeature(name: groupVersion, versions: 0...1),
         SupportedFeature(name: transactionVersion, versions: 0...2),
         SupportedFeature(name: eligibleLeaders, versions: 0...1),
-        SupportedFeature(name: tierVersion, versions: 0...1),
+        SupportedFeature(name: tierVersion, versions: 0...2),
         SupportedFeature(name: clusterVersion, versions: 0...1),
     ]
 

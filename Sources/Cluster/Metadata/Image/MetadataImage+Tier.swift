@@ -15,6 +15,12 @@ extension MetadataImage {
     /// objects of the lost one for its own orphans.
     package var tierName: String? { overrides(of: .cluster)[Self.tierNameKey] }
 
+    /// The finalized level of ``SupportedFeature/tierVersion``.
+    var tierVersion: Int16 { features[SupportedFeature.tierVersion, default: 0] }
+
+    /// The level with which tiered storage begins: the highest, unless builds without pages may still join.
+    var firstTierVersion: Int16 { clusterVersion >= 1 ? 2 : 1 }
+
     /// At most so many of the partitions that the object store has, and four of a topic.
     func someTieredPartitions(atMost count: Int) -> [(TierFolder, TierPointer)] {
         guard let name = tierName else { return [] }

@@ -62,13 +62,23 @@ extension ClusterOverview {
     }
 
     private func upgrade(_ options: String) -> [ClusterProblem] {
-        guard upgradableFeatures.contains(SupportedFeature.clusterVersion) else { return [] }
+        let gains = [
+            (
+                name: SupportedFeature.clusterVersion,
+                text: "With it, partitions return after a power cut without waiting for every "
+                    + "node, and restored backups and second clusters are recognized. "
+            ),
+            (
+                name: SupportedFeature.tierVersion,
+                text:
+                    "Manifests get pages, so a new tiered segment no longer moves the whole list. "
+            ),
+        ].filter { upgradableFeatures.contains($0.name) }
+        guard let first = gains.first else { return [] }
         return [
             ClusterProblem(
-                node: nil,
-                sentence: "the cluster has not raised \(SupportedFeature.clusterVersion)",
-                advice: "With it, partitions return after a power cut without waiting for every "
-                    + "node, and restored backups and second clusters are recognized. "
+                node: nil, sentence: "the cluster has not raised \(first.name)",
+                advice: gains.map(\.text).joined()
                     + "Older versions of Strom cannot join afterwards.",
                 commands: [
                     .init(

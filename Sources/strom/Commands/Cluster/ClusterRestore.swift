@@ -17,7 +17,8 @@ struct ClusterRestore: ParsableCommand {
             The command fills an empty data directory with the topics, settings, ACLs,
             quotas and group offsets of the lost cluster. Tiered records stay in the object
             store, and the new cluster reads them there. Other records are lost, and the
-            command lists their offsets. Users and tokens are not restored.
+            command lists their offsets. Users and tokens are not restored. A retention that
+            came from the old brokers' settings is set on each topic.
 
             It changes no object of the old cluster, so you can try it while that one runs.
             It reads no segment; `strom tier verify` checks them.
@@ -79,12 +80,13 @@ struct ClusterRestore: ParsableCommand {
         guard broker.startup.configuration.roles.isBroker else {
             throw Failure("the first node must be a broker", advice: "Remove process.roles.")
         }
+        let given = broker.startup.configuration.layers.given
         var id = ""
         try broker.run(with: store, failure: "is incomplete; empty it before you try again") {
             broker throws(ClusterError) in
             id = broker.clusterID
             return try broker.restore(cluster, now: .now())
         }
-        return RestoreReport.NewCluster(id: id, directory: path)
+        return RestoreReport.NewCluster(id: id, directory: path, settings: given)
     }
 }

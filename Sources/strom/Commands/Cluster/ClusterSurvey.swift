@@ -89,6 +89,7 @@ struct ClusterSurvey {
         overview.hasNamedVoters = features.contains {
             $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
         }
-        overview.upgradableFeatures = features.filter { $0.finalized < $0.highest }.map(\.name)
+        overview.upgradableFeatures = features.filter(\.followsUpgrades)
+            .filter { $0.finalized < $0.highest }.map(\.name)
     }
 }

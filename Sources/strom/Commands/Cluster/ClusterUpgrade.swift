@@ -11,8 +11,9 @@ struct ClusterUpgrade: ParsableCommand {
             Run it when all brokers run the new version. Without options it raises each
             feature to the highest level that the brokers support. All levels are
             changed, or none. A single broker raises new features when it starts,
-            unless strom.feature.upgrade.enable is false. strom.cluster.version cannot
-            be lowered again, and older versions of Strom cannot join a cluster with it.
+            unless strom.feature.upgrade.enable is false. strom.cluster.version and
+            strom.tier.version 2 cannot be lowered again, and older versions of Strom
+            cannot join a cluster with them.
 
             EXAMPLES
               strom cluster upgrade --dry-run
@@ -37,12 +38,20 @@ struct ClusterUpgrade: ParsableCommand {
         guard options.feature.isEmpty else {
             return FeatureStep.steps(to: options.feature, from: features)
         }
-        // How voters are named is no matter of the version that the nodes run, and the first use of tiered
-        // storage finalizes its feature.
-        let highest = features.filter {
-            $0.name != ClusterFeature.kraftVersion && $0.name != SupportedFeature.tierVersion
-        }.map { FeatureLevel(name: $0.name, level: $0.highest) }
+        let highest = features.filter(\.followsUpgrades).map {
+            FeatureLevel(name: $0.name, level: $0.highest)
+        }
         let wanted = options.releaseVersion == nil ? highest : options.levels(among: features)
         return FeatureStep.steps(to: wanted, from: features).filter { $0.to > $0.from }
+    }
+}
+
+extension ClusterFeature {
+    /// Whether `strom cluster upgrade` raises it unasked.
+    ///
+    /// How voters are named is no matter of the version that the nodes run, and the first use of tiered storage
+    /// finalizes its feature.
+    var followsUpgrades: Bool {
+        name != Self.kraftVersion && (name != SupportedFeature.tierVersion || finalized > 0)
     }
 }

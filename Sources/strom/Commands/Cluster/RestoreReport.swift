@@ -9,6 +9,8 @@ struct RestoreReport {
     struct NewCluster {
         let id: String
         let directory: String
+        /// What its broker was given.
+        let settings: [String: String]
     }
 
     let cluster: StoredCluster
@@ -37,7 +39,28 @@ struct RestoreReport {
         ]
         return table.lines + summary
             + damaged.map { "Damaged, and replaced by an older version if there is one: \($0)" }
-            + nextSteps
+            + retentionLines + nextSteps
+    }
+
+    /// The settings that each topic gets so that it keeps its retention.
+    private var retention: [(topic: String, values: [(key: String, value: String)])] {
+        cluster.keptRetention(beside: new?.settings ?? [:]).sorted { $0.key < $1.key }
+            .map { ($0.key, $0.value.sorted { $0.key < $1.key }) }
+    }
+
+    private var retentionLines: [String] {
+        let lines = retention.map { topic, values in
+            "  \(topic): " + values.map { "\($0.key)=\($0.value)" }.joined(separator: " ")
+        }
+        guard cluster.knowsRetention else {
+            return [
+                "",
+                "The catalog lacks the old brokers' log.retention.* and log.cleanup.policy; set them again.",
+            ] + (lines.isEmpty ? [] : ["No record expires in these topics until you change:"])
+                + lines
+        }
+        return lines.isEmpty
+            ? [] : ["", "These topics keep the retention of the old brokers:"] + lines
     }
 
     private var nextSteps: [String] {
@@ -66,6 +89,14 @@ struct RestoreReport {
             ("newClusterId", new.map { .string($0.id) } ?? .null),
             ("catalogTime", .string(cluster.modified.iso8601)), ("partitions", .array(partitions)),
             ("groups", .array(groups.map(JSON.string))),
+            ("knowsRetention", .bool(cluster.knowsRetention)),
+            (
+                "keptRetention",
+                .object(
+                    retention.map {
+                        ($0.topic, .object($0.values.map { ($0.key, .string($0.value)) }))
+                    })
+            ),
             ("damaged", .array(damaged.map(JSON.string))),
         ])
     }

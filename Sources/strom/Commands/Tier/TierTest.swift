@@ -51,6 +51,9 @@ struct TierTest: ParsableCommand {
         try step("list objects") { () throws(ObjectStoreError) in
             let found = try store.list(folder + "/", after: nil).map(\.key)
             guard found == keys else { throw .damaged("the list does not have the new objects") }
+            guard try store.size(of: keys[0]) == body.count else {
+                throw .damaged("the object has another size than was written")
+            }
         }
         try step("delete objects") { () throws(ObjectStoreError) in
             try store.delete(keys)
@@ -60,6 +63,13 @@ struct TierTest: ParsableCommand {
                 return
             }
             throw .damaged("an object can still be read after its deletion")
+        }
+        do throws(ObjectStoreError) {
+            try store.deleteUploads(under: folder + "/", before: Timestamp(rawValue: 0))
+        } catch {
+            Notice.print(
+                "cannot list unfinished uploads: \(error.reason). Those of a crash will stay and "
+                    + "cost money; grant s3:ListBucketMultipartUploads.")
         }
     }
 

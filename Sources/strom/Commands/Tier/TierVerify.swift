@@ -68,7 +68,7 @@ struct TierVerify: ParsableCommand {
             "\(Count.of(count, "object")) cannot be read",
             advice:
                 "Put them back from a backup or an older version. Otherwise give up their records: "
-                + "`strom topic delete-records` for a segment; for a manifest, set "
+                + "`strom topic delete-records` for a segment or a page; for a manifest, set "
                 + "remote.storage.enable=false and remote.log.delete.on.disable=true, "
                 + "which gives up the tiered records of the whole topic.")
     }
@@ -89,11 +89,22 @@ struct TierVerify: ParsableCommand {
         let (objects, folder) = (partition.objects, partition.objects.folder)
         var finding = Finding(partition: partition)
         var segments: [TieredSegment] = []
+        let manifest: TierManifest
         do throws(ObjectStoreError) {
-            segments = try objects.manifest(pointer).segments
+            manifest = try objects.manifest(pointer)
         } catch {
             try finding.note(error, folder.key(ofManifest: pointer.manifest), partition.stored)
+            return finding
         }
+        for page in manifest.pages {
+            do throws(ObjectStoreError) {
+                segments += try objects.segments(of: page)
+            } catch {
+                try finding.note(
+                    error, folder.key(of: page), page.span.baseOffset..<page.span.endOffset)
+            }
+        }
+        segments += manifest.segments
         finding.segments = segments.count
         for segment in segments {
             do throws(TierFailure) {

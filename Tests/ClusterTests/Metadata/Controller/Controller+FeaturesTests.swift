@@ -105,6 +105,12 @@ import Testing
         #expect(try finalizedByStart(in: older(brokers: [1, 2])) == [:])
     }
 
+    @Test func `a broker alone gives its manifests pages if it has tiered records`() throws {
+        var image = older(brokers: [1])
+        image.apply(.featureLevel(FeatureLevelRecord(name: "strom.tier.version", level: 1)))
+        #expect(try finalizedByStart(in: image)["strom.tier.version"] == 2)
+    }
+
     @Test func `a broker that cannot do a level keeps the cluster from it`() throws {
         let controller = controller(FakeQuorum(), older(brokers: [1, 2]))
         let decision = try controller.updateFeatures(

@@ -26,6 +26,13 @@ struct ClusterUpgradeTests {
             ])
     }
 
+    @Test func `the level of tiered storage is raised once it is in use`() throws {
+        let command = try Root.parsed(["cluster", "upgrade"]) as? ClusterUpgrade
+        let tier = ClusterFeature(name: "strom.tier.version", highest: 2, finalized: 1)
+        let steps = ClusterUpgrade.steps(try #require(command).levels, from: [tier])
+        #expect(steps == [FeatureStep("strom.tier.version", from: 1, to: 2)])
+    }
+
     @Test func `a named feature gets its level, a lower one too`() throws {
         let steps = try steps(
             "--feature", "metadata.version=24", "--feature", "group.version=0", "--feature",

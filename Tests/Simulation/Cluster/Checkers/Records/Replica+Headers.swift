@@ -44,7 +44,14 @@ extension Replica {
         guard let bytes = objects[folder.key(ofManifest: pointer.manifest)],
             let manifest = TierManifest(bytes, of: folder)
         else { throw Breach("T2", "the manifest of \(partition) cannot be read") }
-        return manifest.segments.flatMap { segment in
+        var segments: [TieredSegment] = []
+        for page in manifest.pages {
+            guard
+                let listed = objects[folder.key(of: page)].flatMap({ TierManifest($0, of: folder) })
+            else { throw Breach("T2", "a page of \(partition) cannot be read") }
+            segments += listed.segments.filter { $0.endOffset > page.span.baseOffset }
+        }
+        return (segments + manifest.segments).flatMap { segment in
             Self.headers(
                 in: Array(objects[folder.key(of: segment), default: []].prefix(segment.byteCount)))
         }

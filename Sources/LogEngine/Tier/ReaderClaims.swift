@@ -1,0 +1,95 @@
+import Syscalls
+
+/// The chunks that readers still need, and the readers that wait for room in the cache.
+///
+/// A chunk is claimed before it is loaded, and until a reader has passed it. Claims fit into the cache together, so no
+/// chunk pushes out one that was not read yet. Readers that find no room take turns.
+struct ReaderClaims<Key: Hashable & Sendable>: Sendable {
+    /// What a reader needs of the cache.
+    struct Request: Sendable {
+        let byteCount: Int
+        /// How many bytes all claims may have with this one.
+        let limit: Int
+    }
+
+    private var claims: [Key: (byteCount: Int, lastUse: Instant)] = [:]
+    private var byteCount = 0
+    private var queue: [ObjectIdentifier: Waiter] = [:]
+    private var tickets = 0
+    private var lastRefusal: Instant?
+
+    private struct Waiter {
+        let reader: TierReader
+        let ticket: Int
+        let byteCount: Int
+        let askedAt: Instant
+    }
+
+    /// A reader that has not asked for so long, while others did, has gone.
+    private static var patienceMs: Int64 { 10_000 }
+    /// Refusals that are closer together belong to one fetch.
+    private static var fetchMs: Int64 { 200 }
+
+    func holds(_ key: Key) -> Bool { claims[key] != nil }
+
+    /// The readers that wait for room, the first in line first.
+    var waiting: [TierReader] { queue.values.sorted { $0.ticket < $1.ticket }.map(\.reader) }
+
+    /// Claims a chunk, or renews its claim.
+    ///
+    /// - Returns: false if there is no room for it before those who wait longer.
+    mutating func claim(
+        _ key: Key, _ request: Request, for reader: TierReader?, at now: Instant
+    ) -> Bool {
+        if renew(key, at: now) { return true }
+        if !hasRoom(for: request, of: reader) {
+            forgetThoseWhoLeft(at: now)
+            guard hasRoom(for: request, of: reader) else { return false }
+        }
+        if let reader { queue[reader.id] = nil }
+        claims[key] = (request.byteCount, now)
+        byteCount += request.byteCount
+        return true
+    }
+
+    /// Notes that a reader still needs a chunk; false if it is not claimed.
+    @discardableResult
+    mutating func renew(_ key: Key, at now: Instant) -> Bool {
+        claims[key]?.lastUse = now
+        return holds(key)
+    }
+
+    /// Puts a reader in line, or keeps its place there.
+    mutating func enqueue(_ reader: TierReader, for request: Request, at now: Instant) {
+        tickets += 1
+        queue[reader.id] = Waiter(
+            reader: reader, ticket: queue[reader.id]?.ticket ?? tickets,
+            byteCount: request.byteCount, askedAt: now)
+    }
+
+    mutating func release(_ key: Key) {
+        byteCount -= claims.removeValue(forKey: key)?.byteCount ?? 0
+    }
+
+    /// The cache keeps two chunks whatever its size.
+    private func hasRoom(for request: Request, of reader: TierReader?) -> Bool {
+        var (count, room) = (claims.count, request.limit - request.byteCount - byteCount)
+        let ticket = reader.flatMap { queue[$0.id]?.ticket } ?? .max
+        for waiter in queue.values where waiter.ticket < ticket {
+            guard count < 2 || room >= 0 else { return false }
+            count += 1
+            room -= waiter.byteCount
+        }
+        return count < 2 || room >= 0
+    }
+
+    /// It goes by the refusal before this one: a slow consumer may be about to renew its claims in this fetch.
+    private mutating func forgetThoseWhoLeft(at now: Instant) {
+        guard let last = lastRefusal else { return lastRefusal = now }
+        guard now.milliseconds(since: last) >= Self.fetchMs else { return }
+        lastRefusal = now
+        let isRecent = { (time: Instant) in time.advanced(byMilliseconds: Self.patienceMs) > last }
+        for (key, claim) in claims where !isRecent(claim.lastUse) { release(key) }
+        queue = queue.filter { isRecent($0.value.askedAt) }
+    }
+}

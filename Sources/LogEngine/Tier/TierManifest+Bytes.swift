@@ -1,0 +1,73 @@
+import Bytes
+import KafkaProtocol
+
+/// The object of a manifest or a page; `docs/tier-format.md` has the layout.
+///
+/// Without pages it has version 1, which every build reads.
+extension TierManifest {
+    private static let pagedVersion: UInt16 = 2
+    private static let rowByteCount = 78
+
+    /// What the object holds.
+    package func bytes(for folder: TierFolder) -> [UInt8] {
+        var writer = SealedBytes.writer(
+            .manifest, version: pages.isEmpty ? 1 : Self.pagedVersion,
+            capacity: 64 + (pages.count + segments.count) * Self.rowByteCount)
+        writer.write(folder.topicID)
+        writer.write(folder.partition.rawValue)
+        writer.write(endOffset?.rawValue ?? -1)
+        writer.write(cleanedTo.rawValue)
+        writer.write(Int32(epochs.entries.count))
+        for entry in epochs.entries {
+            writer.write(entry.epoch.rawValue)
+            writer.write(entry.startOffset.rawValue)
+        }
+        if !pages.isEmpty { writer.write(Int32(pages.count)) }
+        for (index, page) in pages.enumerated() {
+            page.write(to: &writer, after: index > 0 ? pages[index - 1] : nil)
+        }
+        writer.write(Int32(segments.count))
+        for segment in segments { segment.write(to: &writer) }
+        return SealedBytes.seal(writer)
+    }
+
+    /// Reads an object; nil if it is damaged, or the manifest of another partition.
+    package init?(_ bytes: [UInt8], of folder: TierFolder) {
+        let span = unsafe bytes.span.bytes
+        var reader = ByteReader(span)
+        let version = SealedBytes.open(.manifest, upTo: Self.pagedVersion, &reader, of: span)
+        guard reader.readUuid() == folder.topicID, reader.read() == folder.partition.rawValue
+        else { return nil }
+        let end = Offset(rawValue: reader.read())
+        let cleanedTo = Offset(rawValue: reader.read())
+        var (epochs, pages, segments) = (EpochHistory(), [ManifestPage](), [TieredSegment]())
+        var next: Offset?
+        for _ in 0..<max(0, reader.read(Int32.self)) {
+            let epoch = LeaderEpoch(rawValue: reader.read())
+            epochs.assign(epoch, at: Offset(rawValue: reader.read()))
+            if reader.failed { return nil }
+        }
+        for _ in 0..<max(0, version == Self.pagedVersion ? reader.read(Int32.self) : 0) {
+            let page = ManifestPage(from: &reader, after: pages.last)
+            guard page.isPossible, page.span.baseOffset == next ?? page.span.baseOffset else {
+                return nil
+            }
+            pages.append(page)
+            next = page.span.endOffset
+        }
+        for _ in 0..<max(0, reader.read(Int32.self)) {
+            let segment = TieredSegment(from: &reader)
+            guard segment.isPossible, segment.baseOffset == next ?? segment.baseOffset else {
+                return nil
+            }
+            segments.append(segment)
+            next = segment.endOffset
+        }
+        guard !reader.failed, reader.remaining == 0, next ?? end == end,
+            pages.isEmpty || !segments.isEmpty
+        else { return nil }
+        self.init(
+            pages: pages, segments: segments, epochs: epochs, endOffset: end < .zero ? nil : end,
+            cleanedTo: cleanedTo)
+    }
+}

@@ -1,0 +1,38 @@
+import Configuration
+import KafkaProtocol
+import Syscalls
+
+/// Decides which segments of the object store have expired; it is asked about them from the oldest on.
+struct TierRetention {
+    private let startOffset: Offset
+    /// Segments from before this time are too old.
+    private let oldest: Timestamp
+    /// The partition has so many bytes too many.
+    private var excess: Int64
+
+    /// For a partition of `byteCount` bytes, with those on the disk, that begins at `startOffset`.
+    ///
+    /// A limit below zero means none, as in Kafka.
+    init(
+        _ configuration: TopicConfiguration, byteCount: Int64, startOffset: Offset, now: Timestamp
+    ) {
+        let (milliseconds, bytes) = configuration.retention
+        self.startOffset = startOffset
+        oldest = Timestamp(
+            rawValue: milliseconds < 0 ? .min : now.rawValue.subtractingSaturated(milliseconds))
+        excess = bytes < 0 ? -1 : byteCount - bytes
+    }
+
+    /// Whether all of the next segments have expired; then they no longer count.
+    mutating func takes(_ span: SegmentSpan) -> Bool {
+        guard span.latestTime < oldest || excess >= span.byteCount || span.endOffset <= startOffset
+        else { return false }
+        excess -= span.byteCount
+        return true
+    }
+
+    /// Whether the first of the next segments may have expired.
+    func mayTakeFirst(of span: SegmentSpan) -> Bool {
+        span.oldestTime < oldest || excess > 0 || span.baseOffset < startOffset
+    }
+}
