@@ -33,7 +33,8 @@ def catch_up(server: Server) -> None:
         until(lambda: all(row["localStartOffset"] == each for row in status(node)), "uploads", 120)
         before, left = counter(node, "downloadedBytes"), partitions * each
         consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": "g", "enable.auto.commit": False,
-                             "max.partition.fetch.bytes": 300_000})
+                             "max.partition.fetch.bytes": 300_000, "queued.max.messages.kbytes": 1000,
+                             "fetch.queue.backoff.ms": 100, "fetch.max.bytes": 1_000_000})
         consumer.assign([TopicPartition("t", number, 0) for number in range(partitions)])
 
         def is_done() -> bool:
