@@ -149,7 +149,10 @@ def full_follower(_: int) -> None:
     """A follower with a full drive does not fetch, and still deletes what its leader has deleted."""
     with three_nodes(prefix="data/topic-") as (first, _second, third):
         name = topic(first, ALL)
-        (segment,) = Path(third.data, f"{name}-0").glob("*.log")
+        strom("config", "set", "--topic", name, "segment.ms=1", "-b", first.bootstrap)
+        folder = Path(third.data, f"{name}-0")
+        until(lambda: write(first, name) == 0 and len(list(folder.glob("*.log"))) > 2, "closed segments")
+        segment = min(folder.glob("*.log"))
         third.begin("full")
         assert write(first, name, acks=1) == 0
         await_state(first, name, 1, [1, 2], seconds=10)

@@ -14,13 +14,13 @@ final class FullFollowers: Sendable {
     static var chores: [Chore] {
         [
             Chore(everyMs: 1000) { broker, round in
-                broker.hosting.fullFollowers.raiseStarts(in: round)
+                broker.hosting.fullFollowers.raiseStarts(in: broker, now: round.wallTime)
                 broker.hosting.fullFollowers.ask(from: broker)
             }
         ]
     }
 
-    private func raiseStarts(in round: UpkeepRound) {
+    private func raiseStarts(in broker: LocalBroker, now: Timestamp) {
         let known = starts.withLock { starts in
             defer { starts = [] }
             return starts
@@ -31,8 +31,8 @@ final class FullFollowers: Sendable {
             // What fails is tried again with the next answer.
             _ = try? replica.append(
                 fetched: [], from: position.offset, in: epoch,
-                .init(highWatermark: start, startOffset: start), now: round.wallTime)
-            _ = replica.applyRetention(now: round.trustedTime)
+                .init(highWatermark: start, startOffset: start), now: now)
+            broker.upkeep.withLock { $0.owesRetention = true }
         }
     }
 
