@@ -6,11 +6,12 @@ import PackageDescription
 /// An arrow only ever points up this list. ArchitectureTests reads it and holds every file to it.
 let layers: [(target: String, imports: [String])] = [
     ("Bytes", ["CShims"]),
+    ("Text", []),
     ("Syscalls", ["CShims"]),
     ("Telemetry", ["Syscalls"]),
-    ("Security", ["Telemetry", "CRE2"]),
-    ("Configuration", ["Security"]),
-    ("TLS", ["Syscalls", "Configuration", "Security", "COpenSSL"]),
+    ("Security", ["Text", "Telemetry", "CRE2"]),
+    ("Configuration", ["Text", "Security"]),
+    ("TLS", ["Text", "Syscalls", "Configuration", "Security", "COpenSSL"]),
     ("Web", ["Syscalls", "TLS", "COpenSSL", "CCurl"]),
     ("OAuth", ["Syscalls", "Telemetry", "Configuration", "Security", "TLS", "Web"]),
     ("Raft", []),
@@ -19,7 +20,7 @@ let layers: [(target: String, imports: [String])] = [
     ("EventLoop", ["Bytes", "Syscalls", "Telemetry", "CShims"]),
     (
         "ObjectStorage",
-        ["Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "COpenSSL", "Web"]
+        ["Text", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "COpenSSL", "Web"]
     ),
     (
         "LogEngine",
@@ -42,7 +43,8 @@ let layers: [(target: String, imports: [String])] = [
     (
         "KafkaGateway",
         [
-            "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages",
+            "Text", "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol",
+            "KafkaMessages",
             "EventLoop", "LogEngine", "Security", "Cluster", "OAuth",
         ]
     ),
@@ -56,7 +58,8 @@ let layers: [(target: String, imports: [String])] = [
     (
         "Admin",
         [
-            "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop", "ObjectStorage",
+            "Text", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop",
+            "ObjectStorage",
             "LogEngine",
             "Cluster", "GatewayNetwork", "CHttp",
         ]
@@ -64,7 +67,7 @@ let layers: [(target: String, imports: [String])] = [
     (
         "Server",
         [
-            "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "TLS", "OAuth",
+            "Text", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "TLS", "OAuth",
             "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine",
             "KafkaClient", "Cluster", "GatewayNetwork", "KafkaGateway", "Admin",
         ]
@@ -90,6 +93,11 @@ let strict: [SwiftSetting] = [
         ["-Xfrontend", "-internalize-at-link", "-Xfrontend", "-function-sections"],
         .when(configuration: .release)),
 ]
+
+/// Keeps Regex out of the program; the target Text has what we need of its module.
+let withoutRegex = SwiftSetting.unsafeFlags(
+    ["-Xfrontend", "-disable-implicit-string-processing-module-import"],
+    .when(configuration: .release))
 
 func dependencies(_ names: String...) -> [Target.Dependency] {
     names.map { .target(name: $0) }
@@ -119,7 +127,7 @@ let libraries = layers.map { layer in
         exclude: excluded[layer.target] ?? [],
         // Optimized in debug builds too: thousands of Raft's seeds are part of every test run, and passwords
         // are hashed thousands of times.
-        swiftSettings: strict
+        swiftSettings: strict + [withoutRegex]
             + (["Raft", "Security"].contains(layer.target) ? [.unsafeFlags(["-O"])] : [])
             + (uncheckedTargets.contains(layer.target) ? [unchecked] : [])
             + (smallTargets.contains(layer.target) ? [small] : []))
@@ -161,9 +169,9 @@ let programs: [Target] = [
             "Admin", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage",
             "KafkaClient",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
-            "Security", "Telemetry", "Server", "Syscalls", "Bytes")
+            "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes")
             + [.product(name: "ArgumentParser", package: "swift-argument-parser")],
-        swiftSettings: strict + [small],
+        swiftSettings: strict + [small, withoutRegex],
         linkerSettings: [
             // The C and C++ libraries are linked statically where scripts/static-libraries has put
             // them: there is less to load (docs/performance.md), and a broker needs nothing but libc.
@@ -177,11 +185,6 @@ let programs: [Target] = [
                     "-use-ld=lld", "-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=all",
                     "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs",
                 ],
-                .when(configuration: .release)),
-            // Regex is linked with the standard library, and brings half a megabyte of Unicode's names of
-            // characters. Nothing here asks for such a name; a call would stop the program.
-            .unsafeFlags(
-                ["-Xlinker", "--defsym=_swift_stdlib_getScalarName=swift_deletedMethodError"],
                 .when(configuration: .release)),
             // The functions that every broker runs lie side by side: scripts/order-functions says why.
             .unsafeFlags(
@@ -243,6 +246,7 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
         ["ObjectStorage", "Web", "Configuration", "Security", "Telemetry", "Syscalls"], []
     ),
     ("WebTests", ["Web"], []),
+    ("TextTests", ["Text"], []),
     ("SyscallsTests", ["Syscalls"], []),
     ("TLSTests", ["TLS", "Configuration", "Syscalls"], []),
     ("TelemetryTests", ["Telemetry", "Syscalls"], []),

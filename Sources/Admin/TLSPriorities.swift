@@ -1,4 +1,5 @@
 package import Configuration
+import Text
 
 /// The versions and cipher suites of a listener in the words of GnuTLS, which libmicrohttpd uses.
 package struct TLSPriorities: Sendable, CustomStringConvertible {

@@ -1,3 +1,5 @@
+import Text
+
 /// A user of a new cluster, as `kafka-storage format --add-scram` takes it:
 /// `SCRAM-SHA-512=[name=alice,password=secret]`.
 package struct ScramUser: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import COpenSSL
 import Configuration
+import Text
 
 /// A file or a text with keys and certificates: PEM, PKCS#12 or JKS.
 ///
@@ -42,7 +43,7 @@ struct KeyStore {
             } else if bytes.count > 4, bytes[0] == 0x30, bytes[1] >= 0x80 || bytes[2] == 2 {
                 .pkcs12
             } else {
-                bytes.contains("-----BEGIN ".utf8) ? .pem : .unknown
+                bytes.firstRange(of: "-----BEGIN ".utf8) != nil ? .pem : .unknown
             }
     }
 

@@ -1,4 +1,5 @@
 import Security
+import Text
 
 /// Keys and certificates as text (RFC 7468).
 enum PEMText {

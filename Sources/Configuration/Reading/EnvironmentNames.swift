@@ -1,3 +1,5 @@
+import Text
+
 /// How environment variables name settings: as in Kafka's official image.
 ///
 /// After `KAFKA_`, `KAFKA_CFG_` (Bitnami's image) or `STROM_`, `_` stands for a dot, `__` for an underscore

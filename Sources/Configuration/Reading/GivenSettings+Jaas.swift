@@ -1,4 +1,5 @@
 import Security
+import Text
 
 /// Files with logins in JAAS format, as Java's option `java.security.auth.login.config` names them.
 extension GivenSettings {

@@ -1,3 +1,5 @@
+import Text
+
 /// One item of `listeners` or `advertised.listeners`: `NAME://host:port`.
 struct ListenerAddress: Equatable {
     /// In capitals.
@@ -39,19 +41,5 @@ struct ListenerAddress: Equatable {
             let host = address.host.contains(":") ? "[\(address.host)]" : address.host
             return "\(address.name)://\(host):\(address.port)"
         }.joined(separator: ",")
-    }
-}
-
-extension String {
-    /// Where the text occurs first.
-    fileprivate func firstRange(of text: String) -> Range<Index>? {
-        var start = startIndex
-        while start < endIndex {
-            if self[start...].hasPrefix(text) {
-                return start..<index(start, offsetBy: text.count)
-            }
-            start = index(after: start)
-        }
-        return nil
     }
 }

@@ -1,3 +1,5 @@
+import Text
+
 extension SettingError {
     /// What to write instead of a value that people write like this elsewhere; nil for other mistakes.
     package var advice: String? {

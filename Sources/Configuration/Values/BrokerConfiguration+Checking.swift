@@ -1,4 +1,5 @@
 import Security
+import Text
 
 extension BrokerConfiguration {
     /// Reads the listeners and what is advertised of them (C-14, C-15).

@@ -1,4 +1,5 @@
 import Security
+import Text
 
 /// Finds the settings of security that have no effect on a node.
 ///

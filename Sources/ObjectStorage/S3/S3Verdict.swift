@@ -1,6 +1,7 @@
 import Syscalls
 import Telemetry
 import Web
+import Text
 
 /// What a reply of S3 means for the request.
 enum S3Verdict: Equatable {

@@ -2,6 +2,7 @@ import Cluster
 import Configuration
 import KafkaProtocol
 import Security
+import Text
 
 /// A change of a config, as one of the two APIs has it.
 protocol AskedChange: Sendable {

@@ -5,6 +5,7 @@ import KafkaMessages
 import Security
 import Server
 import TLS
+import Text
 
 /// How to reach a cluster: each thread makes a client of its own.
 struct ClusterAccess: Sendable {

@@ -5,6 +5,7 @@ import KafkaMessages
 import KafkaProtocol
 import Server
 import Syscalls
+import Text
 
 /// Tells all brokers again and again what to copy, and notes how far they are.
 ///
