@@ -96,8 +96,7 @@ let strict: [SwiftSetting] = [
 
 /// Keeps Regex out of the program; the target Text has what we need of its module.
 let withoutRegex = SwiftSetting.unsafeFlags(
-    ["-Xfrontend", "-disable-implicit-string-processing-module-import"],
-    .when(configuration: .release))
+    ["-Xfrontend", "-disable-implicit-string-processing-module-import"])
 
 func dependencies(_ names: String...) -> [Target.Dependency] {
     names.map { .target(name: $0) }
