@@ -1,5 +1,7 @@
 """Starts without the directory of the metadata log, and before the cluster of --join."""
 
+import base64
+import re
 import shutil
 import signal
 from concurrent.futures import ThreadPoolExecutor
@@ -54,6 +56,18 @@ def on_both_disks(node: NodeWithDisks, brokers: list[int]) -> dict[str, str]:
     return found
 
 
+def id_in(file: Path, key: str) -> bytes:
+    (text,) = re.findall(rf"^{key}[=:] ?(\S+)", file.read_text(), re.MULTILINE)
+    return base64.urlsafe_b64decode(text + "==")
+
+
+def is_assigned(partition: Path, node: Node) -> bool:
+    """Whether a record of the node's metadata names the partition's topic and its data directory; no request tells."""
+    topic, disk = id_in(partition / "partition.metadata", "topic_id"), id_in(partition.parent / "meta.properties", "directory.id")
+    log = b"".join(path.read_bytes() for path in Path(node.data, METADATA).glob("*.log"))
+    return re.search(re.escape(topic) + b".{0,40}" + re.escape(disk), log, re.DOTALL) is not None
+
+
 def start_in_vain(node: Node) -> None:
     """Starts a node, sees that it waits for other nodes, and kills it."""
     with launched(node):
@@ -70,6 +84,7 @@ def first_disk_replaced(_: int) -> None:
         await_voters(cluster)
         before = voters(first)
         only, shared = on_both_disks(node, [3]), on_both_disks(node, [3, 1, 2])
+        until(lambda: is_assigned(node.disk("a") / f"{only['a']}-0", first), "the controller knows the replica's directory")
         node.end(signal.SIGKILL)
         shutil.rmtree(node.disk("a"))
 
