@@ -166,6 +166,7 @@ def removed(_: int) -> None:
     """A node stops when its data directory is removed, although its open files take writes."""
     with three_nodes() as (first, _second, third):
         name = topic(first, ALL)
+        until(lambda: name in Path(third.data, "replication-offset-checkpoint").read_text(), "a round of upkeep")
         shutil.rmtree(third.data)
         assert third.process.wait(30) == 1 and third.says("was removed")
         await_state(first, name, 1, [1, 2])
