@@ -47,8 +47,13 @@ extension RequestContext {
     }
 
     /// Where this client reaches the brokers that take part, by ascending id.
+    ///
+    /// If none does, it is this one: librdkafka forgets the brokers that an answer lacks, and never connects again
+    /// once it has none.
     var addresses: [NodeAddress] {
-        image.liveBrokers.compactMap { address(of: $0) }
+        let live = image.liveBrokers.compactMap { address(of: $0) }
+        guard live.isEmpty, let own = image.brokers[loop.broker.nodeID] else { return live }
+        return address(of: own).map { [$0] } ?? []
     }
 
     /// The broker that decides about metadata, where this client can reach it.

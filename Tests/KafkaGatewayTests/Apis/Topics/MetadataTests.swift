@@ -1,14 +1,23 @@
 import Bytes
-import Cluster
 import Configuration
 import KafkaMessages
 import KafkaProtocol
 import Syscalls
 import Testing
 
+@testable import Cluster
 @testable import KafkaGateway
 
 @Suite struct MetadataTests {
+    @Test func `a broker names itself when all brokers are fenced`() throws {
+        let world = try ApiWorld()
+        let (broker, now) = (world.broker, world.context.wallTime)
+        _ = try broker.controller.fence(1, epoch: broker.epoch, now: now)
+        world.settle()
+        try #require(world.context.image.liveBrokers.isEmpty)
+        #expect(try world.ask(Metadata.self).brokers.map(\.nodeId) == [1])
+    }
+
     @Test(arguments: Metadata.versions)
     func `all topics, named ones, or none are told`(version: Int16) throws {
         let world = try ApiWorld()
