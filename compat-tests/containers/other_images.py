@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 import subprocess
 import tempfile
 from pathlib import Path
@@ -30,7 +31,8 @@ def inside(container, script):
 
 def admits(container, port, **properties):
     """Whether a client with these properties is served."""
-    write(f"/proc/{container.process.pid}/root/tmp/client", "".join(f"{key.replace('_', '.')}={value}\n" for key, value in properties.items()))
+    text = "".join(f"{key.replace('_', '.')}={value}\n" for key, value in properties.items())
+    inside(container, f"printf %s {shlex.quote(text)} > /tmp/client").check_returncode()
     return inside(container, f"strom topic list -b localhost:{port} --command-config /tmp/client --timeout 10").returncode == 0
 
 
