@@ -1,5 +1,5 @@
 // The standard library has these in the module of Regex, of which a static program gets all or nothing: 1.3 MB.
-// Release builds do not import that module (Package.swift), so a file that searches in text imports this one.
+// Our targets do not import that module (Package.swift), so a file that searches in text imports this one.
 
 extension Collection where Element: Equatable {
     /// Where the elements of `part` first stand in a row; nil if they do not, or if there are none.
