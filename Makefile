@@ -94,7 +94,7 @@ fuzz: ## Tests the release build with hostile connections.
 	compat-tests/fuzz/run
 	compat-tests/fuzz/values
 
-bench: release ## Measures the main workloads in under ten minutes (PAGE=docs/performance.md updates that page).
+bench: release ## Measures the main workloads in under ten minutes (PAGE=docs/manual/performance.md updates that page).
 	benchmarks/run $(if $(PAGE),--page $(PAGE)) $(ARGS)
 
 bench-full: release ## Measures all workloads in HOURS (3) (ARGS=--resume continues an interrupted run).

@@ -173,7 +173,7 @@ let programs: [Target] = [
         swiftSettings: strict + [small, withoutRegex],
         linkerSettings: [
             // The C and C++ libraries are linked statically where scripts/static-libraries has put
-            // them: there is less to load (docs/performance.md), and a broker needs nothing but libc.
+            // them: there is less to load (docs/manual/performance.md), and a broker needs nothing but libc.
             .unsafeFlags(
                 ["-L", "\(Context.packageDirectory)/.build/static-libraries"],
                 .when(configuration: .release)),

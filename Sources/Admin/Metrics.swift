@@ -2,7 +2,7 @@ package import Telemetry
 
 /// The metrics of a broker: the one table of them.
 ///
-/// The page that Prometheus reads and docs/metrics.md come from it.
+/// The page that Prometheus reads and docs/manual/metrics.md come from it.
 package enum Metrics {
     static let info = Metric(
         "strom_info", .gauge, by: "version", "node", "cluster",
@@ -193,7 +193,7 @@ package enum Metrics {
         groupLagRecords, groupLagSeconds,
     ]
 
-    /// docs/metrics.md: the rows as a page.
+    /// docs/manual/metrics.md: the rows as a page.
     package static var documentation: String {
         """
         # Metrics and health
@@ -243,7 +243,7 @@ package enum Metrics {
                 ## Memory accounts
 
                 These are the values of the label `account`, from `Sources/Telemetry/MemoryAccount.swift`. They are
-                accurate to a few KiB. [The memory ledger](memory-ledger.md) lists their limits.
+                accurate to a few KiB. [The memory ledger](../internals/memory-ledger.md) lists their limits.
 
                 | account | in flight | use |
                 |---|---|---|

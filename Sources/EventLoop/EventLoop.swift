@@ -8,8 +8,8 @@ package import Syscalls
 /// A turn of the loop: it sleeps until something happens; then the letters are read, then the
 /// sockets are served, then the timers that are due, and last comes what all of these have left for
 /// the end of the turn. Letters come first so that what a client was told on one connection holds
-/// on every other (docs/ARCHITECTURE.md, *Threads*); timers come behind the sockets so that no
-/// session expires whose heartbeat lies in one.
+/// on every other (docs/internals/architecture.md, *Threads*); timers come behind the sockets so
+/// that no session expires whose heartbeat lies in one.
 package final class EventLoop {
     /// When the turn began: the time that everything in it is told.
     package private(set) var now = Instant.now()

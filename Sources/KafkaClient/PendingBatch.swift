@@ -5,7 +5,7 @@ import KafkaProtocol
 final class PendingBatch {
     let partition: Int32
     private var producer: (id: ProducerID, epoch: ProducerEpoch)?
-    /// nil is asked for first: docs/STYLE.md, *Values, owners, borrowers*.
+    /// nil is asked for first: docs/internals/style.md, *Values, owners, borrowers*.
     private var builder: RecordBatchBuilder?
     private var numbers: [Int] = []
     /// The producer's sequence number for the next record.

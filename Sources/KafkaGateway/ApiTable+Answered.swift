@@ -4,9 +4,9 @@ import Security
 extension ApiTable {
     /// Every API that this broker answers, in order of the keys, and the rights that it requires.
     ///
-    /// Dispatch, ApiVersions, authorization and docs/PROTOCOL.md come from it: what is not here is not announced.
-    /// Of several rights on the same type the first is the one that an API requires of each resource;
-    /// ``Api/authorize(_:_:)`` says what the others are for.
+    /// Dispatch, ApiVersions, authorization and docs/manual/protocol.md come from it: what is not
+    /// here is not announced. Of several rights on the same type the first is the one that an API
+    /// requires of each resource; ``Api/authorize(_:_:)`` says what the others are for.
     package static let answered = ApiTable([
         Row(Produce.self, needs: [.write(.topic), .write(.transactionalID)]),
         Row(Fetch.self, needs: [.read(.topic), .clusterAction]),
@@ -108,13 +108,13 @@ extension ApiTable {
         .alterPartition, .assignReplicasToDirs, .locateNodes, .describeNode,
     ]
 
-    /// docs/PROTOCOL.md: the rows as a page.
+    /// docs/manual/protocol.md: the rows as a page.
     package var documentation: String {
         """
         # Protocol
 
         The broker supports these APIs, in the versions of Kafka 4.2. As in Kafka, a request for any
-        other API or version ends the connection. [Kafka's semantics](kafka-semantics.md) describes
+        other API or version ends the connection. [Kafka's semantics](../internals/kafka-semantics.md) describes
         what the APIs do, and `Sources/KafkaMessages/Schema` their fields. This page is generated from
         `Sources/KafkaGateway/ApiTable+Answered.swift` (`make docs`).
 

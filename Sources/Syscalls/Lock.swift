@@ -3,8 +3,9 @@ import Glibc
 /// A value behind a pthread mutex.
 ///
 /// A lock is a leaf: while it is held no other lock is taken, nothing is sent, and the only I/O is
-/// to the page cache (docs/ARCHITECTURE.md, *Threads*, names the one exception). It is not
-/// `Synchronization.Mutex`, which locks by futex inside a library that ThreadSanitizer cannot see.
+/// to the page cache (docs/internals/architecture.md, *Threads*, names the one exception). It is
+/// not `Synchronization.Mutex`, which locks by futex inside a library that ThreadSanitizer cannot
+/// see.
 @safe package final class Lock<Value: ~Copyable>: @unchecked Sendable {
     private let mutex = UnsafeMutablePointer<pthread_mutex_t>.allocate(capacity: 1)
     /// The mutex sees to it that it is used by one at a time: Swift need not check that once more.

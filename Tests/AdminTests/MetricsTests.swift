@@ -6,7 +6,7 @@ import Testing
 struct MetricsTests {
     @Test func `docs-metrics is what the table says`() throws {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../docs/metrics.md").standardized
+            .appending(path: "../../docs/manual/metrics.md").standardized
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
             try Metrics.documentation.write(to: page, atomically: true, encoding: .utf8)
         }

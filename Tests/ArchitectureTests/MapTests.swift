@@ -6,7 +6,7 @@ import Testing
     @Test func `each folder under Sources has its line in the map, and each line its folder`()
         throws
     {
-        let map = try Repository.text("docs/ARCHITECTURE.md")
+        let map = try Repository.text("docs/internals/architecture.md")
         let told = Set(map.matches(of: /(?m)^\| `Sources\/(\w+)` \|/).map { String($0.output.1) })
         #expect(told == Set(try Repository.folders(under: "Sources")))
     }
@@ -47,7 +47,7 @@ import Testing
 
     @Test func `every make target that a page names is there`() throws {
         let makefile = try Repository.text("Makefile")
-        for page in ["README.md", "docs/testing.md", "docs/STYLE.md"] {
+        for page in ["README.md", "docs/internals/testing.md", "docs/internals/style.md"] {
             for target in try Repository.text(page).matches(of: /`make ([a-z-]+)/) {
                 #expect(
                     makefile.contains("\n\(target.output.1):"), "\(page): make \(target.output.1)")
@@ -68,9 +68,9 @@ import Testing
         render.waitUntilExit()
         try #require(render.terminationStatus == 0)
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
-            let place = Repository.root.appending(path: "docs/strom.1")
+            let place = Repository.root.appending(path: "docs/manual/strom.1")
             try page.write(to: place, atomically: true, encoding: .utf8)
         }
-        #expect(try Repository.text("docs/strom.1") == page, "`make docs` renders it")
+        #expect(try Repository.text("docs/manual/strom.1") == page, "`make docs` renders it")
     }
 }

@@ -15,9 +15,9 @@ import Testing
         }
     }
 
-    @Test func `docs-PROTOCOL is what the table says`() throws {
+    @Test func `docs-protocol is what the table says`() throws {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../docs/PROTOCOL.md").standardized
+            .appending(path: "../../docs/manual/protocol.md").standardized
         let rendered = ApiTable.answered.documentation
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
             try rendered.write(to: page, atomically: true, encoding: .utf8)

@@ -3,7 +3,7 @@ import Testing
 
 /// Whole brokers that form a cluster, on machines that lose their power, pause, and do not reach each other.
 ///
-/// docs/testing.md lists the statements that are checked.
+/// docs/internals/testing.md lists the statements that are checked.
 struct ClusterCrashTests {
     /// Each argument runs every eighth seed.
     ///

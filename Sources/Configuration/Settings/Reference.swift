@@ -1,4 +1,4 @@
-/// Renders docs/CONFIGURATION.md from the tables of settings.
+/// Renders docs/manual/configuration.md from the tables of settings.
 package enum Reference {
     /// The whole document.
     package static func render() -> String {

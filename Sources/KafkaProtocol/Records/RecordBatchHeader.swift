@@ -1,7 +1,7 @@
 /// The 61 bytes before the records of a batch (magic 2), as plain numbers.
 ///
 /// Reading it checks nothing but that the bytes are there; ``RecordBatch`` does the rest.
-/// docs/log-format.md tells the bytes.
+/// docs/internals/log-format.md tells the bytes.
 @usableFromInline package struct RecordBatchHeader: Hashable, Sendable {
     /// The offset of the first record, given by the leader; not covered by the checksum.
     @usableFromInline package var baseOffset: Offset

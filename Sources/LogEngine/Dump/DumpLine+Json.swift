@@ -1,7 +1,7 @@
 internal import KafkaProtocol
 internal import Syscalls
 
-/// A line as JSON, one object (docs/log-dump.md).
+/// A line as JSON, one object (docs/manual/log-dump.md).
 extension DumpLine {
     package var json: String {
         var json = JsonText()

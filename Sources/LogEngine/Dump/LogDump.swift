@@ -2,7 +2,7 @@ internal import Syscalls
 
 internal import KafkaProtocol
 
-/// Tells what lies in the files of a data directory, one line for each thing (docs/log-dump.md).
+/// Tells what lies in the files of a data directory, one line for each thing (docs/manual/log-dump.md).
 ///
 /// It reads without changing anything, and goes on past what is damaged as far as it can.
 /// `compat-tests/dump/read_log.py` tells the same independently; both must be equal byte for byte.

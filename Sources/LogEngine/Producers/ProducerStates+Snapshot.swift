@@ -2,7 +2,7 @@ internal import Bytes
 package import KafkaProtocol
 internal import Syscalls
 
-/// The content of a `.snapshot` file, all big-endian (docs/log-format.md).
+/// The content of a `.snapshot` file, all big-endian (docs/internals/log-format.md).
 ///
 /// | bytes | |
 /// |---|---|

@@ -1,7 +1,7 @@
 import Bytes
 import KafkaProtocol
 
-/// The object of a manifest or a page; `docs/tier-format.md` has the layout.
+/// The object of a manifest or a page; `docs/internals/tier-format.md` has the layout.
 ///
 /// Without pages it has version 1, which every build reads.
 extension TierManifest {

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Cluster
 
-/// Conversations with a transactional id: the statements T-1 … T-18 of docs/kafka-semantics.md.
+/// Conversations with a transactional id: the statements T-1 … T-18 of docs/internals/kafka-semantics.md.
 @Suite struct TransactionTests {
     @Test(arguments: [
         "init", "init-again", "init-aborts", "epochs-used-up", "partitions", "fencing", "end",

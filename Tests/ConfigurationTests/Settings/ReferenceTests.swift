@@ -3,9 +3,9 @@ import Foundation
 import Testing
 
 struct ReferenceTests {
-    @Test func `docs-CONFIGURATION is what the tables say`() throws {
+    @Test func `docs-configuration is what the tables say`() throws {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../../docs/CONFIGURATION.md").standardized
+            .appending(path: "../../../docs/manual/configuration.md").standardized
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
             try Reference.render().write(to: page, atomically: true, encoding: .utf8)
         }

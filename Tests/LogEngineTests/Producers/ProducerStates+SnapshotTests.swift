@@ -25,7 +25,7 @@ struct ProducerStatesSnapshotTests {
         #expect(states.ended.count == 1)
     }
 
-    @Test func `Its bytes are what docs/log-format.md says`() throws {
+    @Test func `Its bytes are what docs/internals/log-format.md says`() throws {
         var log = ProducerLog()
         try log.append(
             ProducerLog.header(producer: 9, epoch: 4, sequence: 2, count: 3, isTransactional: true))

@@ -6,7 +6,7 @@ import Testing
 
 @testable import LogEngine
 
-/// The bytes follow `docs/tier-format.md`; stores hold such objects, so they must never change.
+/// The bytes follow `docs/internals/tier-format.md`; stores hold such objects, so they must never change.
 struct TierManifest_BytesTests {
     private let folder = TierFolder(
         cluster: "c", topicID: Uuid(high: 1, low: 2), partition: PartitionIndex(rawValue: 0))

@@ -2,7 +2,7 @@ import Cluster
 import Syscalls
 import Testing
 
-/// Conversations with a classic group: the statements G-4 … G-19 of docs/kafka-semantics.md.
+/// Conversations with a classic group: the statements G-4 … G-19 of docs/internals/kafka-semantics.md.
 @Suite struct ClassicGroupTests {
     @Test(arguments: [
         "rebalance", "initial-delay", "new-ids", "static-members", "sync", "sessions", "leaving",

@@ -4,7 +4,7 @@ import Simulation
 import Syscalls
 import Testing
 
-/// The statements N-1 … N-6 of docs/kafka-semantics.md, as far as one group sees them.
+/// The statements N-1 … N-6 of docs/internals/kafka-semantics.md, as far as one group sees them.
 @Suite struct ConsumerGroupTests {
     @Test func `a first member is given everything at once, in epoch 1`() throws {
         var world = ConsumerGroupWorld(topics: ["t": 3])

@@ -15,7 +15,7 @@ final class SimulatedTransactor: @unchecked Sendable {
     private var client: TransactionClient
     private var routes: [TopicPartition: PartitionRoute] = [:]
     private let slot: ConnectionSlot
-    /// For calls of which only one copy may be under way (docs/testing.md).
+    /// For calls of which only one copy may be under way (docs/internals/testing.md).
     private let slotOfSingleCalls: ConnectionSlot
     /// The answers to the requests of the call that is under way; nil for one that has failed.
     private var answers: [TransactionAnswer?] = []
