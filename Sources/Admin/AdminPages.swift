@@ -74,8 +74,8 @@ package struct AdminPages: Sendable {
         page.sample(value: Int64(broker.image.topics.count))
         page.write(broker.partitionHealth)
         page.write(broker.inSyncChanges, lags: broker.followerLags)
-        page.begin(Metrics.mendedBatches)
-        page.sample(value: Int64(broker.mendedBatches))
+        page.begin(Metrics.repairedBatches)
+        page.sample(value: Int64(broker.repairedBatches))
         page.write(broker.replicas.all)
         if let tier = broker.tierReport { page.write(tier) }
         page.write(broker.groupLags(now: now))
@@ -100,10 +100,10 @@ package struct AdminPages: Sendable {
         var syncTimes = Histogram()
         for disk in disks { syncTimes.add(disk.syncTimes) }
         page.sample(histogram: syncTimes)
-        page.begin(Metrics.diskTrouble)
-        let troubles = broker.diskTroubles
+        page.begin(Metrics.diskFault)
+        let troubles = broker.diskFaults
         for (path, trouble) in troubles {
-            for kind in DiskTrouble.allCases {
+            for kind in DiskFault.allCases {
                 page.sample(path, kind.rawValue, value: Int64(kind == trouble ? 1 : 0))
             }
         }

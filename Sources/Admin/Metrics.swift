@@ -86,7 +86,7 @@ package enum Metrics {
             + "free space.")
     static let diskAvailable = Metric(
         "strom_disk_available_bytes", .gauge, help: "Free space on it.")
-    static let diskTrouble = Metric(
+    static let diskFault = Metric(
         "strom_disk_trouble", .gauge, by: "directory", "trouble",
         help: "1 while a data directory is `full`, is `hanging` or has `failed`; otherwise 0.")
     static let quorumLeader = Metric(
@@ -128,7 +128,7 @@ package enum Metrics {
         help:
             "Records that another broker lacks of the partitions which it has fetched from this one."
     )
-    static let mendedBatches = Metric(
+    static let repairedBatches = Metric(
         "strom_batches_mended_total", .counter,
         help: "Damaged batches that were replaced by the copies of other brokers.")
     static let replicas = Metric(
@@ -183,10 +183,10 @@ package enum Metrics {
         clientRequests, clientRequestBytes, clientReplyBytes, clientSeconds, clientThrottleSeconds,
         connections, connectionsOpened,
         memory, memoryCeiling, memoryStateCeiling, memoryInFlight, memoryLimit, residentMemory,
-        processorSeconds, startTime, openFiles, mostOpenFiles, syncSeconds, diskTrouble, diskTotal,
+        processorSeconds, startTime, openFiles, mostOpenFiles, syncSeconds, diskFault, diskTotal,
         diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
         fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
-        underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, mendedBatches,
+        underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,
         replicas, offlineReplicas,
         logBytes, logStart, logEnd, highWatermark, tierRequests, tierErrors, tierUploadedBytes,
         tierDownloadedBytes, tierCacheHits, tierCacheMisses, tierStoredBytes, tierLagBytes,

@@ -207,7 +207,7 @@ static void prepare_tls(web_session *session) {
     curl.setopt(handle, CAPATH, NULL);
 }
 
-static void prepare(web_session *session, web_patience patience, const char *method, const char *url) {
+static void prepare(web_session *session, web_timeouts timeouts, const char *method, const char *url) {
     enum { BUFFER = 512 * 1024 };
     CURL *handle = session->handle;
     curl.reset(handle);
@@ -218,10 +218,10 @@ static void prepare(web_session *session, web_patience patience, const char *met
     curl.setopt(handle, HTTP_VERSION, (long)HTTP_1_1);
     curl.setopt(handle, NOSIGNAL, 1L);
     curl.setopt(handle, BUFFERSIZE, (long)BUFFER);
-    curl.setopt(handle, CONNECTTIMEOUT_MS, patience.connect_ms);
-    curl.setopt(handle, TIMEOUT_MS, patience.total_ms);
+    curl.setopt(handle, CONNECTTIMEOUT_MS, timeouts.connect_ms);
+    curl.setopt(handle, TIMEOUT_MS, timeouts.total_ms);
     curl.setopt(handle, LOW_SPEED_LIMIT, 1000L);
-    curl.setopt(handle, LOW_SPEED_TIME, patience.stall_seconds);
+    curl.setopt(handle, LOW_SPEED_TIME, timeouts.stall_seconds);
     curl.setopt(handle, ERRORBUFFER, session->problem);
     curl.setopt(handle, HEADERFUNCTION, take_header);
     curl.setopt(handle, HEADERDATA, session);
@@ -251,7 +251,7 @@ static int failure(const web_session *session, int code) {
     }
 }
 
-int web_perform(web_session *session, web_patience patience, const char *method, const char *url,
+int web_perform(web_session *session, web_timeouts timeouts, const char *method, const char *url,
                 const char *headers, const void *body, size_t count, void *room, size_t size,
                 size_t *received) {
     session->status = 0;
@@ -262,7 +262,7 @@ int web_perform(web_session *session, web_patience patience, const char *method,
     session->body = body;
     session->body_count = count;
     struct curl_slist *list = list_headers(headers);
-    prepare(session, patience, method, url);
+    prepare(session, timeouts, method, url);
     curl.setopt(session->handle, HTTPHEADER, list);
     int code = curl.perform(session->handle);
     curl.free_all(list);

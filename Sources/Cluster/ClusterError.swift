@@ -21,10 +21,10 @@ package enum ClusterError: Error, Equatable, Sendable {
     case policyViolation(String)
     /// The client makes or deletes more partitions than its quota lets it.
     case throttled
-    /// The sender is an earlier life of the broker.
+    /// The sender is an earlier incarnation of the broker.
     case staleBrokerEpoch
     case brokerNotRegistered(Int32)
-    /// Another life of the broker still takes part.
+    /// Another incarnation of the broker still takes part.
     case duplicateBroker
     case invalidRegistration(String)
     /// The partition has the leader that it ought to have.

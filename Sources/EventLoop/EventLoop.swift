@@ -3,11 +3,11 @@ package import Syscalls
 /// One thread's wait for everything that can happen to it.
 ///
 /// An event loop and all that is registered with it belong to one thread. It is not Sendable, so
-/// the compiler keeps it there; other threads reach it through a ``Mailbox`` with its bell.
+/// the compiler keeps it there; other threads reach it through a ``Mailbox`` with its waker.
 ///
-/// A turn of the loop: it sleeps until something happens; then the letters are read, then the
+/// A turn of the loop: it sleeps until something happens; then the events are read, then the
 /// sockets are served, then the timers that are due, and last comes what all of these have left for
-/// the end of the turn. Letters come first so that what a client was told on one connection holds
+/// the end of the turn. Events come first so that what a client was told on one connection holds
 /// on every other (docs/internals/architecture.md, *Threads*); timers come behind the sockets so
 /// that no session expires whose heartbeat lies in one.
 package final class EventLoop {
@@ -16,21 +16,21 @@ package final class EventLoop {
     private var epoll: Epoll
     private var channels = ChannelTable()
     private(set) var timers = Timers<() -> Void>()
-    private let bell: Bell
+    private let waker: Waker
     private var isStopped = false
 
     /// A pause of the whole process is one after which a timer is overdue by so much.
     private static let pauseMs: Int64 = 250
     /// How often sockets are read after a pause, at most, before the timers have their turn.
     private static let roundsAfterPause = 64
-    /// The token of the bell; no channel has generation 0.
-    private static let bellToken: UInt64 = 0
+    /// The token of the waker; no channel has generation 0.
+    private static let wakerToken: UInt64 = 0
 
-    /// Makes a loop; `bell` is that of the mailbox which it reads.
-    package init(wokenBy bell: Bell) throws(Errno) {
-        self.bell = bell
+    /// Makes a loop; `waker` is that of the mailbox which it reads.
+    package init(wokenBy waker: Waker) throws(Errno) {
+        self.waker = waker
         epoll = try Epoll()
-        try epoll.add(bell.descriptor, for: .reading, token: Self.bellToken)
+        try epoll.add(waker.descriptor, for: .reading, token: Self.wakerToken)
     }
 
     /// Begins to watch a descriptor for a channel, which the loop holds until ``remove(_:descriptor:)``.
@@ -82,7 +82,7 @@ package final class EventLoop {
         timers.cancel(timer)
     }
 
-    /// Ends ``run(hasMail:mail:atEnd:)`` after this turn.
+    /// Ends ``run(hasEvents:post:atEnd:)`` after this turn.
     package func stop() {
         isStopped = true
     }
@@ -90,24 +90,24 @@ package final class EventLoop {
     /// Takes turns until ``stop()``.
     ///
     /// - Parameters:
-    ///   - hasMail: whether a letter lies there.
-    ///   - mail: reads all letters that lie there.
+    ///   - hasEvents: whether a mailbox has an event.
+    ///   - readEvents: reads all events of the mailboxes.
     ///   - atEnd: does what was left for the end of the turn.
-    package func run(hasMail: () -> Bool, mail: () -> Void, atEnd: () -> Void = {}) {
+    package func run(hasEvents: () -> Bool, readEvents: () -> Void, atEnd: () -> Void = {}) {
         while !isStopped {
-            turn(hasMail: hasMail, mail: mail, atEnd: atEnd)
+            turn(hasEvents: hasEvents, readEvents: readEvents, atEnd: atEnd)
         }
     }
 
     /// Takes one turn, sleeping at most until the next timer is due.
-    package func turn(hasMail: () -> Bool, mail: () -> Void, atEnd: () -> Void = {}) {
-        bell.arm()
-        let count = wait(milliseconds: hasMail() ? 0 : sleepMs())
-        bell.disarm()
+    package func turn(hasEvents: () -> Bool, readEvents: () -> Void, atEnd: () -> Void = {}) {
+        waker.arm()
+        let count = wait(milliseconds: hasEvents() ? 0 : sleepMs())
+        waker.disarm()
         now = .now()
-        mail()
+        readEvents()
         serve(count)
-        serveWhatCameInAPause(mail: mail)
+        serveWhatCameInAPause(readEvents: readEvents)
         fireTimers()
         atEnd()
     }
@@ -131,8 +131,8 @@ package final class EventLoop {
     private func serve(_ count: Int) {
         for index in 0..<count {
             let (token, readiness) = epoll.event(index)
-            guard token != Self.bellToken else {
-                bell.silence()
+            guard token != Self.wakerToken else {
+                waker.silence()
                 continue
             }
             channels[ChannelToken(rawValue: token)]?.ready(for: readiness)
@@ -141,12 +141,12 @@ package final class EventLoop {
 
     /// After a pause of the process (SIGSTOP, a sleeping machine) reads what the sockets hold
     /// before any timer fires.
-    private func serveWhatCameInAPause(mail: () -> Void) {
+    private func serveWhatCameInAPause(readEvents: () -> Void) {
         guard let next = timers.next, now.milliseconds(since: next) > Self.pauseMs else { return }
         for _ in 0..<Self.roundsAfterPause {
             let count = wait(milliseconds: 0)
             guard count > 0 else { break }
-            mail()
+            readEvents()
             serve(count)
         }
     }

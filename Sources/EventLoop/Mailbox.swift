@@ -1,58 +1,58 @@
 package import Syscalls
 
-/// Letters to a loop, in the order in which they were posted.
+/// Events to a loop, in the order in which they were posted.
 ///
-/// Any thread may post; only the loop reads. A letter posted while the loop is awake costs a lock
+/// Any thread may post; only the loop reads. An event posted while the loop is awake costs a lock
 /// and no system call.
-package final class Mailbox<Letter: Sendable>: Sendable {
-    /// What wakes the loop that reads the letters.
-    package let bell: Bell
-    private let letters = Lock<[Letter]>([])
+package final class Mailbox<Event: Sendable>: Sendable {
+    /// What wakes the loop that reads the events.
+    package let waker: Waker
+    private let events = Lock<[Event]>([])
 
-    /// Makes a mailbox with a bell of its own.
+    /// Makes a mailbox with a waker of its own.
     package convenience init() throws(Errno) {
-        self.init(bell: try Bell())
+        self.init(waker: try Waker())
     }
 
-    /// Makes a mailbox; a loop with several reads them all when its bell was rung.
-    package init(bell: Bell) {
-        self.bell = bell
+    /// Makes a mailbox; a loop with several reads them all when it wakes.
+    package init(waker: Waker) {
+        self.waker = waker
     }
 
-    /// Puts a letter at the end, and wakes the loop where it sleeps.
-    package func post(_ letter: Letter) {
-        letters.withLock { $0.append(letter) }
-        bell.ring()
+    /// Puts an event at the end, and wakes the loop where it sleeps.
+    package func post(_ event: Event) {
+        events.withLock { $0.append(event) }
+        waker.wake()
     }
 
-    /// Puts the same letter into several mailboxes, and wakes the loops only then.
+    /// Puts the same event into several mailboxes, and wakes the loops only then.
     ///
     /// One that it wakes finds the others told. One that is awake may read it a moment before the last
     /// mailbox has it.
-    package static func post(_ letter: Letter, to mailboxes: [Mailbox]) {
-        for mailbox in mailboxes { mailbox.letters.withLock { $0.append(letter) } }
-        for mailbox in mailboxes { mailbox.bell.ring() }
+    package static func post(_ event: Event, to mailboxes: [Mailbox]) {
+        for mailbox in mailboxes { mailbox.events.withLock { $0.append(event) } }
+        for mailbox in mailboxes { mailbox.waker.wake() }
     }
 
     /// Whether nothing lies there.
     package var isEmpty: Bool {
-        letters.withLock { $0.isEmpty }
+        events.withLock { $0.isEmpty }
     }
 
-    /// Waits until a letter lies there: for a thread that has no loop.
+    /// Waits until an event lies there: for a thread that has no loop.
     package func wait() throws(Errno) {
-        bell.arm()
-        defer { bell.disarm() }
+        waker.arm()
+        defer { waker.disarm() }
         guard isEmpty else { return }
-        try bell.sleep()
+        try waker.sleep()
     }
 
-    /// Takes all letters that lie there.
-    package func drain() -> [Letter] {
-        letters.withLock { letters in
-            guard !letters.isEmpty else { return [] }
-            let taken = letters
-            letters = []
+    /// Takes all events that lie there.
+    package func drain() -> [Event] {
+        events.withLock { events in
+            guard !events.isEmpty else { return [] }
+            let taken = events
+            events = []
             return taken
         }
     }

@@ -29,7 +29,7 @@ extension BrokerConnection {
         to address: SocketAddress, _ silence: Silence
     ) throws(Errno) -> Socket {
         let begin = Instant.now()
-        var longestMs = Wait.patienceMs
+        var longestMs = Wait.timeoutMs
         while true {
             let restMs = max(silence.restMs(since: begin), Int64(silence.stepMs))
             do throws(Errno) {

@@ -46,7 +46,7 @@ extension KafkaClient {
                 .throttlingQuotaExceeded, subject: connection.address.description,
                 message: "A quota makes this client wait.")
         }
-        if restMs >= Wait.patienceMs {
+        if restMs >= Wait.timeoutMs {
             whileSlowedDown?(restMs)
             whileSlowedDown = nil
         }

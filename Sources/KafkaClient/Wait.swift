@@ -4,11 +4,11 @@ import Syscalls
 package final class Wait {
     private let begin = Instant.now()
     private var limitMs: Int64
-    private var nextNoticeMs = Wait.patienceMs
+    private var nextNoticeMs = Wait.timeoutMs
     private let tell: (String) -> Void
 
     /// After how many milliseconds the user is told why.
-    static let patienceMs: Int64 = 2000
+    static let timeoutMs: Int64 = 2000
     private static let reminderMs: Int64 = 10_000
 
     /// Begins now; nil waits without a limit.

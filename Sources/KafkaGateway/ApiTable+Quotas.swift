@@ -59,7 +59,7 @@ extension Outcome {
 ///
 /// Behind a client's request that was too much nothing begins: it would come in while the answer that
 /// says so is on its way.
-private struct MeasuredWait: WaitAround {
+private struct MeasuredWait: WaitingDecorator {
     var waiting: any Waiting
     let meter: TimeMeter?
     let isThrottled: Bool

@@ -5,7 +5,7 @@ package import Syscalls
 /// A clock that jumps years ahead makes everything old at once, and what is removed does not come
 /// back when the clock is corrected (faults.md ST11). So a jump ahead of more than an hour is on probation
 /// for a day, and its size does not count until then. The clock is kept in a file (`RetentionClock+File`):
-/// a jump between two lives of the broker is on probation too. A clock that goes back makes nothing old, and
+/// a jump between two incarnations of the broker is on probation too. A clock that goes back makes nothing old, and
 /// is followed at once.
 ///
 /// A machine that is switched off for the night, or a virtual one that is suspended, looks the same as a

@@ -86,7 +86,7 @@ final class CrowdedBroker {
         while broker.memory[.fetches] < expected { Thread.sleep(milliseconds: 1) }
     }
 
-    /// Produces one record, and waits until the loop has dealt with what came of it: it reads its letters
+    /// Produces one record, and waits until the loop has dealt with what came of it: it reads its events
     /// before it serves the next request.
     func produce() throws {
         try client.exchange(produceFrame)

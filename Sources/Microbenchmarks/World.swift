@@ -13,7 +13,7 @@ import Telemetry
 final class World {
     let broker: LocalBroker
     let context: LoopContext
-    private let mailbox: Mailbox<LoopLetter>
+    private let mailbox: Mailbox<LoopEvent>
     private let connection: ConnectionInfo
 
     /// With an authorizer, requests come from the user `alice`.
@@ -46,7 +46,7 @@ final class World {
     ) throws -> LocalBroker {
         configuration.dataDirectories = [directory]
         return try LocalBroker.start(
-            Premises(
+            BrokerEnvironment(
                 disk: PosixDisk(root: directory), clusterID: "4L6g3nShT-eMCtK--X86sw",
                 directoryID: Uuid(high: 7, low: 7), wasStoppedClean: false,
                 endpoints: [
@@ -105,8 +105,8 @@ final class World {
     private func syncAll() {
         _ = context.writeAppends()
         while broker.syncs.runRound() {}
-        for letter in mailbox.drain() {
-            if case .image(let image) = letter { _ = context.take(image) }
+        for event in mailbox.drain() {
+            if case .image(let image) = event { _ = context.take(image) }
         }
     }
 }

@@ -37,7 +37,7 @@ final class ProviderKeys: Sendable {
     /// How often a file is looked at, if clients log in.
     private static let stampPauseMs: Int64 = 1_000
     /// How long the first keys may take before the broker starts without them.
-    private static let patienceMs: Int64 = 5_000
+    private static let timeoutMs: Int64 = 5_000
 
     init(_ source: BearerConfiguration.Keys, log: Log) {
         self.source = source
@@ -62,7 +62,7 @@ final class ProviderKeys: Sendable {
 
     /// Returns why there are no keys; waits for the first answer of the web.
     func firstProblem() -> WebError? {
-        state.wait(milliseconds: Self.patienceMs) { $0.hasLooked ? () : nil }
+        state.wait(milliseconds: Self.timeoutMs) { $0.hasLooked ? () : nil }
         return state.withLock { state in
             state.keys.isEmpty ? state.problem ?? WebError("it does not answer") : nil
         }

@@ -59,15 +59,15 @@ package struct WebClient {
             method: method, url: address.url,
             headers: headers + [(name: "Cache-Control", value: "no-cache")], body: body,
             room: largestAnswer, ignoresProxy: true)
-        var patience = HttpPatience()
-        patience.connectMilliseconds = Int(access.connectTimeoutMs)
-        patience.stallSeconds = (Int(access.readTimeoutMs) + 999) / 1000
-        patience.leastMilliseconds = Int(access.connectTimeoutMs) + 2 * Int(access.readTimeoutMs)
-        patience.growsWithSize = false
+        var timeouts = HttpTimeouts()
+        timeouts.connectMilliseconds = Int(access.connectTimeoutMs)
+        timeouts.stallSeconds = (Int(access.readTimeoutMs) + 999) / 1000
+        timeouts.leastMilliseconds = Int(access.connectTimeoutMs) + 2 * Int(access.readTimeoutMs)
+        timeouts.growsWithSize = false
         let trust = try trust()
         let reply: HttpReply
         do throws(HttpFailure) {
-            reply = try HttpClient(trust: trust, patience: patience).perform(request)
+            reply = try HttpClient(trust: trust, timeouts: timeouts).perform(request)
         } catch {
             throw WebError(error)
         }

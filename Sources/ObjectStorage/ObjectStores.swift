@@ -57,7 +57,7 @@ package enum ObjectStores {
             authorities: configuration.authorities ?? environment["AWS_CA_BUNDLE"]
                 ?? profile?["ca_bundle"])
         let credentials = try CredentialSource.find(
-            CredentialSource.Surroundings(
+            CredentialSource.Dependencies(
                 configuration: configuration, environment: environment, profiles: profiles,
                 http: http, region: region))
         let found = try endpoint(environment, profile)

@@ -99,11 +99,11 @@ package struct Broker {
     package func serve(
         until signals: consuming Signals, reload: (Log) -> Void
     ) throws(Failure) {
-        var chores = Chores()
+        var tasks = BackgroundThreads()
         do throws(Failure) {
-            try chores.begin(for: broker, log)
+            try tasks.begin(for: broker, log)
         } catch {
-            stop(chores, ["reason": error.sentence])
+            stop(tasks, ["reason": error.sentence])
             throw error
         }
         var signal: Int32?
@@ -111,10 +111,10 @@ package struct Broker {
             signal = (try? signals.wait()) ?? nil
             if signal == Signals.hangUp { reload(log) }
         } while signal == Signals.hangUp
-        stop(chores, ["signal": "\(signal ?? 0)"])
+        stop(tasks, ["signal": "\(signal ?? 0)"])
     }
 
-    private func stop(_ chores: Chores, _ why: KeyValuePairs<String, String>) {
+    private func stop(_ tasks: BackgroundThreads, _ why: KeyValuePairs<String, String>) {
         Process.notifySupervisor("STOPPING=1")
         log.info("stopping", why)
         Signals.endAtNext()
@@ -125,9 +125,9 @@ package struct Broker {
             admin?.stop()
             gateway.stop()
             gateway.join()
-        } awaitingChores: {
+        } awaitingTasks: {
             watch.wait(for: "the disks to finish checkpoints, retention and compaction")
-            chores.join()
+            tasks.join()
             let store = broker.configuration.tier == nil ? "" : "the object store to answer, and "
             watch.wait(for: "\(store)the disks to sync and close the logs")
         }
@@ -196,20 +196,20 @@ extension Broker {
     ) throws(Failure) -> Node {
         let configuration = startup.configuration
         return try Node(startup, directories, now: .now(), threads: true) {
-            premises throws(Failure) in
-            premises.endpoints = endpoints(
+            environment throws(Failure) in
+            environment.endpoints = endpoints(
                 of: configuration.listeners, configuration.advertisedListeners, listeners
             ) { _ in "" }
-            premises.nodeEndpoints = endpoints(
+            environment.nodeEndpoints = endpoints(
                 of: configuration.listeners, configuration.advertisedListeners, listeners,
                 host: nodeHost)
             // The rest is for sockets: see ConnectionLimits.
-            premises.openFiles = max(min(Machine.raiseOpenFiles() / 2, 1024) - 128, 32)
-            premises.connect(with: security)
-            premises.controllerEndpoints = endpoints(
+            environment.openFiles = max(min(Machine.raiseOpenFiles() / 2, 1024) - 128, 32)
+            environment.connect(with: security)
+            environment.controllerEndpoints = endpoints(
                 of: configuration.controllerListeners, configuration.advertisedControllerListeners,
                 listeners, host: nodeHost)
-            premises.store = try startup.objectStore()
+            environment.store = try startup.objectStore()
         }
     }
 
@@ -243,7 +243,7 @@ extension Broker {
             configuration: startup.configuration, clusterID: directory.log.properties.clusterID)
         guard directories.isNew else {
             return try checks.checkCluster(
-                of: startup.metadataPlace.witness?.path ?? directory.path)
+                of: startup.metadataLocation.witness?.path ?? directory.path)
         }
         if !startup.hasChosenNode { try checks.checkNodeID() }
     }

@@ -23,14 +23,14 @@ package struct DataDirectories {
     /// log, without which nothing else can be used.
     package init(_ startup: Startup, _ log: Log) throws(Failure) {
         let configuration = startup.configuration
-        try startup.metadataPlace.check(configuration)
+        try startup.metadataLocation.check(configuration)
         let metadata = configuration.metadataDirectory
         do throws(DirectoryFailure) {
             first = try DataDirectory(metadata, startup)
         } catch {
             throw error.failure
         }
-        isNew = first.log.isNew && !startup.metadataPlace.isReplaced
+        isNew = first.log.isNew && !startup.metadataLocation.isReplaced
         try OnlyVoterCheck.refuseCopy(first, startup)
         let path = first.path
         if first.disk is PosixDisk, let (file, reason) = PrivateFiles.close(in: path) {
@@ -72,7 +72,7 @@ package struct DataDirectories {
         guard first.log.isNew, first.log.properties.isOfKafka,
             DirectoryChecks.hasPartitions(host.disk(at: FileSystem.absolutePath(name)))
         else { return }
-        throw MetadataPlace.failure(missingIn: first.name, for: name)
+        throw MetadataLocation.failure(missingIn: first.name, for: name)
     }
 
     /// Whether partitions lie beside the directory of the metadata log: a new cluster would set them aside.
@@ -118,23 +118,23 @@ package struct DataDirectories {
     }
 
     /// What a broker finds here.
-    package func premises(endpoints: [Endpoint]) -> Premises {
-        var premises = Premises(
+    package func environment(endpoints: [Endpoint]) -> BrokerEnvironment {
+        var environment = BrokerEnvironment(
             disk: first.disk, clusterID: properties.clusterID, directoryID: properties.directoryID,
             wasStoppedClean: first.log.wasStoppedClean, endpoints: endpoints,
             isNew: isNew, memory: Machine.memory, replacements: first.files)
-        premises.path = first.name
-        premises.formerIDs = properties.formerIDs
-        premises.isOfKafka = properties.isOfKafka
-        premises.holdsPartitions = firstHoldsPartitions
-        premises.otherDirectories = others.map { directory in
-            DirectoryPremises(
+        environment.path = first.name
+        environment.formerIDs = properties.formerIDs
+        environment.isOfKafka = properties.isOfKafka
+        environment.holdsPartitions = firstHoldsPartitions
+        environment.otherDirectories = others.map { directory in
+            LogDirectoryInfo(
                 path: directory.name, disk: directory.disk,
                 id: directory.log.properties.directoryID,
                 formerIDs: directory.log.properties.formerIDs,
                 wasStoppedClean: directory.log.wasStoppedClean, replacements: directory.files)
         }
-        premises.unusableDirectories = unusable
-        return premises
+        environment.unusableDirectories = unusable
+        return environment
     }
 }

@@ -31,10 +31,10 @@ enum DirectoryChecks {
     static func topicCount(
         on disk: any Disk, _ properties: MetaProperties, _ path: String
     ) throws(Failure) -> Int {
-        let premises = Premises(
+        let environment = BrokerEnvironment(
             disk: disk, clusterID: properties.clusterID, directoryID: properties.directoryID,
             wasStoppedClean: false, endpoints: [])
-        return try stored(premises, of: properties.nodeID, at: path).image.topics.count
+        return try stored(environment, of: properties.nodeID, at: path).image.topics.count
     }
 
     /// Refuses some of a node's directories without the others.
@@ -54,7 +54,7 @@ enum DirectoryChecks {
         }
         guard !first.log.isNew else { return }
         let missing = try stored(
-            directories.premises(endpoints: []), of: first.log.properties.nodeID, at: first.path
+            directories.environment(endpoints: []), of: first.log.properties.nodeID, at: first.path
         ).partitionsInOtherDirectories
         guard let example = missing.first else { return }
         let more = missing.count > 1 ? " and \(missing.count - 1) more" : ""
@@ -72,12 +72,12 @@ enum DirectoryChecks {
     }
 
     private static func stored(
-        _ premises: Premises, of node: Int32, at path: String
+        _ environment: BrokerEnvironment, of node: Int32, at path: String
     ) throws(Failure) -> StoredNode {
         var configuration = BrokerConfiguration()
         configuration.nodeID = node
         do {
-            return try StoredNode(premises.onScratchDisks(), configuration, now: .now())
+            return try StoredNode(environment.onScratchDisks(), configuration, now: .now())
         } catch {
             throw Failure("a broker cannot start on \(path): \(error.message)")
         }

@@ -14,7 +14,7 @@ struct JoinChecks {
 
     /// Refuses the data directory of another cluster.
     func checkCluster(of path: String) throws(Failure) {
-        guard let other = QuorumPlace.otherCluster(than: clusterID, configuration, PosixHost())
+        guard let other = QuorumDiscovery.otherCluster(than: clusterID, configuration, PosixHost())
         else { return }
         throw Failure(
             "the data directory \(path) belongs to the cluster \(clusterID), but the cluster at "
@@ -28,14 +28,14 @@ struct JoinChecks {
     func checkNodeID() throws(Failure) {
         let access = configuration.quorumAccess
         for server in servers {
-            let cluster = try? QuorumPlace.connection(to: server, access)?.ask(
+            let cluster = try? QuorumDiscovery.connection(to: server, access)?.ask(
                 DescribeClusterRequest())
             guard let cluster else { continue }
             guard let twin = cluster.brokers.first(where: { $0.brokerId == configuration.nodeID })
             else { return }
             let address = QuorumConfiguration.Address(
                 host: twin.host, port: UInt16(clamping: twin.port))
-            guard QuorumPlace.connection(to: address, access) != nil else { return }
+            guard QuorumDiscovery.connection(to: address, access) != nil else { return }
             throw Failure(
                 "another broker of the cluster has the node id \(twin.brokerId): it runs at \(address)",
                 advice:
@@ -76,7 +76,7 @@ struct JoinChecks {
         // This node does not answer Metadata yet.
         var request = MetadataRequest()
         request.topics = []
-        let answer = try? QuorumPlace.connection(to: address, access)?.ask(request)
+        let answer = try? QuorumDiscovery.connection(to: address, access)?.ask(request)
         return answer?.clusterId.map { id in
             id == clusterID
                 ? "another broker of this cluster answers there"

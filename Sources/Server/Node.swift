@@ -7,7 +7,7 @@ import Telemetry
 /// A node from its open data directories to their clean markers, without sockets and threads of its own.
 ///
 /// The process (``Broker``) and the simulation take the same steps: ``join(now:)`` until it serves, ``leave()``
-/// until it may stop, and ``stop(endingRequests:awaitingChores:)``. One thread takes them.
+/// until it may stop, and ``stop(endingRequests:awaitingTasks:)``. One thread takes them.
 package final class Node {
     /// How far a node has joined its cluster.
     package enum Progress {
@@ -25,7 +25,7 @@ package final class Node {
     private var joining: Joining?
     private var leaving: Leaving?
     /// The cluster to which the other controllers belong, if it is not this node's.
-    private var other: QuorumPlace.OtherCluster?
+    private var other: QuorumDiscovery.OtherCluster?
 
     private var directory: DataDirectory { directories.first }
 
@@ -34,20 +34,20 @@ package final class Node {
     /// `equip` adds what the directories do not say: addresses, network, clock and object store.
     package init(
         _ startup: Startup, _ directories: DataDirectories, now: Timestamp, threads: Bool,
-        equip: (inout Premises) throws(Failure) -> Void
+        equip: (inout BrokerEnvironment) throws(Failure) -> Void
     ) throws(Failure) {
         self.startup = startup
         self.directories = directories
         log = startup.logs.log("broker")
         let directory = directories.first
         try directories.begin()
-        var premises = directories.premises(endpoints: [])
-        premises.log = log
-        premises.formsQuorum = startup.formsQuorum && !directories.othersHavePartitions
-        try equip(&premises)
+        var environment = directories.environment(endpoints: [])
+        environment.log = log
+        environment.formsQuorum = startup.formsQuorum && !directories.othersHavePartitions
+        try equip(&environment)
         do {
             broker = try LocalBroker.start(
-                premises, configuration: startup.configuration, random: startup.host.random(),
+                environment, configuration: startup.configuration, random: startup.host.random(),
                 now: now, threads: threads)
         } catch {
             throw Failure(
@@ -82,7 +82,7 @@ package final class Node {
     }
 
     private func isElsewhere() -> Bool {
-        other = QuorumPlace.otherCluster(
+        other = QuorumDiscovery.otherCluster(
             than: broker.clusterID, startup.configuration, startup.host)
         if let other, !directories.isNew {
             log.error(
@@ -99,7 +99,7 @@ package final class Node {
     private func forgetIdentity(after error: ClusterError) throws(Failure) {
         let isNew = directories.isNew
         switch error {
-        case .inconsistentClusterID where startup.metadataPlace.isReplaced:
+        case .inconsistentClusterID where startup.metadataLocation.isReplaced:
             throw Failure(
                 "the cluster at \(other.map { "\($0.address)" } ?? "") has the ID \(other?.id ?? ""), "
                     + "but the data directories belong to \(broker.clusterID)",
@@ -144,15 +144,15 @@ package final class Node {
         leaving?.rest()
     }
 
-    /// Stops in order: requests, chores, the broker with its logs, and last the clean markers.
+    /// Stops in order: requests, tasks, the broker with its logs, and last the clean markers.
     ///
-    /// `endingRequests` returns when no request is served any more, and `awaitingChores` when the chores, which
+    /// `endingRequests` returns when no request is served any more, and `awaitingTasks` when the tasks, which
     /// were told to end, have ended.
-    package func stop(endingRequests: () -> Void, awaitingChores: () -> Void) {
+    package func stop(endingRequests: () -> Void, awaitingTasks: () -> Void) {
         endingRequests()
         broker.endUpkeep()
         broker.endCompaction()
-        awaitingChores()
+        awaitingTasks()
         if broker.stop(threads: broker.configuration.logs.recoveryThreads) {
             do {
                 try directories.markClean(brokerEpoch: broker.epoch)

@@ -59,14 +59,14 @@ package struct PosixHost: NodeHost {
     package func ask<Request: RequestMessage>(
         _ request: Request, at address: QuorumConfiguration.Address, _ access: NodeAccess
     ) -> Request.Response? {
-        try? QuorumPlace.connection(to: address, access)?.ask(request)
+        try? QuorumDiscovery.connection(to: address, access)?.ask(request)
     }
 
     package func obstacle(at address: QuorumConfiguration.Address, _ access: NodeAccess) -> String {
         do throws(ClientError) {
             var request = DescribeClusterRequest()
             request.endpointType = 2
-            let answer = try QuorumPlace.connect(to: address, access).ask(request)
+            let answer = try QuorumDiscovery.connect(to: address, access).ask(request)
             return "\(address) answers with \(ErrorCode(rawValue: answer.errorCode))"
                 + (answer.errorMessage.map { ": \($0)" } ?? "")
         } catch {

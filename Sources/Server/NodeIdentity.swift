@@ -14,7 +14,7 @@ package enum NodeIdentity {
     /// A node that joins gets the cluster's id and a free node id. The data directory keeps both, so
     /// the address may be given again at later starts, or left out.
     static func complete(
-        _ given: inout GivenSettings, from place: MetadataPlace,
+        _ given: inout GivenSettings, from place: MetadataLocation,
         joining addresses: [BootstrapAddress], _ wait: JoinWait
     ) throws(Failure) {
         let known = place.properties

@@ -26,8 +26,8 @@ package struct Startup {
     let sparePorts: [UInt16]
     let given: GivenSettings
     let host: any NodeHost
-    let metadataPlace: MetadataPlace
-    private let place: QuorumPlace
+    let metadataLocation: MetadataLocation
+    private let place: QuorumDiscovery
     /// Whether the data directory has no identity yet.
     private let isNew: Bool
     /// How often ``findCluster()`` has got no answer, and after how many times the log says so again.
@@ -41,13 +41,13 @@ package struct Startup {
         isJoining = !sources.join.isEmpty
         hasChosenNode = !given.namesNode && !sources.join.isEmpty
         let directory = Self.dataDirectory(of: given)
-        metadataPlace = MetadataPlace([directory] + Self.logDirectories(of: given), on: host)
-        isNew = metadataPlace.first.properties == nil
+        metadataLocation = MetadataLocation([directory] + Self.logDirectories(of: given), on: host)
+        isNew = metadataLocation.first.properties == nil
         if isNew { FirstStart.adopt(&given, from: directory, on: host) }
         let wait = JoinWait(
             limitMs: Int64(Self.value(JoinWait.setting, given)) ?? 0,
             log: { [given] in Self.logs(given, on: host).log("broker") })
-        try NodeIdentity.complete(&given, from: metadataPlace, joining: sources.join, wait)
+        try NodeIdentity.complete(&given, from: metadataLocation, joining: sources.join, wait)
         var configuration: BrokerConfiguration
         let unused: [SettingError]
         do {
@@ -72,7 +72,7 @@ package struct Startup {
         self.given = given
 
         newClusterID = NodeIdentity.clusterID(of: configuration.quorum)
-        place = QuorumPlace(configuration)
+        place = QuorumDiscovery(configuration)
         configuration.quorum.bootstrapServers = place.others
         formsQuorum = place.isFirst
         if isNew { try Self.checkControllers(of: configuration) }
@@ -89,7 +89,7 @@ package struct Startup {
         guard isNew, configuration.clusterID == nil else { return true }
         let addresses = place.informants(configuration)
         for address in addresses {
-            let id = QuorumPlace.clusterID(at: address, configuration.quorumAccess, host)
+            let id = QuorumDiscovery.clusterID(at: address, configuration.quorumAccess, host)
             configuration.clusterID = id ?? configuration.clusterID
             // A node with the id that new nodes choose may be as new as this one, and have guessed it.
             if id != nil, id != newClusterID { return true }

@@ -35,7 +35,7 @@ package final class MemoryLedger: Sendable {
     }
 
     /// Who has precedence and has taken nothing for so long may lose it.
-    private static let patienceMs: Int64 = 1000
+    private static let timeoutMs: Int64 = 1000
 
     /// A ledger of so many bytes.
     ///
@@ -148,7 +148,7 @@ extension MemoryLedger {
     private func takePrecedence(_ holder: ObjectIdentifier, now: Instant) -> Bool {
         precedence.withLock { precedence in
             if let current = precedence, current.holder != holder,
-                now.milliseconds(since: current.renewed) < Self.patienceMs
+                now.milliseconds(since: current.renewed) < Self.timeoutMs
             {
                 return false
             }

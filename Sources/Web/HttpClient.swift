@@ -18,17 +18,17 @@ package final class HttpClient: Sendable {
     }
 
     private let trust: Trust
-    private let patience: HttpPatience
+    private let timeouts: HttpTimeouts
     private let idle = Lock<[Session]>([])
     /// More connections are closed when they are idle.
     private static let mostIdle = 16
 
     /// Loads libcurl if that has not been done.
     package init(
-        trust: Trust = .system, patience: HttpPatience = HttpPatience()
+        trust: Trust = .system, timeouts: HttpTimeouts = HttpTimeouts()
     ) throws(HttpFailure) {
         self.trust = trust
-        self.patience = patience
+        self.timeouts = timeouts
         try Self.load()
         if case .context = trust, try !Self.sharesOpenSSL() {
             throw .missingLibrary("this libcurl does not use OpenSSL 3")
@@ -70,7 +70,7 @@ package final class HttpClient: Sendable {
             }
         }
         let lines = request.headers.map { "\($0.name): \($0.value)\n" }.joined()
-        let limits = patience.limits(for: max(request.body.count, request.room))
+        let limits = timeouts.limits(for: max(request.body.count, request.room))
         var status: Int32 = 0
         let body = unsafe [UInt8](unsafeUninitializedCapacity: request.room) { room, count in
             unsafe web_ignore_proxy(session.pointer, request.ignoresProxy ? 1 : 0)
@@ -116,7 +116,7 @@ package final class HttpClient: Sendable {
 }
 
 /// How long a request may take.
-package struct HttpPatience: Sendable {
+package struct HttpTimeouts: Sendable {
     package var connectMilliseconds = 10_000
     /// A request ends if hardly anything moves for so long.
     package var stallSeconds = 30
@@ -128,8 +128,8 @@ package struct HttpPatience: Sendable {
     package init() {}
 
     /// The limits for a request that moves so many bytes: it may not be slower than 64 KiB/s.
-    func limits(for count: Int) -> web_patience {
-        web_patience(
+    func limits(for count: Int) -> web_timeouts {
+        web_timeouts(
             connect_ms: connectMilliseconds, stall_seconds: stallSeconds,
             total_ms: leastMilliseconds + (growsWithSize ? count / 65 : 0))
     }

@@ -61,11 +61,11 @@ struct StoppedBroker {
         try directories.requireAll()
         let directory = directories.first
         try directories.begin()
-        var premises = directories.premises(endpoints: endpoints)
-        premises.store = store
+        var environment = directories.environment(endpoints: endpoints)
+        environment.store = store
         do throws(ClusterError) {
             let broker = try LocalBroker.start(
-                premises, configuration: startup.configuration,
+                environment, configuration: startup.configuration,
                 random: SystemRandomNumberGenerator(),
                 now: .now(), threads: false)
             let result = Result { () throws(ClusterError) in try change(broker) }

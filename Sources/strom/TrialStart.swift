@@ -69,15 +69,15 @@ struct TrialStart {
     private static func examine(
         _ directories: DataDirectories, _ configuration: BrokerConfiguration
     ) throws(ClusterError) -> ([Topic], problems: [String]) {
-        let premises = directories.premises(endpoints: [])
-        if !premises.isOfKafka {
-            let stored = try StoredNode(premises.onScratchDisks(), configuration, now: .now())
+        let environment = directories.environment(endpoints: [])
+        if !environment.isOfKafka {
+            let stored = try StoredNode(environment.onScratchDisks(), configuration, now: .now())
             if stored.hasOthers || configuration.quorum.hasOthers(than: configuration.nodeID) {
                 return summary(of: try stored.openReplicas(), in: stored.image)
             }
         }
         let broker = try LocalBroker.start(
-            premises, configuration: configuration, random: SystemRandomNumberGenerator(),
+            environment, configuration: configuration, random: SystemRandomNumberGenerator(),
             now: .now(), threads: false)
         defer { _ = broker.stop() }
         return summary(of: broker.replicas.all, in: broker.image)

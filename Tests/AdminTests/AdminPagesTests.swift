@@ -24,12 +24,12 @@ import Testing
             configuration.loops = 2
             configuration.hasKafkaMetrics = hasKafkaMetrics
             let settings = configuration
-            var premises = Premises(
+            var environment = BrokerEnvironment(
                 disk: SimulatedDisk(seed: 1), clusterID: "4L6g3nShT-eMCtK--X86sw",
                 directoryID: Uuid(high: 7, low: 7), wasStoppedClean: false, endpoints: [])
-            premises.store = SimulatedStore(seed: 1)
+            environment.store = SimulatedStore(seed: 1)
             broker = try LocalBroker.start(
-                premises, configuration: settings, random: SeededGenerator(seed: 1), now: now,
+                environment, configuration: settings, random: SeededGenerator(seed: 1), now: now,
                 threads: false)
             let broker = broker
             gateway = try Gateway(

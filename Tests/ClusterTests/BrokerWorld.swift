@@ -19,14 +19,14 @@ final class BrokerWorld {
     private let hasNetwork: Bool
     let store: SimulatedStore?
     /// The data directories beside the one with the metadata log.
-    var others: [DirectoryPremises]
+    var others: [LogDirectoryInfo]
     /// The paths of those that cannot be used.
     var unusable: [String] = []
 
     /// With `smallTail` logs that are shorter leave their indexes and the like to the next start.
     init(
         seed: UInt64 = 1, disk: SimulatedDisk? = nil, smallTail: Int = 0,
-        others: [DirectoryPremises] = [],
+        others: [LogDirectoryInfo] = [],
         store: SimulatedStore? = nil, hasNetwork: Bool = false,
         _ configure: (inout BrokerConfiguration) -> Void = { _ in }
     ) throws {
@@ -73,17 +73,17 @@ final class BrokerWorld {
     }
 
     private static func start(
-        _ disk: SimulatedDisk, _ others: [DirectoryPremises], _ unusable: [String],
+        _ disk: SimulatedDisk, _ others: [LogDirectoryInfo], _ unusable: [String],
         _ configuration: BrokerConfiguration, _ seed: UInt64, _ wall: Int64, _ smallTail: Int,
         _ store: SimulatedStore?, _ hasNetwork: Bool, clean: Bool
     ) throws -> LocalBroker {
-        var premises = Premises.alone(on: disk, wasStoppedClean: clean, smallTail: smallTail)
-        if hasNetwork { premises.connect(with: PeerSecurity()) }
-        premises.otherDirectories = others
-        premises.unusableDirectories = unusable
-        premises.store = store
+        var environment = BrokerEnvironment.alone(on: disk, wasStoppedClean: clean, smallTail: smallTail)
+        if hasNetwork { environment.connect(with: PeerSecurity()) }
+        environment.otherDirectories = others
+        environment.unusableDirectories = unusable
+        environment.store = store
         return try LocalBroker.start(
-            premises, configuration: configuration, random: SeededGenerator(seed: seed),
+            environment, configuration: configuration, random: SeededGenerator(seed: seed),
             now: Timestamp(rawValue: wall), threads: false)
     }
 

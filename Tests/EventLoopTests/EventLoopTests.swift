@@ -35,7 +35,7 @@ private final class Witness: Channel {
 
     @Test func `timers fire in their order, and the loop sleeps in between`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         var fired: [Int] = []
         let start = Instant.now()
         loop.schedule(at: start.advanced(byMilliseconds: 30)) {
@@ -45,14 +45,14 @@ private final class Witness: Channel {
         loop.schedule(at: start.advanced(byMilliseconds: 10)) { fired.append(10) }
         let cancelled = loop.schedule(at: start.advanced(byMilliseconds: 20)) { fired.append(20) }
         loop.cancel(cancelled)
-        loop.run(hasMail: { false }, mail: {})
+        loop.run(hasEvents: { false }, readEvents: {})
         #expect(fired == [10, 30])
         #expect(Instant.now().milliseconds(since: start) >= 30)
     }
 
-    @Test func `letters are read before sockets are served`() throws {
+    @Test func `events are read before sockets are served`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         let (client, server) = try connection()
         var order: [String] = []
         server.note = {
@@ -65,15 +65,15 @@ private final class Witness: Channel {
         _ = try server.socket.descriptor.waitUntilReadable(milliseconds: 5000)
         mailbox.post(7)
         loop.turn(
-            hasMail: { !mailbox.isEmpty },
-            mail: { order += mailbox.drain().map { _ in "letter" } })
+            hasEvents: { !mailbox.isEmpty },
+            readEvents: { order += mailbox.drain().map { _ in "letter" } })
         #expect(order == ["letter", "socket"])
         loop.remove(token, descriptor: server.socket.descriptor.rawValue)
     }
 
     @Test func `after a pause sockets are read before overdue timers fire`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         let (client, server) = try connection()
         let (secondClient, secondServer) = try connection()
         var order: [String] = []
@@ -92,13 +92,13 @@ private final class Witness: Channel {
         loop.schedule(at: Instant.now().advanced(byMilliseconds: -1000)) { order.append("timer") }
         try send(client)
         _ = try server.socket.descriptor.waitUntilReadable(milliseconds: 5000)
-        loop.turn(hasMail: { false }, mail: {}, atEnd: { order.append("end") })
+        loop.turn(hasEvents: { false }, readEvents: {}, atEnd: { order.append("end") })
         #expect(order == ["first", "second", "timer", "end"])
     }
 
     @Test func `an event for a channel that is gone reaches nobody`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         let (client, server) = try connection()
         let (otherClient, other) = try connection()
         var served = 0
@@ -123,7 +123,7 @@ private final class Witness: Channel {
         for witness in [server, other] {
             _ = try witness.socket.descriptor.waitUntilReadable(milliseconds: 5000)
         }
-        loop.turn(hasMail: { false }, mail: {})
+        loop.turn(hasEvents: { false }, readEvents: {})
         #expect(served == 1)
         let gone = loop.channel(tokens[0]) == nil
         #expect(gone)

@@ -6,7 +6,7 @@ import Testing
 @Suite struct ListenerTests {
     @Test func `connections are handed over with the peer's address, until it stops`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         let socket = try ListeningSocket(
             on: SocketAddress(ip: .loopback4, port: 0), backlog: 16)
         var peers: [SocketAddress] = []
@@ -16,7 +16,7 @@ import Testing
             loop.stop()
         }
         let client = try Socket.connected(to: socket.address, timeoutMs: 5000)
-        loop.run(hasMail: { false }, mail: {})
+        loop.run(hasEvents: { false }, readEvents: {})
         #expect(peers == [try client.localAddress()])
 
         listener.stop()
@@ -27,7 +27,7 @@ import Testing
 
     @Test func `connections have the buffers that the listener was given`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         func buffers(_ given: SocketBuffers) throws -> SocketBuffers? {
             let socket = try ListeningSocket(
                 on: SocketAddress(ip: .loopback4, port: 0), backlog: 16, buffers: given)
@@ -36,7 +36,7 @@ import Testing
                 found = try? Socket(descriptor).buffers()
             }
             let client = try Socket.connected(to: socket.address, timeoutMs: 5000)
-            loop.turn(hasMail: { false }, mail: {})
+            loop.turn(hasEvents: { false }, readEvents: {})
             listener.stop()
             return client.connectionFailure() == nil ? found : nil
         }
@@ -50,7 +50,7 @@ import Testing
 
     @Test func `connections inherit that the kernel looks for a lost client`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         let socket = try ListeningSocket(
             on: SocketAddress(ip: .loopback4, port: 0), backlog: 16)
         var found: KeepAlive?
@@ -59,7 +59,7 @@ import Testing
         }
         let client = try Socket.connected(to: socket.address, timeoutMs: 5000)
         #expect(try client.keepAlive() == nil)
-        loop.turn(hasMail: { false }, mail: {})
+        loop.turn(hasEvents: { false }, readEvents: {})
         listener.stop()
         let times = try #require(found)
         // A system may have smaller values of its own.
@@ -78,7 +78,7 @@ import Testing
 
     @Test func `a listener goes on when the last of several pauses has ended`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         let socket = try ListeningSocket(
             on: SocketAddress(ip: .loopback4, port: 0), backlog: 16)
         var taken = 0
@@ -92,7 +92,7 @@ import Testing
         for expected in [0, 1] {
             listener.resume()
             loop.schedule(at: loop.now.advanced(byMilliseconds: 20)) {}
-            loop.turn(hasMail: { false }, mail: {})
+            loop.turn(hasEvents: { false }, readEvents: {})
             #expect(taken == expected)
         }
         _ = client.connectionFailure()
@@ -100,7 +100,7 @@ import Testing
 
     @Test func `a listener that pauses leaves connections untaken`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         let socket = try ListeningSocket(
             on: SocketAddress(ip: .loopback4, port: 0), backlog: 16)
         var taken = 0
@@ -111,10 +111,10 @@ import Testing
         listener.pause()
         let client = try Socket.connected(to: socket.address, timeoutMs: 5000)
         loop.schedule(at: loop.now.advanced(byMilliseconds: 20)) {}
-        loop.turn(hasMail: { false }, mail: {})
+        loop.turn(hasEvents: { false }, readEvents: {})
         #expect(taken == 0)
         listener.resume()
-        loop.turn(hasMail: { false }, mail: {})
+        loop.turn(hasEvents: { false }, readEvents: {})
         #expect(taken == 1)
         withExtendedLifetime(listener) {}
         _ = client.connectionFailure()
@@ -122,7 +122,7 @@ import Testing
 
     @Test func `a pause holds at once, also for what waits already`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         let socket = try ListeningSocket(
             on: SocketAddress(ip: .loopback4, port: 0), backlog: 16)
         var taken = 0
@@ -135,10 +135,10 @@ import Testing
         pause = { [unowned listener] in listener.pause() }
         let first = try Socket.connected(to: socket.address, timeoutMs: 5000)
         let second = try Socket.connected(to: socket.address, timeoutMs: 5000)
-        loop.turn(hasMail: { false }, mail: {})
+        loop.turn(hasEvents: { false }, readEvents: {})
         #expect(taken == 1)
         listener.resume()
-        loop.turn(hasMail: { false }, mail: {})
+        loop.turn(hasEvents: { false }, readEvents: {})
         #expect(taken == 2)
         _ = (first.connectionFailure(), second.connectionFailure())
     }

@@ -3,7 +3,7 @@ import Syscalls
 import Testing
 
 @Suite struct MailboxTests {
-    @Test func `letters are read in the order in which they were posted`() throws {
+    @Test func `events are read in the order in which they were posted`() throws {
         let mailbox = try Mailbox<Int>()
         mailbox.post(1)
         mailbox.post(2)
@@ -11,15 +11,15 @@ import Testing
         #expect(mailbox.isEmpty)
     }
 
-    @Test func `a letter to several lies in the mailbox of each`() throws {
+    @Test func `an event to several lies in the mailbox of each`() throws {
         let mailboxes = try [Mailbox<Int>(), Mailbox<Int>()]
         Mailbox.post(7, to: mailboxes)
         #expect(mailboxes.map { $0.drain() } == [[7], [7]])
     }
 
-    @Test func `every letter of four threads reaches a loop that sleeps in between`() throws {
+    @Test func `every event of four threads reaches a loop that sleeps in between`() throws {
         let mailbox = try Mailbox<Int>()
-        let loop = try EventLoop(wokenBy: mailbox.bell)
+        let loop = try EventLoop(wokenBy: mailbox.waker)
         var threads: [Thread] = []
         for _ in 0..<4 {
             threads.append(
@@ -34,10 +34,10 @@ import Testing
         var count = 0
         loop.schedule(at: loop.now.advanced(byMilliseconds: 10_000)) { loop.stop() }
         loop.run(
-            hasMail: { !mailbox.isEmpty },
-            mail: {
-                for letter in mailbox.drain() {
-                    sum += letter
+            hasEvents: { !mailbox.isEmpty },
+            readEvents: {
+                for event in mailbox.drain() {
+                    sum += event
                     count += 1
                 }
                 if count == 2000 { loop.stop() }

@@ -218,7 +218,7 @@ final class Gate: Sendable {
 
     var isOpen: Bool { state.withLock { $0 } }
 
-    func open(tell mailboxes: [Mailbox<LoopLetter>]) {
+    func open(tell mailboxes: [Mailbox<LoopEvent>]) {
         state.withLock { $0 = true }
         for mailbox in mailboxes {
             mailbox.post(.advanced(ObjectIdentifier(self)))

@@ -41,7 +41,7 @@ final class TurnedLoop {
             connections: ConnectionLedger(limits, loops: 1), doors: [door], published: nil,
             isMetered: false, log: Logs.silent)
         loop = try GatewayLoop(
-            LoopPlan(index: 0, shared: shared, mailbox: door.letters, listeners: [listener]) {
+            LoopPlan(index: 0, shared: shared, mailbox: door.events, listeners: [listener]) {
                 LoopContext(
                     broker: broker, sessions: sessions, quotas: quotas, levels: Logs().levels,
                     mailbox: $0, image: broker.image)
@@ -57,8 +57,8 @@ final class TurnedLoop {
             guard Instant.now() < end else { return false }
             let alarm = loop.events.schedule(at: Instant.now().advanced(byMilliseconds: 1)) {}
             loop.events.turn(
-                hasMail: { !loop.door.letters.isEmpty || !loop.door.arrivals.isEmpty },
-                mail: { loop.readLetters() }, atEnd: { loop.endTurn() })
+                hasEvents: { !loop.door.events.isEmpty || !loop.door.arrivals.isEmpty },
+                readEvents: { loop.readEvents() }, atEnd: { loop.endTurn() })
             loop.events.cancel(alarm)
         }
         return true

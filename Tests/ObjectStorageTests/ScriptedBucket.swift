@@ -48,12 +48,12 @@ final class ScriptedBucket: Sendable {
     }
 
     /// A store in this bucket, below the prefix `p`.
-    func store(patience: HttpPatience = HttpPatience()) throws -> S3Store {
+    func store(timeouts: HttpTimeouts = HttpTimeouts()) throws -> S3Store {
         let bucket = S3Bucket(name: "bkt", prefix: "p", endpoint: server.url)
         let keys = Credentials(accessKey: "key", secretKey: "secret")
         return S3Store(
             client: S3Client(
-                bucket, region: "us-east-1", http: try HttpClient(patience: patience),
+                bucket, region: "us-east-1", http: try HttpClient(timeouts: timeouts),
                 credentials: CredentialCache(.given(keys))))
     }
 

@@ -20,12 +20,12 @@ web_session *web_session_new(void);
 void web_session_free(web_session *session);
 
 /// How long a request may take.
-typedef struct web_patience {
+typedef struct web_timeouts {
     long connect_ms;
     /// The request fails if hardly anything moves for so many seconds.
     long stall_seconds;
     long total_ms;
-} web_patience;
+} web_timeouts;
 
 /// Why there is no reply.
 enum {
@@ -40,7 +40,7 @@ enum {
 ///
 /// `headers` has lines such as `name: value`, with a newline after each. `body` is sent with PUT and POST. The body of a
 /// reply with a status below 300 goes to `room`, and `received` says how much it was.
-int web_perform(web_session *session, web_patience patience, const char *method, const char *url,
+int web_perform(web_session *session, web_timeouts timeouts, const char *method, const char *url,
                 const char *headers, const void *body, size_t count, void *room, size_t size,
                 size_t *received);
 

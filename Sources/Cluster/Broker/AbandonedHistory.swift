@@ -35,11 +35,11 @@ final class AbandonedHistory: Sendable {
                 + "unless it is elected to lead")
     }
 
-    static var chores: [Chore] {
+    static var tasks: [PeriodicTask] {
         [
-            Chore(everyMs: 1000) { broker, _ in
+            PeriodicTask(everyMs: 1000) { broker, _ in
                 guard broker.isServing else { return }
-                broker.hosting.abandonedHistory.end(unlessAmong: broker.replicas)
+                broker.reconciler.abandonedHistory.end(unlessAmong: broker.replicas)
             }
         ]
     }

@@ -32,32 +32,32 @@ final class BrokerTier: Sendable {
         case sweep, history, catalog, compaction, cache, lostObjects
     }
 
-    /// Opens the store of `premises`, if they have one.
+    /// Opens the store of `environment`, if they have one.
     ///
     /// Without `threads`, the work is done at once, or by the simulation.
     static func open(
-        _ premises: Premises, _ configuration: BrokerConfiguration, files: OpenFiles,
+        _ environment: BrokerEnvironment, _ configuration: BrokerConfiguration, files: OpenFiles,
         memory: MemoryLedger, random: any RandomNumberGenerator & Sendable, threads: Bool,
-        notices: Notices
+        brokerLog: BrokerLog
     ) throws(Errno) -> BrokerTier? {
-        guard let store = premises.store else { return nil }
+        guard let store = environment.store else { return nil }
         return try BrokerTier(
-            store, premises, TieringConfiguration(configuration.layers), files: files,
-            memoryBytes: memory.ceiling / 16, random: random, threads: threads, notices: notices)
+            store, environment, TieringConfiguration(configuration.layers), files: files,
+            memoryBytes: memory.ceiling / 16, random: random, threads: threads, brokerLog: brokerLog)
     }
 
     private init(
-        _ store: any ObjectStore, _ premises: Premises, _ configuration: TieringConfiguration,
+        _ store: any ObjectStore, _ environment: BrokerEnvironment, _ configuration: TieringConfiguration,
         files: OpenFiles, memoryBytes: Int, random: any RandomNumberGenerator & Sendable,
-        threads: Bool, notices: Notices
+        threads: Bool, brokerLog: BrokerLog
     ) throws(Errno) {
         settings = Lock(configuration)
         // Each thread has a chunk in memory.
         mostReaders = max(memoryBytes / Tier.largestChunk, 1)
-        uploads = TierPace(configuration.copyBytesPerSecond, clock: premises.clock)
-        downloads = TierPace(configuration.fetchBytesPerSecond, clock: premises.clock)
-        producers = Lock(ProducerActivity(premises.produced))
-        let later = premises.storeWork ?? { $0() }
+        uploads = TierPace(configuration.copyBytesPerSecond, clock: environment.clock)
+        downloads = TierPace(configuration.fetchBytesPerSecond, clock: environment.clock)
+        producers = Lock(ProducerActivity(environment.produced))
+        let later = environment.storeWork ?? { $0() }
         func pool(_ name: String, _ limit: Int) -> (TierThreads?, Tier.Executor) {
             guard threads else { return (nil, later) }
             let pool = TierThreads(name: name, limit: limit)
@@ -67,8 +67,8 @@ final class BrokerTier: Sendable {
         (readers, read) = pool("strom-tier-read", min(configuration.readThreads, mostReaders))
         (copiers, copy) = pool("strom-tier-copy", configuration.copyThreads)
         (workers, work) = pool("strom-tier", Job.allCases.count)
-        let turns = Lock(ColdReadPace(beside: ProducerActivity(premises.produced)))
-        let pace: @Sendable (Int) -> Bool = { [settings, downloads, clock = premises.clock] count in
+        let turns = Lock(ColdReadPace(beside: ProducerActivity(environment.produced)))
+        let pace: @Sendable (Int) -> Bool = { [settings, downloads, clock = environment.clock] count in
             let rate =
                 settings.withLock { $0.busyFetchBytesPerSecond }
                 ?? ColdReadPace.bytesPerProcessor * Int64(Machine.processors)
@@ -77,19 +77,19 @@ final class BrokerTier: Sendable {
             return (!threads || downloads.rest(delayMs)) && downloads.take(count)
         }
         let warnings = Lock<Set<String>>([])
-        let lostObjects = LostObjects(reportingTo: notices.alerts)
+        let lostObjects = LostObjects(reportingTo: brokerLog.alerts)
         self.lostObjects = lostObjects
         tier = try Tier(
-            Tier.Surroundings(
-                store: store, files: files, clock: premises.clock,
+            Tier.Dependencies(
+                store: store, files: files, clock: environment.clock,
                 cacheBytes: configuration.cacheBytes, memoryBytes: memoryBytes, run: read,
-                pace: pace, random: random, segmentsInPage: premises.segmentsInPage
-            ) { [clock = premises.clock] key, error in
+                pace: pace, random: random, segmentsInPage: environment.segmentsInPage
+            ) { [clock = environment.clock] key, error in
                 if error.isLoss { lostObjects.suspect(key, at: clock()) }
                 guard warnings.withLock({ $0.count < 100 && $0.insert(key).inserted }) else {
                     return
                 }
-                notices.log.error(
+                brokerLog.log.error(
                     "cannot read from the object store", ["object": key, "reason": error.reason])
             })
         history = HistoryCheck(process: tier.newID())

@@ -9,14 +9,14 @@ final class ClusterMember: Sendable {
     /// What has something to do at a certain time.
     private struct Times {
         var quorum: Instant?
-        var life: Instant?
+        var lifecycle: Instant?
         var delayed: Instant?
 
-        var next: Instant? { [quorum, life, delayed].compactMap(\.self).min() }
+        var next: Instant? { [quorum, lifecycle, delayed].compactMap(\.self).min() }
     }
 
     private struct State {
-        var life: BrokerLife
+        var lifecycle: BrokerLifecycle
         var times = Times()
         /// What is to be done at `times.delayed`.
         var delayed: [@Sendable () -> Void] = []
@@ -42,17 +42,17 @@ final class ClusterMember: Sendable {
     /// What others are told of this controller; nil if the node is none.
     let controller: ControllerImage?
     private let clock: @Sendable () -> Instant
-    private let notices: Notices
+    private let brokerLog: BrokerLog
     private let sessionMs: Int64
-    let pulse: Pulse
+    let pauseDetector: PauseDetector
     private let state: Monitor<State>
 
     init(
         _ registration: Registration, directoryEpochs: DirectoryEpochs,
         controller: ControllerImage?, identity: QuorumIdentity,
         heartbeatMs: Int64, sessionMs: Int64,
-        clock: @escaping @Sendable () -> Instant, notices: Notices,
-        network: Premises.Network, locator: (any PeerNetwork) -> NodeLocator
+        clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog,
+        network: BrokerEnvironment.Network, locator: (any PeerNetwork) -> NodeLocator
     ) {
         var registration = registration
         registration.storedEpochs = directoryEpochs.found
@@ -61,15 +61,15 @@ final class ClusterMember: Sendable {
         self.controller = controller
         self.identity = identity
         self.clock = clock
-        self.notices = notices
+        self.brokerLog = brokerLog
         self.sessionMs = sessionMs
-        pulse = Pulse(limitMs: sessionMs)
+        pauseDetector = PauseDetector(limitMs: sessionMs)
         let target = Lock(Target())
         peers = network("strom-\(registration.id)") {
             target.withLock { $0.member }?.timeIsUp()
         }
         self.locator = locator(peers)
-        state = Monitor(State(life: BrokerLife(heartbeatMs: heartbeatMs)))
+        state = Monitor(State(lifecycle: BrokerLifecycle(heartbeatMs: heartbeatMs)))
         target.withLock { $0.member = self }
     }
 
@@ -116,15 +116,15 @@ final class ClusterMember: Sendable {
         changeLag { $0.note(applied: metadataOffset) }
     }
 
-    /// The pulse follows under the same lock, so that the last change counts.
+    /// The pause detector follows under the same lock, so that the last change counts.
     private func changeLag(_ body: (inout MetadataLag) -> Void) {
         let isNews = state.withLock { state in
             let wasWithdrawn = state.metadata.isWithdrawn
             body(&state.metadata)
-            pulse.withdraw(state.metadata.isWithdrawn)
+            pauseDetector.withdraw(state.metadata.isWithdrawn)
             return state.metadata.isWithdrawn && !wasWithdrawn
         }
-        if isNews { notices.cannotFollowMetadata() }
+        if isNews { brokerLog.cannotFollowMetadata() }
     }
 
     /// Has the registration tell of an ``AbandonedHistory``.
@@ -141,26 +141,26 @@ final class ClusterMember: Sendable {
         guard let told = state.withLock({ $0.toldDisks }),
             report != told.report || report.hasTrouble && now.milliseconds(since: told.at) >= 500
         else { return }
-        change { life, now in life.hurry(at: now) }
+        change { lifecycle, now in lifecycle.hurry(at: now) }
     }
 
     private func diskReport(at now: Instant) -> DiskReport {
-        state.withLock { $0.disks }?.report(at: now, isCutOff: pulse.isWithdrawn) ?? .sound
+        state.withLock { $0.disks }?.report(at: now, isCutOff: pauseDetector.isWithdrawn) ?? .sound
     }
 
-    /// What the controller calls this life of the broker; -1 before it is registered.
-    var epoch: Int64 { state.withLock { $0.life.epoch } }
+    /// What the controller calls this incarnation of the broker; -1 before it is registered.
+    var epoch: Int64 { state.withLock { $0.lifecycle.epoch } }
 
     /// How far the broker has come, and the last refusal of the controller.
-    var life: BrokerLife { state.withLock { $0.life } }
+    var lifecycle: BrokerLifecycle { state.withLock { $0.lifecycle } }
 
     /// Whether the broker was alone until now, and sends no heartbeats.
-    var isResting: Bool { state.withLock { $0.life.stage == .resting } }
+    var isIdle: Bool { state.withLock { $0.lifecycle.stage == .idle } }
 
-    /// Changes the life, and sends what is due.
-    func change(_ body: (inout BrokerLife, Instant) -> Void) {
+    /// Changes the life cycle, and sends what is due.
+    func change(_ body: (inout BrokerLifecycle, Instant) -> Void) {
         let now = clock()
-        state.withLock { body(&$0.life, now) }
+        state.withLock { body(&$0.lifecycle, now) }
         state.wakeAll()
         proceed()
     }
@@ -168,10 +168,10 @@ final class ClusterMember: Sendable {
     /// Waits until the broker has reached a stage, another broker has its id, or the time is over.
     ///
     /// - Returns: whether it has reached the stage.
-    func wait(for stage: BrokerLife.Stage, milliseconds: Int64) -> Bool {
+    func wait(for stage: BrokerLifecycle.Stage, milliseconds: Int64) -> Bool {
         let reached: Bool? = state.wait(milliseconds: milliseconds) { state in
-            if state.life.stage == stage { return true }
-            return state.life.isDuplicate ? false : nil
+            if state.lifecycle.stage == stage { return true }
+            return state.lifecycle.isDuplicate ? false : nil
         }
         return reached == true
     }
@@ -179,7 +179,7 @@ final class ClusterMember: Sendable {
     /// Has the controller told at once that a data directory has failed.
     func note(offline directory: Uuid) {
         state.withLock { $0.offline.append(directory) }
-        change { life, now in life.hurry(at: now) }
+        change { lifecycle, now in lifecycle.hurry(at: now) }
     }
 
     /// Notes that the controller knows of so many failed directories, or of all.
@@ -191,14 +191,14 @@ final class ClusterMember: Sendable {
     var hasToldOffline: Bool { state.withLock { $0.offlineTold == $0.offline.count } }
 
     /// Whether the controller has rejected this broker because another one has its id.
-    var isDuplicate: Bool { state.withLock { $0.life.isDuplicate } }
+    var isDuplicate: Bool { state.withLock { $0.lifecycle.isDuplicate } }
 
     /// Sends the request that is due.
     private func proceed() {
         let now = clock()
         let (request, quorum, next, offset, offline) = state.withLock { state in
-            let request = state.life.takeRequest(at: now)
-            state.times.life = state.life.deadline
+            let request = state.lifecycle.takeRequest(at: now)
+            state.times.lifecycle = state.lifecycle.deadline
             return (
                 request, state.quorum, state.times.next, state.metadata.offset, state.offline
             )
@@ -245,7 +245,7 @@ final class ClusterMember: Sendable {
             // The first heartbeat may unfence the broker.
             quorum.decisions.add(mayWait: false) { [weak self] in
                 self?.directoryEpochs.store(response.brokerEpoch)
-                self?.change { life, now in life.registered(epoch: response.brokerEpoch, at: now) }
+                self?.change { lifecycle, now in lifecycle.registered(epoch: response.brokerEpoch, at: now) }
             }
         }
     }
@@ -270,14 +270,14 @@ final class ClusterMember: Sendable {
             guard let response = try? result.get(), response.errorCode == 0 else {
                 return fail(try? result.get().errorCode)
             }
-            pulse.confirm(heartbeatSentAt: sentAt)
+            pauseDetector.confirm(heartbeatSentAt: sentAt)
             noteOfflineTold(heartbeat.offlineLogDirs.count)
             let isHanging = state.withLock { $0.disks }?.metadataTrouble == .hanging
             if isHanging || quorum.isRefused(forMs: 0) {
                 changeLag { $0.note(committed: Offset(rawValue: response.metadataOffset)) }
             }
-            change { life, now in
-                life.answered(
+            change { lifecycle, now in
+                lifecycle.answered(
                     isFenced: response.isFenced, mayEnd: response.shouldShutDown, at: now)
             }
         }
@@ -286,11 +286,11 @@ final class ClusterMember: Sendable {
     private func fail(_ code: Int16?) {
         let error = code.map { ErrorCode(rawValue: $0) }
         let now = clock()
-        let isNews = state.withLock { $0.life.failed(error, at: now) }
+        let isNews = state.withLock { $0.lifecycle.failed(error, at: now) }
         state.wakeAll()
         // These two pass: another node is about to lead, or a majority is away for a while.
         if isNews, let error, error != .notController, error != .requestTimedOut {
-            notices.refusedByController(error)
+            brokerLog.refusedByController(error)
         }
         proceed()
     }
@@ -302,7 +302,7 @@ final class ClusterMember: Sendable {
     /// `completion` is called once, on any thread, and must not wait. Without a known controller the
     /// request counts as refused.
     func ask<Request: RequestMessage>(
-        _ request: Request, of quorum: RaftQuorum, for purpose: PeerLine.Purpose = .controller,
+        _ request: Request, of quorum: RaftQuorum, for purpose: ConnectionKey.Purpose = .controller,
         timeoutMs: Int64 = 4_500,
         _ completion: @escaping @Sendable (Result<Request.Response, PeerFailure>) -> Void
     ) {
@@ -310,7 +310,7 @@ final class ClusterMember: Sendable {
             return completion(.failure(.refused))
         }
         peers.send(
-            request, over: PeerLine(to: .node(leader), for: purpose), to: addresses,
+            request, over: ConnectionKey(to: .node(leader), for: purpose), to: addresses,
             timeoutMs: timeoutMs, minimumVersion: 0
         ) { result in
             completion(result.map(\.response))

@@ -57,8 +57,8 @@ package struct ClusterNodes: Equatable {
 
 extension LocalBroker {
     /// Writes the file again when other nodes have come, gone or moved.
-    static var clusterNodesChores: [Chore] {
-        [Chore { broker, _ in broker.storeClusterNodes() }]
+    static var clusterNodesTasks: [PeriodicTask] {
+        [PeriodicTask { broker, _ in broker.storeClusterNodes() }]
     }
 
     /// Writes the file if it is out of date, and the cluster's mark once it is known.
@@ -74,7 +74,7 @@ extension LocalBroker {
         // An observer that has lost its leader may know of nobody.
         guard stored != nodes, !nodes.addresses.isEmpty || nodes.isOnlyVoter else { return }
         // What the disk refuses is tried again in the next round.
-        guard (try? nodes.store(on: hosting.files.disk)) != nil else { return }
+        guard (try? nodes.store(on: reconciler.files.disk)) != nil else { return }
         storedNodes.withLock { $0 = nodes }
     }
 
@@ -95,7 +95,7 @@ extension LocalBroker {
     }
 }
 
-extension Premises {
+extension BrokerEnvironment {
     /// Has a node that followed another one look for it again, if the settings name no nodes.
     ///
     /// The log names no voters until there are three nodes, so the second one would take itself for the only voter.
@@ -118,7 +118,7 @@ extension Premises {
     /// The quorum takes it for a new replica then, which does not vote (KIP-853). A node that was alone
     /// goes on with what it has. If the settings name the voters, Raft itself recovers the vote.
     mutating func replaceReplica(
-        _ configuration: inout BrokerConfiguration, notices: Notices,
+        _ configuration: inout BrokerConfiguration, brokerLog: BrokerLog,
         random: inout any RandomNumberGenerator & Sendable, adding files: inout Replacements
     ) throws(ClusterError) {
         guard !isNew, configuration.quorum.voters.isEmpty else { return }
@@ -139,6 +139,6 @@ extension Premises {
         } catch {
             throw .storage("The data directory cannot be written: \(error)")
         }
-        notices.lostMetadata(of: configuration.nodeID)
+        brokerLog.lostMetadata(of: configuration.nodeID)
     }
 }

@@ -25,8 +25,8 @@ final class DamagedLogs: Sendable {
     }
 
     /// It runs on the thread that writes checkpoints and opens logs again.
-    static var chores: [Chore] {
-        [Chore(everyMs: 1000) { broker, _ in broker.hosting.damagedLogs.check(in: broker) }]
+    static var tasks: [PeriodicTask] {
+        [PeriodicTask(everyMs: 1000) { broker, _ in broker.reconciler.damagedLogs.check(in: broker) }]
     }
 
     private func check(in broker: LocalBroker) {
@@ -34,12 +34,12 @@ final class DamagedLogs: Sendable {
         guard image.brokers.count > 1 else { return }
         var mayProbe = true
         var questions = LeaderStarts()
-        let hasAbandoned = broker.hosting.abandonedHistory.isPending
+        let hasAbandoned = broker.reconciler.abandonedHistory.isPending
         for replica in broker.replicas.all
         where replica.failure != nil || hasAbandoned && replica.isOfAbandonedHistory {
-            if replica.failure != nil { broker.hosting.fetchers.leaveOut(replica) }
+            if replica.failure != nil { broker.reconciler.fetchers.leaveOut(replica) }
             let key = PartitionKey(replica)
-            guard replica.needsNewCopy, broker.hosting.directory(of: replica)?.isOnline == true,
+            guard replica.needsNewCopy, broker.reconciler.directory(of: replica)?.isOnline == true,
                 let partition = image.topics[key.topic]?.partition(key.partition),
                 image.hasSource(for: partition, on: broker.nodeID)
             else { continue }
@@ -53,7 +53,7 @@ final class DamagedLogs: Sendable {
                     guard mayProbe else { continue }
                 }
                 stages.withLock { $0[key] = .givenUp(replica) }
-                broker.hosting.assignments.withLock { $0.note(.lostDirectory, of: key) }
+                broker.reconciler.assignments.withLock { $0.note(.lostDirectory, of: key) }
             case nil, .confirmed?:
                 stages.withLock { $0[key] = .asking }
                 questions.add(replica, partition)
@@ -99,7 +99,7 @@ final class DamagedLogs: Sendable {
 }
 
 extension Replica {
-    /// Whether its log is of no use in a way that no restart mends.
+    /// Whether its log is of no use in a way that no restart repairs.
     ///
     /// After a failed sync Linux calls the lost pages clean, so a restart would read what is on no disk (ST3).
     var needsNewCopy: Bool {

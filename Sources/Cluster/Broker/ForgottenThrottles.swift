@@ -4,11 +4,11 @@ import Syscalls
 enum ForgottenThrottles {
     private static let lists = ["leader", "follower"].map { "\($0).replication.throttled.replicas" }
 
-    static var chores: [Chore] {
+    static var tasks: [PeriodicTask] {
         [
-            Chore(everyMs: 5000) { broker, _ in
+            PeriodicTask(everyMs: 5000) { broker, _ in
                 guard broker.isServing, broker.isClustered else { return }
-                broker.notices.keepAlerts(
+                broker.brokerLog.keepAlerts(
                     find(in: broker.image, on: broker.nodeID), of: .forgottenThrottle)
             }
         ]

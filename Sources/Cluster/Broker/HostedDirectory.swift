@@ -32,18 +32,18 @@ final class HostedDirectory: Sendable {
     }
 
     init(
-        _ premises: DirectoryPremises, takesPartitions: Bool, openFiles: Int, smallTail: Int,
-        notices: Notices
+        _ environment: LogDirectoryInfo, takesPartitions: Bool, openFiles: Int, smallTail: Int,
+        brokerLog: BrokerLog
     ) throws(Errno) {
-        path = premises.path
+        path = environment.path
         self.takesPartitions = takesPartitions
-        files = OpenFiles(on: premises.disk, limit: openFiles, smallTail: smallTail)
-        retired = RetiredDirectories(on: premises.disk, notices: notices)
-        retirements = Retirements(on: premises.disk, retired)
-        copies = MarkedCopies(on: premises.disk, retired)
-        cutRecords = CutRecords(on: premises.disk)
-        known = Lock(try KnownLogs(isClean: premises.wasStoppedClean, from: premises.disk))
-        state = Lock(State(id: premises.id, formerIDs: premises.formerIDs))
+        files = OpenFiles(on: environment.disk, limit: openFiles, smallTail: smallTail)
+        retired = RetiredDirectories(on: environment.disk, brokerLog: brokerLog)
+        retirements = Retirements(on: environment.disk, retired)
+        copies = MarkedCopies(on: environment.disk, retired)
+        cutRecords = CutRecords(on: environment.disk)
+        known = Lock(try KnownLogs(isClean: environment.wasStoppedClean, from: environment.disk))
+        state = Lock(State(id: environment.id, formerIDs: environment.formerIDs))
     }
 
     /// The id in `meta.properties`.

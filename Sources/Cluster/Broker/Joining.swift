@@ -27,7 +27,7 @@ package struct Joining {
     /// Begins to look for the other voters.
     ///
     /// With `isNew` the broker has never taken part. Then another broker with its id is an error, and not
-    /// an earlier life of this one. So is a cluster with tiered records, if this broker has no object store.
+    /// an earlier incarnation of this one. So is a cluster with tiered records, if this broker has no object store.
     package init(_ broker: LocalBroker, isNew: Bool) {
         self.broker = broker
         isStranger = isNew && broker.configuration.quorum.voters[broker.nodeID] == nil
@@ -72,7 +72,7 @@ package struct Joining {
             return waits.note(.metadata)
         }
         broker.storeClusterNodes()
-        try broker.takeUpLife(isStranger: isStranger)
+        try broker.register(isStranger: isStranger)
         stage = .registering
     }
 

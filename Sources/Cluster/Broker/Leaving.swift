@@ -25,7 +25,7 @@ package struct Leaving {
         waits = WaitLog(of: broker, firstMs: 1_000)
         broker.serving.withLock { $0 = false }
         guard broker.isClustered else { return }
-        broker.member.change { life, now in life.leave(at: now) }
+        broker.member.change { lifecycle, now in lifecycle.leave(at: now) }
         stage = .partitions(until: broker.clock().advanced(byMilliseconds: Self.longestLeaveMs))
     }
 

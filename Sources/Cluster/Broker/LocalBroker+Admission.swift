@@ -119,8 +119,8 @@ extension LocalBroker {
         guard admission.founding.withLock({ $0.noteCall(hasTopics: hasTopics, at: now) }) else {
             return
         }
-        pulse.doubt(true)
-        notices.log.error(
+        pauseDetector.doubt(true)
+        brokerLog.log.error(
             "another cluster expects its voter at this address; this new broker serves no clients meanwhile",
             ["advice": NodeRefusal.otherCluster.advice])
     }
@@ -129,8 +129,8 @@ extension LocalBroker {
     func reviewRefusals(at now: Instant) {
         admission.refusals.expire(at: now)
         guard admission.founding.withLock({ $0.expire(at: now) }) else { return }
-        pulse.doubt(false)
-        notices.log.info("the other cluster calls no more; this broker serves clients again")
+        pauseDetector.doubt(false)
+        brokerLog.log.info("the other cluster calls no more; this broker serves clients again")
     }
 
     // MARK: Registrations
@@ -168,11 +168,11 @@ extension LocalBroker {
     }
 }
 
-extension ReplicaHosting {
+extension ReplicaReconciler {
     /// Refuses an image in which another process has followed this one: what this node leads there, that process does.
     func checkIncarnation(in image: MetadataImage, after old: MetadataImage) throws(ClusterError) {
         guard let before = old.brokers[node], let after = image.brokers[node],
-            before.incarnation != after.incarnation, awaitedLife.withLock({ $0 == nil })
+            before.incarnation != after.incarnation, awaitedIncarnation.withLock({ $0 == nil })
         else { return }
         throw .displaced(node)
     }

@@ -25,16 +25,16 @@ struct StoredCheckpoints: Equatable {
 
 /// Checkpoints: what the next start is told of the logs.
 extension LocalBroker {
-    static func checkpointChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func checkpointTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         [
-            Chore { broker, _ in broker.storeStartsIfDue() },
-            Chore(everyMs: configuration.logs.checkpointIntervalMs) {
+            PeriodicTask { broker, _ in broker.storeStartsIfDue() },
+            PeriodicTask(everyMs: configuration.logs.checkpointIntervalMs) {
                 broker, round in
                 let used = broker.replicas.inUse
                 broker.checkpoint(used)
                 broker.removeExpiredFiles(of: used, now: round.trustedTime)
-                for replica in used { broker.notices.tellTrouble(of: replica) }
-                for directory in broker.hosting.directories { directory.retired.tryAgain() }
+                for replica in used { broker.brokerLog.logFault(of: replica) }
+                for directory in broker.reconciler.directories { directory.retired.tryAgain() }
             },
         ]
     }
@@ -47,7 +47,7 @@ extension LocalBroker {
     ) throws(ReplicaError) -> Offset {
         let start = try replica.deleteRecords(before: offset)
         if !replica.isStartDurable(at: start) {
-            hosting.directory(of: replica)?.starts.withLock { $0.isDue = true }
+            reconciler.directory(of: replica)?.starts.withLock { $0.isDue = true }
             wakeUpkeep()
         }
         return start
@@ -63,7 +63,7 @@ extension LocalBroker {
         for replica in used {
             if isStopping { return false }
             replica.checkpoint()
-            hosting.directory(of: replica)?.retirements.proceed()
+            reconciler.directory(of: replica)?.retirements.proceed()
             truncateFollowers()
             // Who deletes records waits for this, and not for all logs.
             storeStartsIfDue()
@@ -76,8 +76,8 @@ extension LocalBroker {
     /// - Returns: whether the disks have them.
     @discardableResult
     func storeCheckpoints(of used: [Replica]) -> Bool {
-        hosting.directories.filter(\.isOnline)
-            .map { storeCheckpoints(of: hosting.share(of: $0, in: used), in: $0) }
+        reconciler.directories.filter(\.isOnline)
+            .map { storeCheckpoints(of: reconciler.share(of: $0, in: used), in: $0) }
             .allSatisfy(\.self)
     }
 
@@ -91,7 +91,7 @@ extension LocalBroker {
         let checkpoints = directory.checkpoints
         var new = StoredCheckpoints()
         for replica in used { new.note(replica.checkpointRow) }
-        if directory === hosting.directories[0] { new.note(quorum.log.checkpoint()) }
+        if directory === reconciler.directories[0] { new.note(quorum.log.checkpoint()) }
         let last = checkpoints.withLock { $0 }
         guard new != last else { return storeStarts(of: used, in: directory) }
         do throws(Errno) {
@@ -109,13 +109,13 @@ extension LocalBroker {
     }
 
     private func storeStartsIfDue() {
-        for directory in hosting.directories where directory.isOnline {
+        for directory in reconciler.directories where directory.isOnline {
             let isDue = directory.starts.withLock { starts in
                 defer { starts.isDue = false }
                 return starts.isDue
             }
             guard isDue else { continue }
-            storeStarts(of: hosting.share(of: directory, in: replicas.inUse), in: directory)
+            storeStarts(of: reconciler.share(of: directory, in: replicas.inUse), in: directory)
         }
     }
 

@@ -116,7 +116,7 @@ extension LocalBroker {
             return cleaning.hasNews
         }
         guard hasNews else { return }
-        for directory in hosting.directories where directory.isOnline {
+        for directory in reconciler.directories where directory.isOnline {
             if !storeCleanedOffsets(in: directory) { cleaning.withLock { $0.hasNews = true } }
         }
     }
@@ -126,7 +126,7 @@ extension LocalBroker {
     /// - Returns: whether the disk took it.
     func storeCleanedOffsets(in directory: HostedDirectory) -> Bool {
         var checkpoint = OffsetCheckpoint()
-        for replica in hosting.share(of: directory, in: replicas.inUse) {
+        for replica in reconciler.share(of: directory, in: replicas.inUse) {
             guard let offset = replica.cleanedTo else { continue }
             checkpoint.offsets[replica.partition] = offset
         }

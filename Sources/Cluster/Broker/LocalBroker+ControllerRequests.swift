@@ -17,7 +17,7 @@ extension LocalBroker {
             guard error != .none, error != .topicAlreadyExists, error != .notController else {
                 return
             }
-            notices.cannotCreate(topic.name, because: error, answer.errorMessage)
+            brokerLog.cannotCreate(topic.name, because: error, answer.errorMessage)
         }
     }
 

@@ -9,21 +9,21 @@ import Telemetry
 /// A broker with several data directories (KIP-112, KIP-858).
 extension LocalBroker {
     /// Looks for directories that have failed, and for logs that can be opened again.
-    static var directoryChores: [Chore] {
+    static var directoryTasks: [PeriodicTask] {
         [
-            Chore(everyMs: 2000, first: 0) { broker, round in
+            PeriodicTask(everyMs: 2000, first: 0) { broker, round in
                 broker.findRemovedDirectories(now: round.now)
             },
-            Chore(everyMs: 1000) { broker, round in
+            PeriodicTask(everyMs: 1000) { broker, round in
                 broker.checkDirectories(now: round.now)
-                broker.hosting.reopenInterrupted(in: broker.image, now: round.wallTime)
+                broker.reconciler.reopenInterrupted(in: broker.image, now: round.wallTime)
             },
         ]
     }
 
     /// Tells the controller where replicas are.
-    static var assignmentChores: [Chore] {
-        [Chore { broker, round in broker.assignReplicas(now: round.wallTime) }]
+    static var assignmentTasks: [PeriodicTask] {
+        [PeriodicTask { broker, round in broker.assignReplicas(now: round.wallTime) }]
     }
 
     // MARK: Failures
@@ -33,11 +33,11 @@ extension LocalBroker {
     /// The directory of the metadata log is no such case: its other logs go on without the one that has failed, and
     /// without the metadata log the broker stops.
     private func checkDirectories(now: Instant) {
-        guard hosting.directories.count > 1 else { return }
+        guard reconciler.directories.count > 1 else { return }
         for replica in replicas.all {
             guard case .disk(let error)? = replica.failure, !replica.isInterrupted,
-                let directory = hosting.directory(of: replica),
-                directory !== hosting.directories[0], directory.fail(error, at: now)
+                let directory = reconciler.directory(of: replica),
+                directory !== reconciler.directories[0], directory.fail(error, at: now)
             else { continue }
             takeOffline(directory, because: error)
         }
@@ -46,10 +46,10 @@ extension LocalBroker {
 
     /// Open files take writes after their directory was removed, and no log would notice.
     private func findRemovedDirectories(now: Instant) {
-        for directory in hosting.directories where directory.isOnline && directory.findRemoval() {
-            if directory === hosting.directories[0] {
+        for directory in reconciler.directories where directory.isOnline && directory.findRemoval() {
+            if directory === reconciler.directories[0] {
                 let reason = "The data directory \(directory.path) was removed"
-                hosting.failure.withLock { $0 = $0 ?? .storage(reason) }
+                reconciler.failure.withLock { $0 = $0 ?? .storage(reason) }
             } else if directory.fail(.noSuchFile, at: now) {
                 takeOffline(directory, because: .noSuchFile)
             }
@@ -57,21 +57,21 @@ extension LocalBroker {
     }
 
     private func takeOffline(_ directory: HostedDirectory, because error: Errno) {
-        notices.log.error(
+        brokerLog.log.error(
             "a data directory has failed; its partitions are offline until the broker is started again",
             ["directory": directory.path, "reason": "\(error)"])
-        for replica in replicas.all where hosting.directory(of: replica) === directory {
+        for replica in replicas.all where reconciler.directory(of: replica) === directory {
             replica.fail(.disk(error))
-            _ = replica.takeTrouble()
+            _ = replica.takeFault()
         }
         member.note(offline: directory.id)
     }
 
     /// Has others lead what was in failed directories; heartbeats tell another node's controller.
     private func reportFailures(now: Instant) {
-        let failed = hosting.directories.filter { !$0.isOnline }
+        let failed = reconciler.directories.filter { !$0.isOnline }
         guard !failed.isEmpty else { return }
-        if member.isResting, controller.isActive {
+        if member.isIdle, controller.isActive {
             do throws(ClusterError) {
                 _ = try controller.takeOffline(
                     failed.map(\.id), of: nodeID, epoch: epoch, now: quorum.wallTime)
@@ -80,16 +80,16 @@ extension LocalBroker {
                 // The next round tries again.
             }
         }
-        guard hosting.failure.withLock({ $0 }) == nil else { return }
-        if !hosting.directories.contains(where: { $0.takesPartitions && $0.isOnline }) {
-            hosting.failure.withLock { $0 = .storage("All data directories have failed") }
+        guard reconciler.failure.withLock({ $0 }) == nil else { return }
+        if !reconciler.directories.contains(where: { $0.takesPartitions && $0.isOnline }) {
+            reconciler.failure.withLock { $0 = .storage("All data directories have failed") }
         }
         let timeoutMs = configuration.logs.directoryFailureTimeoutMs
         let isLate = failed.contains {
             now.milliseconds(since: $0.failure?.since ?? now) > timeoutMs
         }
         if isLate, !member.hasToldOffline {
-            hosting.failure.withLock {
+            reconciler.failure.withLock {
                 $0 = .storage("The controller cannot be told of a failed data directory")
             }
         }
@@ -100,10 +100,10 @@ extension LocalBroker {
     /// Tells the controller in which directories replicas are, where it does not know that.
     func assignReplicas(now: Timestamp) {
         let (node, epoch, image) = (nodeID, epoch, image)
-        guard epoch >= 0, !hosting.assignments.withLock({ $0.isEmpty || $0.isUnderWay }) else {
+        guard epoch >= 0, !reconciler.assignments.withLock({ $0.isEmpty || $0.isUnderWay }) else {
             return
         }
-        let request = hosting.assignments.withLock { assignments in
+        let request = reconciler.assignments.withLock { assignments in
             assignments.drop(knownBy: image, on: node)
             let request = assignments.request(by: node, epoch: epoch)
             assignments.isUnderWay = request != nil
@@ -113,10 +113,10 @@ extension LocalBroker {
         guard !controller.isActive else {
             // What is refused is tried again in the next round.
             _ = try? controller.assignReplicas(request, now: now)
-            return hosting.assignments.withLock { $0.isUnderWay = false }
+            return reconciler.assignments.withLock { $0.isUnderWay = false }
         }
         member.ask(request, of: quorum) { [weak self] _ in
-            self?.hosting.assignments.withLock { $0.isUnderWay = false }
+            self?.reconciler.assignments.withLock { $0.isUnderWay = false }
         }
     }
 
@@ -137,16 +137,16 @@ extension LocalBroker {
     package var directories: [DirectoryStatus] {
         let replicas = replicas.all
         let moves = moving.withLock { $0.all }
-        let usable = hosting.directories.filter(\.takesPartitions).map { directory in
+        let usable = reconciler.directories.filter(\.takesPartitions).map { directory in
             DirectoryStatus(
                 path: directory.path, isOnline: directory.isOnline,
                 space: try? directory.files.disk.space(),
-                replicas: hosting.share(of: directory, in: replicas),
+                replicas: reconciler.share(of: directory, in: replicas),
                 incoming: moves.filter { $0.target === directory }.compactMap { move in
                     move.replica.copyStatus.map { (move.replica, $0.byteCount, $0.lag) }
                 })
         }
-        let unusable = hosting.unusable.map {
+        let unusable = reconciler.unusable.map {
             DirectoryStatus(path: $0, isOnline: false, space: nil, replicas: [], incoming: [])
         }
         let order = configuration.dataDirectories

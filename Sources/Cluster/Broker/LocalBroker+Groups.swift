@@ -29,15 +29,15 @@ extension LocalBroker {
         return settings
     }
 
-    static func groupChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func groupTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         [
-            Chore { broker, round in
-                for news in broker.groups.load(now: round.now) { broker.notices.tell(news) }
+            PeriodicTask { broker, round in
+                for news in broker.groups.load(now: round.now) { broker.brokerLog.tell(news) }
                 // After a pause the loops read their sockets first: a heartbeat may lie there that keeps a
                 // session.
                 if !round.hasPaused { broker.tickGroups(now: round.now, wallTime: round.wallTime) }
             },
-            Chore(everyMs: configuration.offsets.retentionCheckIntervalMs) { broker, round in
+            PeriodicTask(everyMs: configuration.offsets.retentionCheckIntervalMs) { broker, round in
                 guard round.trustsStamps else { return }
                 for partition in broker.groups.all {
                     partition.expireOffsets(now: round.trustedTime)

@@ -19,7 +19,7 @@ struct InSyncRequests {
 extension LocalBroker {
     /// Notes how far another broker has copied a partition that this one leads.
     ///
-    /// A fetch of an earlier life of the broker does not count. One of a life that `image` does not know yet does: a
+    /// A fetch of an earlier incarnation of the broker does not count. One of an incarnation that `image` does not know yet does: a
     /// follower names a partition only once if nothing changes.
     package func note(
         fetchBy follower: Int32, brokerEpoch: Int64, of replica: Replica, at offset: Offset,
@@ -57,9 +57,9 @@ extension LocalBroker {
     }
 
     /// Looks for followers that have fallen behind, twice in the time that they may take.
-    static func inSyncChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func inSyncTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         [
-            Chore(everyMs: max(1, configuration.replication.longestLagMs / 2)) { broker, round in
+            PeriodicTask(everyMs: max(1, configuration.replication.longestLagMs / 2)) { broker, round in
                 guard !round.hasPaused, broker.image.brokers.count > 1 else { return }
                 broker.requestInSync(broker.replicas.all.filter(\.mayChangeInSync))
             }

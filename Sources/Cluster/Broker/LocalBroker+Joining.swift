@@ -7,19 +7,19 @@ extension LocalBroker {
     /// Opens the replicas of a broker, and asks the controller to register it.
     ///
     /// A stranger needs the cluster's object store: it could never catch up with a tiered partition otherwise.
-    func takeUpLife(isStranger: Bool) throws(ClusterError) {
-        try hosting.abandonedHistory.judge(by: quorum.admission.history, notices.log)
-        if hosting.abandonedHistory.isPending { member.noteAbandonedHistory() }
+    func register(isStranger: Bool) throws(ClusterError) {
+        try reconciler.abandonedHistory.judge(by: quorum.admission.history, brokerLog.log)
+        if reconciler.abandonedHistory.isPending { member.noteAbandonedHistory() }
         try publisher.begin(threads: configuration.logs.recoveryThreads)
         noteHistory()
         quorum.admission.history.storeBirth()
         member.note(metadataOffset: image.offset)
         guard configuration.roles.isBroker else { return }
-        if isStranger, hosting.tier == nil, !image.someTieredPartitions(atMost: 1).isEmpty {
+        if isStranger, reconciler.tier == nil, !image.someTieredPartitions(atMost: 1).isEmpty {
             throw .invalidConfig(
                 "the cluster keeps records in an object store, and this broker has none")
         }
-        member.change { life, now in life.begin(at: now) }
+        member.change { lifecycle, now in lifecycle.begin(at: now) }
     }
 
     /// Whether the controller lets this broker take part, so that ``serveClients(now:)`` can follow.

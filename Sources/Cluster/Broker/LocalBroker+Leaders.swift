@@ -4,22 +4,22 @@ import Telemetry
 
 /// What the active controller does for the partitions from time to time.
 extension LocalBroker {
-    static func leaderChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func leaderTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         let replication = configuration.replication
-        let unclean = Chore(everyMs: replication.uncleanElectionIntervalMs) { broker, round in
+        let unclean = PeriodicTask(everyMs: replication.uncleanElectionIntervalMs) { broker, round in
             guard broker.controller.isActive else { return }
             // What cannot be written now is tried again the next time; so it is below.
             try? broker.controller.electMissingLeaders(now: round.wallTime)
         }
-        let preferred = Chore(everyMs: replication.leaderCheckIntervalMs) { broker, round in
+        let preferred = PeriodicTask(everyMs: replication.leaderCheckIntervalMs) { broker, round in
             guard broker.controller.isActive else { return }
             try? broker.controller.returnLeaders(now: round.wallTime)
         }
-        let growth = Chore(everyMs: 1000) { broker, round in
+        let growth = PeriodicTask(everyMs: 1000) { broker, round in
             guard broker.controller.isActive, broker.image.brokers.count > 1 else { return }
             let decision = try? broker.controller.replicateInternalTopics(now: round.wallTime)
             for topic in decision?.value ?? [] {
-                broker.notices.log.info("an internal topic gets more replicas", ["topic": topic])
+                broker.brokerLog.log.info("an internal topic gets more replicas", ["topic": topic])
             }
         }
         return [unclean, growth] + (replication.returnsLeaders ? [preferred] : [])

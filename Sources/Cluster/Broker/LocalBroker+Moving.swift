@@ -7,11 +7,11 @@ import Telemetry
 
 /// Replicas that move between the data directories of this broker (KIP-113).
 ///
-/// ``MarkedCopies`` keeps the state of each copy on the disk. What a crash leaves is sorted out by ``ReplicaPlaces``.
+/// ``MarkedCopies`` keeps the state of each copy on the disk. What a crash leaves is sorted out by ``DirectoryAssigner``.
 extension LocalBroker {
     /// Whether replicas can move.
     package var hasSeveralDirectories: Bool {
-        hosting.directories.count { $0.takesPartitions } > 1
+        reconciler.directories.count { $0.takesPartitions } > 1
     }
 
     /// The maximum rate of all moves together.
@@ -23,11 +23,11 @@ extension LocalBroker {
     ///
     /// - Returns: ``ErrorCode/none``, or why it cannot move.
     package func move(_ replica: Replica, to path: String) -> ErrorCode {
-        guard !hosting.unusable.contains(path) else { return .kafkaStorageError }
-        let target = hosting.directories.first { $0.takesPartitions && $0.path == path }
+        guard !reconciler.unusable.contains(path) else { return .kafkaStorageError }
+        let target = reconciler.directories.first { $0.takesPartitions && $0.path == path }
         guard let target else { return .logDirNotFound }
         guard target.isOnline, replica.status.isOnline else { return .kafkaStorageError }
-        let source = hosting.directory(of: replica)
+        let source = reconciler.directory(of: replica)
         moving.withLock { $0.request(replica, from: source, to: target) }
         moving.wakeAll()
         return .none
@@ -86,7 +86,7 @@ extension LocalBroker {
                 try move.target.copies.begin(partition, of: move.replica.topicID)
             }
             moving.withLock { $0.set(.copying, of: move) }
-            notices.log.info(
+            brokerLog.log.info(
                 "moving a partition to another data directory",
                 ["partition": "\(partition)", "directory": move.target.path])
         } catch {
@@ -100,7 +100,7 @@ extension LocalBroker {
         let key = PartitionKey(move.replica)
         let assigned = image.topics[key.topic]?.partition(key.partition)?.directory(on: nodeID)
         guard assigned == move.target.id else {
-            return hosting.assignments.withLock { $0.note(move.target.id, of: key) }
+            return reconciler.assignments.withLock { $0.note(move.target.id, of: key) }
         }
         moving.withLock { $0.set(.ready, of: move) }
         wakeUpkeep()
@@ -109,9 +109,9 @@ extension LocalBroker {
     // MARK: The end
 
     /// Lets complete copies take the places of their logs; between checkpoints, which are written by the same thread.
-    static var moveChores: [Chore] {
+    static var moveTasks: [PeriodicTask] {
         [
-            Chore { broker, round in
+            PeriodicTask { broker, round in
                 broker.resumeMoves()
                 for move in broker.moving.withLock({ $0.all(in: .ready) }) {
                     broker.complete(move, now: round.wallTime)
@@ -124,7 +124,7 @@ extension LocalBroker {
     private func resumeMoves() {
         guard isServing else { return }
         let image = image
-        for (partition, directory) in hosting.takeInterruptedMoves() {
+        for (partition, directory) in reconciler.takeInterruptedMoves() {
             guard let topic = image.topics[partition.topic],
                 let replica = replica(of: topic.id, partition.partition.rawValue)
             else { continue }
@@ -134,7 +134,7 @@ extension LocalBroker {
 
     private func complete(_ move: ReplicaMoves.Move, now: Timestamp) {
         let replica = move.replica
-        guard let source = hosting.directory(of: replica), move.target.isOnline,
+        guard let source = reconciler.directory(of: replica), move.target.isOnline,
             !moving.withLock({ $0.isCancelled(move) })
         else { return end(move, because: .outOfService, now: now) }
         let old = RetiredName(
@@ -143,7 +143,7 @@ extension LocalBroker {
         // Records that were deleted during the move are in the copy.
         guard
             storeStarts(
-                of: hosting.share(of: move.target, in: replicas.inUse) + [replica], in: move.target)
+                of: reconciler.share(of: move.target, in: replicas.inUse) + [replica], in: move.target)
         else { return end(move, because: .full, now: now) }
         do throws(LogError) {
             // Nothing is acknowledged while one disk may have what the other lacks.
@@ -157,11 +157,11 @@ extension LocalBroker {
         move.target.count(1)
         source.retired.removeLater(old)
         _ = storeCheckpoints(
-            of: hosting.share(of: move.target, in: replicas.inUse), in: move.target)
+            of: reconciler.share(of: move.target, in: replicas.inUse), in: move.target)
         try? move.target.copies.adopt(replica.partition)
         cleaning.withLock { _ = $0.busy.remove(replica.partition) }
         moving.withLock { $0.end(move) }
-        notices.log.info(
+        brokerLog.log.info(
             "moved a partition to another data directory",
             ["partition": "\(replica.partition)", "directory": move.target.path])
     }
@@ -204,7 +204,7 @@ extension LocalBroker {
         }
         forget(move)
         guard error != .outOfService else { return }
-        notices.log.error(
+        brokerLog.log.error(
             "cannot move a partition to another data directory",
             [
                 "partition": "\(replica.partition)", "directory": move.target.path,
@@ -214,8 +214,8 @@ extension LocalBroker {
 
     /// Forgets a move without a copy; the controller may have been told of it.
     private func forget(_ move: ReplicaMoves.Move) {
-        if let source = hosting.directory(of: move.replica) {
-            hosting.assignments.withLock { $0.note(source.id, of: PartitionKey(move.replica)) }
+        if let source = reconciler.directory(of: move.replica) {
+            reconciler.assignments.withLock { $0.note(source.id, of: PartitionKey(move.replica)) }
         }
         moving.withLock { $0.end(move) }
     }

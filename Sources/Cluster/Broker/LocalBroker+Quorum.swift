@@ -8,40 +8,40 @@ import Telemetry
 
 extension ClusterMember {
     convenience init(
-        _ premises: Premises, _ configuration: BrokerConfiguration, _ incarnation: Uuid,
-        _ notices: Notices
+        _ environment: BrokerEnvironment, _ configuration: BrokerConfiguration, _ incarnation: Uuid,
+        _ brokerLog: BrokerLog
     ) {
         let identity = QuorumIdentity(
-            clusterID: premises.clusterID, node: NodeID(rawValue: configuration.nodeID),
+            clusterID: environment.clusterID, node: NodeID(rawValue: configuration.nodeID),
             listener: configuration.quorumListenerName)
         self.init(
             Registration(
                 id: configuration.nodeID, incarnation: incarnation,
-                endpoints: premises.nodeEndpoints, rack: configuration.rack,
-                directories: premises.registeredDirectories),
-            directoryEpochs: DirectoryEpochs(premises.partitionDirectories),
+                endpoints: environment.nodeEndpoints, rack: configuration.rack,
+                directories: environment.registeredDirectories),
+            directoryEpochs: DirectoryEpochs(environment.partitionDirectories),
             controller: configuration.roles.isController
                 ? ControllerImage(
                     id: configuration.nodeID, incarnation: incarnation,
-                    endpoints: premises.quorumEndpoints,
+                    endpoints: environment.quorumEndpoints,
                     features: SupportedFeature.ofThisBuild + [.kraftVersion]) : nil,
             identity: identity,
             heartbeatMs: configuration.quorum.heartbeatIntervalMs,
-            sessionMs: configuration.membership.sessionTimeoutMs, clock: premises.clock,
-            notices: notices, network: premises.network,
-            locator: { premises.locator(configuration, identity, over: $0) })
+            sessionMs: configuration.membership.sessionTimeoutMs, clock: environment.clock,
+            brokerLog: brokerLog, network: environment.network,
+            locator: { environment.locator(configuration, identity, over: $0) })
     }
 }
 
-extension Premises {
+extension BrokerEnvironment {
     /// What the metadata quorum needs to know.
     func quorum(
         _ configuration: BrokerConfiguration, _ member: ClusterMember, _ admission: Admission,
         threads: Bool
-    ) -> RaftQuorum.Surroundings {
+    ) -> RaftQuorum.Dependencies {
         let servers = configuration.bootstrapAddresses
         let timeoutMs = configuration.quorum.requestTimeoutMs
-        return RaftQuorum.Surroundings(
+        return RaftQuorum.Dependencies(
             clusterID: clusterID, local: voter(configuration),
             membership: membership(configuration), settings: RaftSettings(configuration),
             isNew: isNew, formsQuorum: formsQuorum && configuration.roles.isController,
@@ -164,7 +164,7 @@ extension LocalBroker: QuorumObserver {
         // cannot register either, and are told so.
         _ = try? controller.bootstrap(now: quorum.wallTime)
         _ = try? controller.takeOver(at: clock(), now: quorum.wallTime)
-        checkLives(in: image)
+        probeBrokers(in: image)
     }
 
     func quorumAdvanced() {
@@ -176,7 +176,7 @@ extension LocalBroker: QuorumObserver {
     }
 
     func quorumMakesWay(because reason: String) {
-        notices.log.error(
+        brokerLog.log.error(
             "the metadata log cannot be written; another voter becomes the controller",
             ["reason": reason])
     }
@@ -184,12 +184,12 @@ extension LocalBroker: QuorumObserver {
     /// Keeps a copy: after a power loss this node does not know of its last commits.
     func quorumCuts(from offset: Offset) {
         guard let view = quorum.log.view else { return }
-        let directory = hosting.directories[0]
-        let now = max(quorum.wallTime, hosting.fetchers.surroundings.wallTime)
+        let directory = reconciler.directories[0]
+        let now = max(quorum.wallTime, reconciler.fetchers.context.wallTime)
         let folder = directory.cutRecords.keep(
             view, from: offset, of: MetadataLog.partition, now: now,
             unless: { isStopping })
-        notices.log.info(
+        brokerLog.log.info(
             "this node removes metadata that the leader of the quorum does not have",
             [
                 "from": "\(offset)", "to": "\(view.endOffset)",

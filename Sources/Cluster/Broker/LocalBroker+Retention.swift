@@ -5,24 +5,24 @@ import Syscalls
 
 /// What is removed: old records, silent producers, files and directories that nobody needs.
 extension LocalBroker {
-    static func retentionChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func retentionTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         let interval = configuration.logs.retentionCheckIntervalMs
         let first = min(configuration.logs.initialTaskDelayMs, interval)
         return [
-            Chore(everyMs: interval, first: first) { broker, round in
+            PeriodicTask(everyMs: interval, first: first) { broker, round in
                 broker.applyRetention(now: round.trustedTime)
             },
-            Chore(everyMs: interval, first: first) { broker, round in
+            PeriodicTask(everyMs: interval, first: first) { broker, round in
                 broker.reportFutureTimestamps(now: round.wallTime)
             },
-            Chore { broker, round in
+            PeriodicTask { broker, round in
                 let isOwed = broker.upkeep.withLock { upkeep in
                     defer { upkeep.owesRetention = false }
                     return upkeep.owesRetention
                 }
                 if isOwed { broker.applyRetention(now: round.trustedTime) }
             },
-            Chore(everyMs: configuration.transactions.producerExpirationCheckIntervalMs) {
+            PeriodicTask(everyMs: configuration.transactions.producerExpirationCheckIntervalMs) {
                 broker, round in
                 if round.trustsStamps { broker.expireProducers(now: round.trustedTime) }
             },
@@ -30,13 +30,13 @@ extension LocalBroker {
     }
 
     /// The directories of deleted topics go in every round.
-    static var removalChores: [Chore] {
+    static var removalTasks: [PeriodicTask] {
         [
-            Chore { broker, _ in
+            PeriodicTask { broker, _ in
                 // The checkpoints forget a log before its directory goes: see KnownLogs.
-                for directory in broker.hosting.directories where directory.isOnline {
+                for directory in broker.reconciler.directories where directory.isOnline {
                     directory.retired.removeDeleted(unless: { broker.isStopping }) {
-                        let used = broker.hosting.share(of: directory, in: broker.replicas.inUse)
+                        let used = broker.reconciler.share(of: directory, in: broker.replicas.inUse)
                         return broker.storeCheckpoints(of: used, in: directory)
                             && broker.storeCleanedOffsets(in: directory)
                     }
@@ -56,7 +56,7 @@ extension LocalBroker {
     func removeExpiredFiles(of used: [Replica], now: Timestamp) {
         for replica in used {
             if isStopping { return }
-            replica.removeExpiredFiles(now: now, from: replica.files?.disk ?? hosting.files.disk)
+            replica.removeExpiredFiles(now: now, from: replica.files?.disk ?? reconciler.files.disk)
         }
         quorum.log.removeExpiredFiles(now: now)
     }
@@ -73,7 +73,7 @@ extension LocalBroker {
                 kept[replica.partition] = timestamp
             }
         }
-        hosting.notices.keptByTimestamps(kept)
+        reconciler.brokerLog.keptByTimestamps(kept)
     }
 
     private func expireProducers(now: Timestamp) {

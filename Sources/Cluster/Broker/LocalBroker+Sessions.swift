@@ -4,13 +4,13 @@ import Telemetry
 
 extension LocalBroker {
     /// Looks for silent brokers eight times in a session time, as Kafka does.
-    static func sessionChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func sessionTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         let interval = max(1, configuration.membership.sessionTimeoutMs / 8)
         return [
-            Chore { broker, round in _ = broker.pulse.beat(at: round.now) },
-            Chore { broker, round in broker.reviewRefusals(at: round.now) },
-            Chore { broker, _ in broker.checkLives(in: broker.image) },
-            Chore(everyMs: interval) { broker, round in
+            PeriodicTask { broker, round in _ = broker.pauseDetector.check(at: round.now) },
+            PeriodicTask { broker, round in broker.reviewRefusals(at: round.now) },
+            PeriodicTask { broker, _ in broker.probeBrokers(in: broker.image) },
+            PeriodicTask(everyMs: interval) { broker, round in
                 guard broker.image.brokers.keys.contains(where: { $0 != broker.nodeID }) else {
                     return
                 }
@@ -19,7 +19,7 @@ extension LocalBroker {
                     hasPaused: round.hasPaused, at: round.now,
                     now: round.wallTime)
                 for id in fenced ?? [] {
-                    broker.notices.log.warning(
+                    broker.brokerLog.log.warning(
                         "fenced a broker that sends no heartbeats", ["broker": "\(id)"])
                 }
             },

@@ -9,7 +9,7 @@ extension LocalBroker {
             return try BrokerConfiguration(layers, clusterID: configuration.clusterID)
         } catch {
             // They fitted when they were changed; the broker was started with others since.
-            notices.cannotUseChangedSettings(because: error.message)
+            brokerLog.cannotUseChangedSettings(because: error.message)
             return configuration
         }
     }
@@ -37,11 +37,11 @@ extension LocalBroker {
         do throws(SettingError) {
             wanted = try BrokerConfiguration(layers)
         } catch {
-            // Settings that do not fit any more can be mended one by one, but get no new protections.
-            let isMending =
+            // Settings that do not fit any more can be repaired one by one, but get no new protections.
+            let isRepairing =
                 (try? BrokerConfiguration(before)) == nil
                 && set.keys.allSatisfy { before.broker[$0] != nil || !SecurityReview.concerns($0) }
-            return isMending ? nil : .invalidRequest(error.message)
+            return isRepairing ? nil : .invalidRequest(error.message)
         }
         do throws(SettingError) {
             try SecurityReview(wanted).check(changed: set)

@@ -14,24 +14,24 @@ struct LastSnapshot {
 
 /// Snapshots of the metadata, behind which the metadata log is trimmed.
 extension LocalBroker {
-    static func snapshotChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func snapshotTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         let limit = configuration.metadataLog.maxBytesBetweenSnapshots
         let interval = configuration.metadataLog.maxSnapshotIntervalMs
         return [
-            Chore { broker, round in
+            PeriodicTask { broker, round in
                 let last = broker.lastSnapshot.withLock { $0 }
                 guard broker.quorum.log.byteCount - last.byteCount >= limit else { return }
                 broker.snapshotMetadata(now: round.wallTime)
             },
-            Chore { broker, round in
+            PeriodicTask { broker, round in
                 guard let damage = broker.lastSnapshot.withLock({ $0.damage }),
                     broker.image.offset >= damage
                 else { return }
                 broker.snapshotMetadata(now: round.wallTime)
                 guard broker.lastSnapshot.withLock({ $0.damage == nil }) else { return }
-                broker.notices.replacedMetadata(from: damage)
+                broker.brokerLog.replacedMetadata(from: damage)
             },
-            Chore(everyMs: interval == 0 ? .max : interval) { broker, round in
+            PeriodicTask(everyMs: interval == 0 ? .max : interval) { broker, round in
                 let last = broker.lastSnapshot.withLock { $0 }
                 guard broker.image.offset > last.offset else { return }
                 broker.snapshotMetadata(now: round.wallTime)

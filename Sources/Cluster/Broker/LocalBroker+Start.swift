@@ -8,7 +8,7 @@ package import Syscalls
 package import Telemetry
 
 /// What a broker finds when it starts.
-package struct Premises: Sendable {
+package struct BrokerEnvironment: Sendable {
     /// Makes the connections to other nodes, from the client id of the requests and the timer's closure.
     package typealias Network =
         @Sendable (String, @escaping @Sendable () -> Void) -> any PeerNetwork
@@ -26,7 +26,7 @@ package struct Premises: Sendable {
     package var path = ""
     /// Whether it can have partitions, and not only the metadata log.
     package var holdsPartitions = true
-    package var otherDirectories: [DirectoryPremises] = []
+    package var otherDirectories: [LogDirectoryInfo] = []
     /// The paths of data directories that cannot be used.
     package var unusableDirectories: [String] = []
     /// Whether the broker before was stopped in order.
@@ -107,83 +107,83 @@ package struct Premises: Sendable {
 extension LocalBroker {
     /// Starts a broker on what lies on the disk.
     ///
-    /// Each start is a new life: a registration with a new incarnation, a new broker epoch, and two
+    /// Each start is a new incarnation: it registers, and gets a new broker epoch, and two
     /// new leader epochs for each partition (log-format.md, *Epochs*). A broker that is the only voter
     /// of its cluster leads its partitions on return; all others go through ``Joining``.
     ///
     /// With `threads`, logs are opened and synced by threads of the broker's own. Without, all
     /// happens on the caller's, and whoever runs the broker runs ``syncs`` too.
     package static func start(
-        _ premises: Premises, configuration: BrokerConfiguration,
+        _ environment: BrokerEnvironment, configuration: BrokerConfiguration,
         random: any RandomNumberGenerator & Sendable, now: Timestamp, threads: Bool
     ) throws(ClusterError) -> LocalBroker {
-        var (premises, configuration, random) = (premises, configuration, random)
-        var replacements = premises.replacements
-        let reserve = Reserve(on: premises.disk)
+        var (environment, configuration, random) = (environment, configuration, random)
+        var replacements = environment.replacements
+        let reserve = Reserve(on: environment.disk)
         let isLent = reserve.giveBackIfNeeded()
-        let others = premises.otherDirectories.map { Reserve(on: $0.disk) }
+        let others = environment.otherDirectories.map { Reserve(on: $0.disk) }
             .filter { $0.giveBackIfNeeded() }
         let incarnation = Uuid.random(using: &random)
-        let hosting = try hosting(
-            premises, configuration, random: random, threads: threads, now: now)
-        hosting.awaitedLife.withLock { $0 = incarnation }
+        let reconciler = try reconciler(
+            environment, configuration, random: random, threads: threads, now: now)
+        reconciler.awaitedIncarnation.withLock { $0 = incarnation }
         // What is refused is refused before anything is written.
         var formatted =
-            premises.isOfKafka && premises.isNew
-            ? try KafkaBootstrap.records(on: premises.disk) : []
+            environment.isOfKafka && environment.isNew
+            ? try KafkaBootstrap.records(on: environment.disk) : []
         let files = try MetadataFiles.open(
-            configuration, clusterID: premises.clusterID, hosting,
-            replacesDamage: !premises.isNew && !premises.isOfKafka, now: now)
-        if files.isIncomplete, !files.isOnlyVoter(premises.key(configuration), premises.clusterID) {
-            try premises.replaceReplica(
-                &configuration, notices: hosting.notices, random: &random, adding: &replacements)
-            hosting.directories[0].rename(to: premises.directoryID)
+            configuration, clusterID: environment.clusterID, reconciler,
+            replacesDamage: !environment.isNew && !environment.isOfKafka, now: now)
+        if files.isIncomplete, !files.isOnlyVoter(environment.key(configuration), environment.clusterID) {
+            try environment.replaceReplica(
+                &configuration, brokerLog: reconciler.brokerLog, random: &random, adding: &replacements)
+            reconciler.directories[0].rename(to: environment.directoryID)
         }
-        try premises.recallOthers(&configuration, after: files.election)
-        let member = ClusterMember(premises, configuration, incarnation, hosting.notices)
+        try environment.recallOthers(&configuration, after: files.election)
+        let member = ClusterMember(environment, configuration, incarnation, reconciler.brokerLog)
         let admission = try Admission(
-            member, files.log, premises, configuration, notices: hosting.notices)
+            member, files.log, environment, configuration, brokerLog: reconciler.brokerLog)
         let opened = try RaftQuorum.open(
-            premises.quorum(configuration, member, admission, threads: threads), files,
+            environment.quorum(configuration, member, admission, threads: threads), files,
             seed: random.next(), adding: &replacements, now: now)
-        if !premises.isNew, opened.image.features.isEmpty {
+        if !environment.isNew, opened.image.features.isEmpty {
             // The first start has ended before a controller has appended them.
-            formatted = try KafkaBootstrap.records(on: premises.disk)
+            formatted = try KafkaBootstrap.records(on: environment.disk)
         }
         let isAlone = opened.epoch != nil
         if isAlone {
-            try hosting.sortOut(against: opened.image, deleted: opened.deleted)
+            try reconciler.sortOut(against: opened.image, deleted: opened.deleted)
             // The recovery of logs does without the room that it does not find; what comes after cannot.
             if isLent { reserve.take(Reserve.byteCount / 4) }
-            hosting.openAll(
+            reconciler.openAll(
                 of: opened.image, threads: threads ? configuration.logs.recoveryThreads : 1)
             if isLent { reserve.giveBackIfNeeded() }
         }
         let broker = LocalBroker(
             Parts(
-                configuration: configuration, clusterID: premises.clusterID, member: member,
-                produced: premises.produced,
+                configuration: configuration, clusterID: environment.clusterID, member: member,
+                produced: environment.produced,
                 controller: Controller(
                     quorum: opened.quorum, image: opened.image, epoch: opened.epoch,
-                    configuration: configuration, memory: hosting.memory, random: random,
+                    configuration: configuration, memory: reconciler.memory, random: random,
                     formatted: formatted),
                 quorum: opened.quorum,
                 publisher: MetadataPublisher(
-                    quorum: opened.quorum, hosting: hosting, image: opened.image,
+                    quorum: opened.quorum, reconciler: reconciler, image: opened.image,
                     next: opened.next, isHeld: !isAlone),
-                hosting: hosting, retentionClock: try retentionClock(from: premises.disk)))
+                reconciler: reconciler, retentionClock: try retentionClock(from: environment.disk)))
         opened.quorum.tell(broker)
         member.serve(opened.quorum)
         broker.noteHistory()
-        member.watch(hosting.disks)
+        member.watch(reconciler.disks)
         if isAlone {
-            try broker.register(premises, incarnation, now: now)
+            try broker.register(environment, incarnation, now: now)
             broker.assignReplicas(now: now)
-            try broker.takePart(placing: &replacements, &premises, now: now)
+            try broker.takePart(placing: &replacements, &environment, now: now)
             // The start changes nothing of a partition that another broker leads and this one is not in sync with.
-            if broker.image.brokers.count > 1 { hosting.followOthers(in: broker.image) }
+            if broker.image.brokers.count > 1 { reconciler.followOthers(in: broker.image) }
         } else {
-            try broker.place(&replacements, &premises)
+            try broker.place(&replacements, &environment)
         }
         if threads { try broker.startSyncs() }
         if opened.needsSnapshot { broker.snapshotMetadata(now: now) }
@@ -194,32 +194,32 @@ extension LocalBroker {
 
     /// Keeps room on the disk for the next start; to be called once clients are served.
     package func reserveRoom() {
-        for directory in hosting.directories { Reserve(on: directory.files.disk).take() }
+        for directory in reconciler.directories { Reserve(on: directory.files.disk).take() }
     }
 
-    static func hosting(
-        _ premises: Premises, _ configuration: BrokerConfiguration,
+    static func reconciler(
+        _ environment: BrokerEnvironment, _ configuration: BrokerConfiguration,
         random: any RandomNumberGenerator & Sendable = SystemRandomNumberGenerator(),
         threads: Bool = false, now: Timestamp
-    ) throws(ClusterError) -> ReplicaHosting {
-        let notices = Notices(to: premises.log)
-        let memory = MemoryLedger(configuration, of: premises.memory)
-        var premises = premises
-        if premises.path.isEmpty { premises.path = configuration.dataDirectories.first ?? "" }
+    ) throws(ClusterError) -> ReplicaReconciler {
+        let brokerLog = BrokerLog(to: environment.log)
+        let memory = MemoryLedger(configuration, of: environment.memory)
+        var environment = environment
+        if environment.path.isEmpty { environment.path = configuration.dataDirectories.first ?? "" }
         do throws(Errno) {
-            let directories = try premises.directories(notices: notices)
-            return try ReplicaHosting(
-                directories, unusable: premises.unusableDirectories,
+            let directories = try environment.directories(brokerLog: brokerLog)
+            return try ReplicaReconciler(
+                directories, unusable: environment.unusableDirectories,
                 syncs: SyncQueue(
-                    disk: premises.disk, others: premises.otherDirectories.map(\.disk)),
+                    disk: environment.disk, others: environment.otherDirectories.map(\.disk)),
                 tier: BrokerTier.open(
-                    premises, configuration, files: directories[0].files, memory: memory,
-                    random: random, threads: threads, notices: notices),
+                    environment, configuration, files: directories[0].files, memory: memory,
+                    random: random, threads: threads, brokerLog: brokerLog),
                 given: configuration, memory: memory,
                 fetchers: ReplicaFetchers(
-                    configuration, network: premises.network, clock: premises.clock,
-                    notices: notices),
-                notices: notices, now: now)
+                    configuration, network: environment.network, clock: environment.clock,
+                    brokerLog: brokerLog),
+                brokerLog: brokerLog, now: now)
         } catch {
             throw .storage("The data directory cannot be read: \(error)")
         }
@@ -237,16 +237,16 @@ extension LocalBroker {
 
     /// Registers the broker with the controller of the same node.
     private func register(
-        _ premises: Premises, _ incarnation: Uuid, now: Timestamp
+        _ environment: BrokerEnvironment, _ incarnation: Uuid, now: Timestamp
     ) throws(ClusterError) {
         guard configuration.roles.isBroker else { return }
         var own = Registration(
             id: nodeID, incarnation: incarnation,
-            endpoints: isClustered ? premises.nodeEndpoints : premises.endpoints,
-            rack: configuration.rack, directories: premises.registeredDirectories)
+            endpoints: isClustered ? environment.nodeEndpoints : environment.endpoints,
+            rack: configuration.rack, directories: environment.registeredDirectories)
         own.storedEpochs = member.directoryEpochs.found
         let registration = try controller.register(own, now: now)
-        member.change { life, _ in life.resume(epoch: registration.value) }
+        member.change { lifecycle, _ in lifecycle.resume(epoch: registration.value) }
         storeEpochOnce()
     }
 
@@ -254,7 +254,7 @@ extension LocalBroker {
     ///
     /// The files of the start are synced first, and then, with their new names, the metadata log.
     private func takePart(
-        placing replacements: inout Replacements, _ premises: inout Premises, now: Timestamp
+        placing replacements: inout Replacements, _ environment: inout BrokerEnvironment, now: Timestamp
     ) throws(ClusterError) {
         let decision: Controller.Decision<Void>
         if configuration.roles.isBroker {
@@ -265,7 +265,7 @@ extension LocalBroker {
         }
         do throws(Errno) {
             quorum.log.noteNames(in: try replacements.rename())
-            try premises.placeOthers()
+            try environment.placeOthers()
         } catch {
             throw .storage("The data directory cannot be written: \(error)")
         }
@@ -280,11 +280,11 @@ extension LocalBroker {
 
     /// Puts the files of the start in their places, before other nodes hear of this one.
     private func place(
-        _ replacements: inout Replacements, _ premises: inout Premises
+        _ replacements: inout Replacements, _ environment: inout BrokerEnvironment
     ) throws(ClusterError) {
         do throws(Errno) {
             try replacements.place()
-            try premises.placeOthers()
+            try environment.placeOthers()
         } catch {
             throw .storage("The data directory cannot be written: \(error)")
         }

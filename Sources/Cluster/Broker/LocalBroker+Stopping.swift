@@ -12,8 +12,8 @@ extension LocalBroker {
     package func stop(threads: Int = 1) -> Bool {
         endUpkeep()
         endMirrors()
-        hosting.tier?.stop()
-        hosting.fetchers.stop()
+        reconciler.tier?.stop()
+        reconciler.fetchers.stop()
         syncs.stop()
         storeCleanedOffsets()
         storeTrustedTime()

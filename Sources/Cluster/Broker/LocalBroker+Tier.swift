@@ -8,11 +8,11 @@ import Telemetry
 
 /// Copies of closed segments go to the object store, and what has expired there is left out.
 extension LocalBroker {
-    static func tierChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func tierTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         [
-            Chore(everyMs: TieringConfiguration(configuration.layers).intervalMs) {
+            PeriodicTask(everyMs: TieringConfiguration(configuration.layers).intervalMs) {
                 broker, round in
-                guard let tier = broker.hosting.tier else { return }
+                guard let tier = broker.reconciler.tier else { return }
                 tier.configure(
                     TieringConfiguration(
                         broker.image.layers(
@@ -22,9 +22,9 @@ extension LocalBroker {
                 }
                 broker.compactInTier(tier, now: round.trustedTime)
             },
-            tierSweepChore, HistoryCheck.chore, CatalogWriter.chore(configuration),
-            Chore { broker, round in
-                guard let tier = broker.hosting.tier else { return }
+            tierSweepTask, HistoryCheck.task, CatalogWriter.task(configuration),
+            PeriodicTask { broker, round in
+                guard let tier = broker.reconciler.tier else { return }
                 tier.tidyCache(at: round.now)
                 tier.reviewLostObjects(against: broker.image, at: round.now)
                 let pending = tier.pending.withLock { Array($0.values) }
@@ -39,7 +39,7 @@ extension LocalBroker {
     }
 
     /// Does the next step of a partition, if one is due.
-    private func proceed(with replica: Replica, in tier: BrokerTier, _ times: UpkeepRound) {
+    private func proceed(with replica: Replica, in tier: BrokerTier, _ times: SchedulerRound) {
         let step = replica.takeTierStep(at: times.now, trustedTime: times.trustedTime)
         switch step {
         case nil: return
@@ -51,7 +51,7 @@ extension LocalBroker {
                         pointer, from: start, in: log, at: times.now, restMs: tier.restMs(after:))
                 } catch {
                     guard let self, !isStopping else { return }
-                    notices.log.warning(
+                    brokerLog.log.warning(
                         "cannot read the manifest of a partition, or check its segments; they stay on the disk",
                         ["partition": "\(replica.partition)", "reason": error.reason])
                 }
@@ -77,7 +77,7 @@ extension LocalBroker {
         in epoch: LeaderEpoch, _ tier: BrokerTier, now: Timestamp
     ) {
         if case .failure(let failure) = result, !isStopping {
-            notices.log.warning(
+            brokerLog.log.warning(
                 "cannot copy segments to the object store; trying again later",
                 ["partition": "\(replica.partition)", "reason": failure.reason])
         }
@@ -95,10 +95,10 @@ extension LocalBroker {
     ) {
         tier.pending.withLock { $0[ObjectIdentifier(replica)] = replica }
         let request = AlterPartitionRequest(proposal, of: replica, by: nodeID, epoch: epoch)
-        let take = { @Sendable [notices] (response: AlterPartitionResponse?) in
+        let take = { @Sendable [brokerLog] (response: AlterPartitionResponse?) in
             let code = response?.topics.first?.partitions.first?.errorCode ?? 0
             guard ErrorCode(rawValue: code) == .unsupportedVersion else { return }
-            notices.log.warning(
+            brokerLog.log.warning(
                 "cannot copy segments to the object store before all nodes of the cluster support it",
                 ["partition": "\(replica.partition)"])
         }

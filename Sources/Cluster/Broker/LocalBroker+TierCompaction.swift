@@ -39,7 +39,7 @@ extension LocalBroker {
         } catch {
             guard !isStopping, replica.compactsInTier else { return }
             replica.failTierCompaction(begunAt: begun, at: clock())
-            notices.log.warning(
+            brokerLog.log.warning(
                 "cannot compact segments in the object store; trying again later",
                 [
                     "partition": "\(replica.partition)",

@@ -22,7 +22,7 @@ package struct TierReport: Sendable {
 extension LocalBroker {
     /// Nil without an object store.
     package var tierReport: TierReport? {
-        guard let tier = hosting.tier?.tier else { return nil }
+        guard let tier = reconciler.tier?.tier else { return nil }
         let partitions = replicas.inUse.compactMap { replica in
             replica.state.withLock { state -> TierReport.Partition? in
                 guard state.isLeading, state.isTiered, let log = state.log else { return nil }

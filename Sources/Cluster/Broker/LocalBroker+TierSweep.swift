@@ -9,9 +9,9 @@ import Telemetry
 ///
 /// Its metadata can prove that only while no other history uses the store: see ``HistoryCheck``.
 extension LocalBroker {
-    static var tierSweepChore: Chore {
-        Chore(everyMs: OrphanSweep.intervalMs) { broker, times in
-            broker.hosting.tier?.history.sweep(at: times.trustedTime)
+    static var tierSweepTask: PeriodicTask {
+        PeriodicTask(everyMs: OrphanSweep.intervalMs) { broker, times in
+            broker.reconciler.tier?.history.sweep(at: times.trustedTime)
         }
     }
 
@@ -27,7 +27,7 @@ extension LocalBroker {
                     try sweep(cluster, in: tier, now: now)
                 } catch {
                     guard !isStopping else { return }
-                    notices.log.warning(
+                    brokerLog.log.warning(
                         "cannot look for objects that no partition refers to; trying again later",
                         ["reason": error.reason])
                 }
@@ -43,7 +43,7 @@ extension LocalBroker {
         guard let last = versions.map(\.modified).max(),
             last.rawValue >= now.rawValue - OrphanSweep.grace
         else { return true }
-        notices.log.info(
+        brokerLog.log.info(
             "the objects of an inherited cluster stay until it has been silent for a day",
             ["cluster": cluster, "last": last.iso8601])
         return false
@@ -60,11 +60,11 @@ extension LocalBroker {
             try references(to: keys, of: cluster, in: tier)
         }
         if result.deleted > 0 {
-            notices.log.info(
+            brokerLog.log.info(
                 "deleted objects that no partition refers to", ["objects": "\(result.deleted)"])
         }
         guard let reason = result.firstFailure, !isStopping else { return }
-        notices.log.warning(
+        brokerLog.log.warning(
             "cannot delete some objects that no partition refers to; trying again later",
             ["failures": "\(result.failures)", "first": reason])
     }

@@ -22,24 +22,24 @@ extension LocalBroker {
     ///
     /// One thread calls it, which depends on no client; a simulation calls it as it likes.
     package func driveTransactions(now: Timestamp) {
-        let courier = ClusterCourier(
-            local: courier, nodeID: nodeID, remote: remoteMarkers, now: clock())
-        for refusal in transactions.drive(with: courier, now: now) { notices.tell(refusal) }
+        let markerSender = ClusterMarkerSender(
+            local: markerSender, nodeID: nodeID, remote: remoteMarkers, now: clock())
+        for refusal in transactions.drive(with: markerSender, now: now) { brokerLog.tell(refusal) }
         sendMarkers()
     }
 
     /// Who brings markers to the partitions of this broker.
-    package var courier: LocalCourier {
-        LocalCourier(publisher: publisher, replicas: replicas, groups: groups)
+    package var markerSender: LocalMarkerSender {
+        LocalMarkerSender(publisher: publisher, replicas: replicas, groups: groups)
     }
 
-    static func transactionChores(_ configuration: BrokerConfiguration) -> [Chore] {
+    static func transactionTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         [
-            Chore { broker, round in broker.tickTransactions(now: round.now) },
-            Chore(everyMs: configuration.transactions.abortCheckIntervalMs) { broker, round in
+            PeriodicTask { broker, round in broker.tickTransactions(now: round.now) },
+            PeriodicTask(everyMs: configuration.transactions.abortCheckIntervalMs) { broker, round in
                 broker.abortOverdueTransactions(now: round.now, wallTime: round.wallTime)
             },
-            Chore(everyMs: configuration.transactions.idExpirationCheckIntervalMs) {
+            PeriodicTask(everyMs: configuration.transactions.idExpirationCheckIntervalMs) {
                 broker, round in
                 guard round.trustsStamps else { return }
                 for partition in broker.transactions.all {
@@ -51,7 +51,7 @@ extension LocalBroker {
 
     /// Loads what is to be loaded, and sees to what waits for no log.
     private func tickTransactions(now: Instant) {
-        for news in transactions.load(now: now) { notices.tell(news) }
+        for news in transactions.load(now: now) { brokerLog.tell(news) }
         for partition in transactions.all where partition.isEnding { partition.callDriver() }
     }
 

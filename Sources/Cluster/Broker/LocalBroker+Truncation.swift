@@ -5,11 +5,11 @@ import Telemetry
 
 /// Records that followers remove because their leader does not have them.
 extension LocalBroker {
-    static var truncationChores: [Chore] {
+    static var truncationTasks: [PeriodicTask] {
         [
-            Chore { broker, _ in broker.truncateFollowers() },
-            Chore(everyMs: 1000) { broker, round in
-                for directory in broker.hosting.directories where directory.isOnline {
+            PeriodicTask { broker, _ in broker.truncateFollowers() },
+            PeriodicTask(everyMs: 1000) { broker, round in
+                for directory in broker.reconciler.directories where directory.isOnline {
                     directory.cutRecords.expire(
                         now: round.trustedTime, areNeeded: broker.replicasOutOfSync > 0)
                 }
@@ -21,7 +21,7 @@ extension LocalBroker {
     ///
     /// The thread that writes checkpoints calls it, so that none of them is written meanwhile.
     func truncateFollowers() {
-        let truncations = hosting.fetchers.surroundings.takeTruncations().filter { !refuse($0) }
+        let truncations = reconciler.fetchers.context.takeTruncations().filter { !refuse($0) }
         guard !truncations.isEmpty else { return }
         for each in truncations
         where each.replica.prepareTruncation(at: each.divergence, from: each.position) {
@@ -30,19 +30,19 @@ extension LocalBroker {
         let owesCleanedOffsets = cleaning.withLock { $0.hasNews }
         // Without the checkpoints the next start could take what is removed for damage.
         let used = replicas.inUse
-        let stored = hosting.directories.filter { directory in
+        let stored = reconciler.directories.filter { directory in
             // The thread that syncs a log on a disk that hangs would never let go of it.
-            directory.isOnline && hosting.disks.health(of: directory).trouble != .hanging
+            directory.isOnline && reconciler.disks.health(of: directory).trouble != .hanging
                 && (!owesCleanedOffsets || storeCleanedOffsets(in: directory))
-                && storeCheckpoints(of: hosting.share(of: directory, in: used), in: directory)
+                && storeCheckpoints(of: reconciler.share(of: directory, in: used), in: directory)
         }
         for each in truncations {
             let isDone =
-                stored.contains { $0 === hosting.directory(of: each.replica) } && truncate(each)
+                stored.contains { $0 === reconciler.directory(of: each.replica) } && truncate(each)
             if isDone {
                 each.done()
             } else if each.replica.status.isOnline {
-                hosting.fetchers.surroundings.postpone(each)
+                reconciler.fetchers.context.postpone(each)
             }
         }
     }
@@ -57,8 +57,8 @@ extension LocalBroker {
         guard image.clusterVersion >= 1,
             let refusal = replica.refusal(of: truncation.divergence, from: truncation.position)
         else { return false }
-        if hosting.undecided.withLock({ $0.note(refusal: refusal.report, of: refusal.leader) }) {
-            notices.log.error(
+        if reconciler.undecided.withLock({ $0.note(refusal: refusal.report, of: refusal.leader) }) {
+            brokerLog.log.error(
                 "a follower refuses to remove committed records that its leader does not have",
                 [
                     "partition": "\(replica.partition)", "leader": "\(refusal.leader)",
@@ -72,14 +72,14 @@ extension LocalBroker {
     /// Copies what a truncation removes: the high watermark that a start finds may be some seconds old.
     private func keepCutRecords(of truncation: Truncation) {
         let replica = truncation.replica
-        guard let directory = hosting.directory(of: replica),
+        guard let directory = reconciler.directory(of: replica),
             let (view, start) = replica.records(
                 cutAt: truncation.divergence, from: truncation.position)
         else { return }
         let folder = directory.cutRecords.keep(
-            view, from: start, of: replica.partition, now: hosting.fetchers.surroundings.wallTime,
+            view, from: start, of: replica.partition, now: reconciler.fetchers.context.wallTime,
             unless: { isStopping })
-        notices.log.info(
+        brokerLog.log.info(
             truncation.divergence.isPurge
                 ? "a follower has missed a compaction, and copies its log anew"
                 : "a follower removes records that its leader does not have",
@@ -98,9 +98,9 @@ extension LocalBroker {
         do throws(LogError) {
             let lost = try replica.truncate(
                 at: truncation.divergence, from: truncation.position,
-                now: hosting.fetchers.surroundings.wallTime)
+                now: reconciler.fetchers.context.wallTime)
             if let lost {
-                notices.log.warning(
+                brokerLog.log.warning(
                     "a follower removed committed records that its leader does not have",
                     [
                         "partition": "\(replica.partition)", "from": "\(lost.lowerBound)",
@@ -109,8 +109,8 @@ extension LocalBroker {
             }
             return true
         } catch {
-            hosting.noteIfInterrupted(replica)
-            notices.tellTrouble(of: replica)
+            reconciler.noteIfInterrupted(replica)
+            brokerLog.logFault(of: replica)
             return false
         }
     }

@@ -7,12 +7,12 @@ import Syscalls
 extension LocalBroker {
     /// The time is stored soon after the start, and then so often that a start after a crash does not take
     /// the difference for a jump.
-    static var trustedTimeChores: [Chore] {
+    static var trustedTimeTasks: [PeriodicTask] {
         [
-            Chore(everyMs: RetentionClock.tolerance / 6, first: 0) { broker, _ in
+            PeriodicTask(everyMs: RetentionClock.tolerance / 6, first: 0) { broker, _ in
                 broker.storeTrustedTime()
             },
-            Chore { broker, _ in
+            PeriodicTask { broker, _ in
                 let isOwed = broker.upkeep.withLock { upkeep in
                     defer { upkeep.owesTime = false }
                     return upkeep.owesTime
@@ -36,13 +36,13 @@ extension LocalBroker {
             wakeUpkeep()
         }
         if after.isOnProbation != before.isOnProbation {
-            notices.clockJumped(to: wallTime, from: after.isOnProbation ? time : nil)
+            brokerLog.clockJumped(to: wallTime, from: after.isOnProbation ? time : nil)
         }
         return time
     }
 
     /// Writes the trusted time down, which one thread does at a time; where the disk refuses, the next time it is due.
     func storeTrustedTime() {
-        try? retentionClock.withLock { $0 }.store(on: hosting.files.disk)
+        try? retentionClock.withLock { $0 }.store(on: reconciler.files.disk)
     }
 }

@@ -8,7 +8,7 @@ package import Syscalls
 ///
 /// What looks after files waits for the disk, for many seconds where that is slow and many logs are written.
 /// Meanwhile sessions end and rebalances are completed.
-package enum UpkeepHalf: Sendable {
+package enum SchedulerLane: Sendable {
     case files
     case coordination
 }
@@ -24,39 +24,39 @@ struct Upkeep {
     var owesRetention = false
     /// The next start must know of a change of the trusted time.
     var owesTime = false
-    var schedules: [UpkeepHalf: ChoreSchedule]
+    var schedules: [SchedulerLane: TaskSchedule]
 
     init(_ configuration: BrokerConfiguration) {
         schedules = [
-            .files: ChoreSchedule(LocalBroker.fileChores(configuration)),
-            .coordination: ChoreSchedule(LocalBroker.coordinationChores(configuration)),
+            .files: TaskSchedule(LocalBroker.fileTasks(configuration)),
+            .coordination: TaskSchedule(LocalBroker.coordinationTasks(configuration)),
         ]
     }
 }
 
 extension LocalBroker {
     /// In the order in which a round does it, as the other half.
-    fileprivate static func fileChores(_ configuration: BrokerConfiguration) -> [Chore] {
-        truncationChores + moveChores + mendingChores + DamagedLogs.chores + trustedTimeChores
-            + checkpointChores(configuration)
-            + retentionChores(configuration) + probeChores + removalChores
-            + snapshotChores(configuration)
-            + clusterNodesChores + directoryChores + tierChores(configuration)
-            + directoryEpochChores + FullFollowers.chores + AbandonedHistory.chores
+    fileprivate static func fileTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
+        truncationTasks + moveTasks + repairTasks + DamagedLogs.tasks + trustedTimeTasks
+            + checkpointTasks(configuration)
+            + retentionTasks(configuration) + probeTasks + removalTasks
+            + snapshotTasks(configuration)
+            + clusterNodesTasks + directoryTasks + tierTasks(configuration)
+            + directoryEpochTasks + FullFollowers.tasks + AbandonedHistory.tasks
     }
 
-    fileprivate static func coordinationChores(_ configuration: BrokerConfiguration) -> [Chore] {
-        diskChores + groupChores(configuration) + transactionChores(configuration)
-            + sessionChores(configuration) + tokenChores(configuration) + growthChores
-            + inSyncChores(configuration) + leaderChores(configuration) + assignmentChores
-            + electionChores + OverruledSettings.chores + ForgottenThrottles.chores
-            + MissingLogin.chores
+    fileprivate static func coordinationTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
+        diskTasks + groupTasks(configuration) + transactionTasks(configuration)
+            + sessionTasks(configuration) + tokenTasks(configuration) + growthTasks
+            + inSyncTasks(configuration) + leaderTasks(configuration) + assignmentTasks
+            + electionTasks + OverruledSettings.tasks + ForgottenThrottles.tasks
+            + MissingLogin.tasks
     }
 
     /// Waits until there is something to do for a half of upkeep, or it is time to look.
     ///
     /// - Returns: false once the broker stops.
-    package func waitForUpkeep(of half: UpkeepHalf, now: Instant) -> Bool {
+    package func waitForUpkeep(of half: SchedulerLane, now: Instant) -> Bool {
         switch half {
         case .files:
             let stopping = upkeep.wait(milliseconds: Self.mostRestMs) { upkeep -> Bool? in
@@ -100,9 +100,9 @@ extension LocalBroker {
     /// One thread calls it for each half, at least every few hundred milliseconds unless the disk keeps it.
     /// `asleepMs` is how long the machine has slept so far, during which `now` stood still.
     package func tick(
-        _ half: UpkeepHalf, now: Instant, wallTime: Timestamp, asleepMs: Int64 = 0
+        _ half: SchedulerLane, now: Instant, wallTime: Timestamp, asleepMs: Int64 = 0
     ) {
-        hosting.tell(wallTime)
+        reconciler.tell(wallTime)
         syncs.tick(now: now)
         let trustedTime = trustedTime(wallTime, at: now.advanced(byMilliseconds: asleepMs))
         let (due, hasPaused) = upkeep.withLock { upkeep in
@@ -113,10 +113,10 @@ extension LocalBroker {
             }
             return (due, upkeep.endRest(at: now))
         }
-        let round = UpkeepRound(
+        let round = SchedulerRound(
             now: now, wallTime: wallTime, trustedTime: trustedTime,
             trustsStamps: !retentionClock.withLock { $0.hasCaughtUp }, hasPaused: hasPaused)
-        for chore in due { chore.run(self, round) }
+        for task in due { task.run(self, round) }
     }
 
     /// Whether upkeep is to end: what goes from log to log breaks off, since a supervisor waits some seconds

@@ -17,7 +17,7 @@ package import Telemetry
 /// - `LocalBroker+Compaction`: which log is compacted next
 /// - `LocalBroker+Directories`, `LocalBroker+Moving`: several data directories
 /// - `LocalBroker+Stopping`: the end
-/// - `LocalBroker+InSync`, `LocalBroker+Truncation`, `LocalBroker+Mending`: copies on other brokers, and here
+/// - `LocalBroker+InSync`, `LocalBroker+Truncation`, `LocalBroker+Repair`: copies on other brokers, and here
 /// - `LocalBroker+Groups`, `LocalBroker+Transactions`: what is coordinated here
 /// - `LocalBroker+Topics`: topics that are made without anybody's asking, producer ids
 /// - `LocalBroker+Settings`: what was changed of its settings while it ran
@@ -42,14 +42,14 @@ package final class LocalBroker: Sendable {
     package let transactions: TransactionCoordinator
     /// The markers that other brokers write for these transactions.
     let remoteMarkers = Lock(RemoteMarkers())
-    let hosting: ReplicaHosting
+    let reconciler: ReplicaReconciler
     /// What makes the logs durable; whoever starts a broker without threads runs its rounds.
     package let syncs: SyncQueue
     let producerIDs = ProducerIDs()
     /// What producers have to send again.
     package let refusedBatches: Lock<RefusedBatches>
     package let reusedNames: ReusedNames
-    let notices: Notices
+    let brokerLog: BrokerLog
     let upkeep: Monitor<Upkeep>
     let retentionClock: Lock<RetentionClock>
     let lastSnapshot = Lock(LastSnapshot())
@@ -61,7 +61,7 @@ package final class LocalBroker: Sendable {
     let storedNodes = Lock<ClusterNodes?>(nil)
     let inSyncRequests = Lock(InSyncRequests())
     let awaitedElections = Lock(AwaitedElections())
-    let mending = Lock(MendingCopies())
+    let repairs = Lock(BatchRepairs())
     /// What `strom mirror` has this broker copy, by the ids of the commands.
     let mirrors = Lock<[Uuid: MirrorJob]>([:])
     /// What goes to throttled followers.
@@ -78,23 +78,23 @@ package final class LocalBroker: Sendable {
         produced = parts.produced
         clock = parts.quorum.clock
         configuration = parts.configuration
-        memory = parts.hosting.memory
-        replicas = parts.hosting.replicas
+        memory = parts.reconciler.memory
+        replicas = parts.reconciler.replicas
         controller = parts.controller
         quorum = parts.quorum
         publisher = parts.publisher
-        groups = parts.hosting.groups
-        transactions = parts.hosting.transactions
-        hosting = parts.hosting
-        syncs = parts.hosting.syncs
-        reusedNames = parts.hosting.reusedNames
-        notices = parts.hosting.notices
+        groups = parts.reconciler.groups
+        transactions = parts.reconciler.transactions
+        reconciler = parts.reconciler
+        syncs = parts.reconciler.syncs
+        reusedNames = parts.reconciler.reusedNames
+        brokerLog = parts.reconciler.brokerLog
         retentionClock = Lock(parts.retentionClock)
         refusedBatches = Lock(
             RefusedBatches(
                 producerExpirationMs: parts.configuration.transactions.producerExpirationMs))
         upkeep = Monitor(Upkeep(parts.configuration))
-        hosting.fetchers.surroundings.whenTruncating { [weak self] in self?.wakeUpkeep() }
+        reconciler.fetchers.context.whenTruncating { [weak self] in self?.wakeUpkeep() }
     }
 
     /// What a broker is made of.
@@ -106,43 +106,43 @@ package final class LocalBroker: Sendable {
         var controller: Controller
         var quorum: RaftQuorum
         var publisher: MetadataPublisher
-        var hosting: ReplicaHosting
+        var reconciler: ReplicaReconciler
         var retentionClock: RetentionClock
     }
 
-    /// Which of the broker's lives this is, as the metadata log counts them.
+    /// Which of the broker's incarnations this is, as the metadata log counts them.
     package var epoch: Int64 { member.epoch }
 
     /// Whether the process stood still, so that others may lead its partitions.
-    package var pulse: Pulse { member.pulse }
+    package var pauseDetector: PauseDetector { member.pauseDetector }
 
     /// Whether clients can use the broker: it takes part in the cluster.
-    package var isServing: Bool { serving.withLock { $0 } && !pulse.isWithdrawn }
+    package var isServing: Bool { serving.withLock { $0 } && !pauseDetector.isWithdrawn }
 
     /// The problems that an operator should know of.
-    package var alerts: NodeAlerts { notices.alerts }
+    package var alerts: NodeAlerts { brokerLog.alerts }
 
-    /// The image in force; a loop reads the one that it was mailed.
+    /// The image in force; a loop reads the one that was posted to it.
     package var image: MetadataImage { publisher.image }
 
-    /// What a wait for a new image watches; ``LoopLetter/image(_:)`` tells of it.
+    /// What a wait for a new image watches; ``LoopEvent/image(_:)`` tells of it.
     package var imageWatch: ObjectIdentifier { ObjectIdentifier(publisher) }
 
-    /// Has a loop mailed every image from now on.
+    /// Posts every new image to a loop.
     ///
     /// - Returns: the image in force.
-    package func enlist(_ mailbox: Mailbox<LoopLetter>) -> MetadataImage {
+    package func enlist(_ mailbox: Mailbox<LoopEvent>) -> MetadataImage {
         publisher.enlist(mailbox)
     }
 
-    /// Mails a loop no more.
-    package func withdraw(_ mailbox: Mailbox<LoopLetter>) {
+    /// Stops posting to a loop.
+    package func withdraw(_ mailbox: Mailbox<LoopEvent>) {
         publisher.withdraw(mailbox)
     }
 
-    /// Mails all enlisted loops.
-    package func post(_ letter: LoopLetter) {
-        publisher.post(letter)
+    /// Posts to all enlisted loops.
+    package func post(_ event: LoopEvent) {
+        publisher.post(event)
     }
 
     /// The replica of a partition, if this broker holds one.
@@ -152,7 +152,7 @@ package final class LocalBroker: Sendable {
 
     /// Why metadata can be changed no more, if so: then the broker must be started anew.
     package var failure: ClusterError? {
-        publisher.failure ?? hosting.failure.withLock { $0 } ?? displacement
+        publisher.failure ?? reconciler.failure.withLock { $0 } ?? displacement
             ?? quorum.log.failure.map { error in
                 ClusterError.storage("The metadata log is out of service: \(error)")
             }
@@ -165,8 +165,8 @@ package final class LocalBroker: Sendable {
 
     /// The bytes of the file system that holds the data directory; of several the one with the least free space.
     package func diskSpace() throws(Errno) -> (total: Int64, available: Int64) {
-        let others = hosting.directories.dropFirst().compactMap { try? $0.files.disk.space() }
-        return others.reduce(try hosting.files.disk.space()) {
+        let others = reconciler.directories.dropFirst().compactMap { try? $0.files.disk.space() }
+        return others.reduce(try reconciler.files.disk.space()) {
             $1.available < $0.available ? $1 : $0
         }
     }

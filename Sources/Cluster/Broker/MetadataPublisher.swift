@@ -8,18 +8,18 @@ import Telemetry
 /// Makes each committed stretch of the metadata log the image in force.
 ///
 /// The order is always the same: the records are replayed, this broker's replicas are brought to
-/// what they say, the image takes its place, every loop is mailed it. Who was told that a topic
+/// what they say, the image takes its place, and it is posted to every loop. Who was told that a topic
 /// exists can therefore use it on any connection. None of this waits for the disk (``Retirements``).
 final class MetadataPublisher: Sendable {
     private let quorum: RaftQuorum
-    private let hosting: ReplicaHosting
+    private let reconciler: ReplicaReconciler
     private let state: Lock<State>
 
     private struct State {
         var image: MetadataImage
         /// The offset from which nothing was replayed yet.
         var next: Offset
-        var loops: [Mailbox<LoopLetter>] = []
+        var loops: [Mailbox<LoopEvent>] = []
         /// The broker does not take part yet: its logs are not open.
         var isHeld: Bool
         var isAtWork = false
@@ -32,11 +32,11 @@ final class MetadataPublisher: Sendable {
     ///
     /// If `isHeld` is true, it publishes nothing before ``begin(threads:)``.
     init(
-        quorum: RaftQuorum, hosting: ReplicaHosting, image: MetadataImage, next: Offset,
+        quorum: RaftQuorum, reconciler: ReplicaReconciler, image: MetadataImage, next: Offset,
         isHeld: Bool
     ) {
         self.quorum = quorum
-        self.hosting = hosting
+        self.reconciler = reconciler
         state = Lock(State(image: image, next: next, isHeld: isHeld))
     }
 
@@ -54,24 +54,24 @@ final class MetadataPublisher: Sendable {
     /// Why no more images are made, if so.
     var failure: ClusterError? { state.withLock { $0.failure } }
 
-    /// Has a loop mailed every image from now on.
+    /// Posts every new image to a loop.
     ///
     /// - Returns: the image in force.
-    func enlist(_ mailbox: Mailbox<LoopLetter>) -> MetadataImage {
+    func enlist(_ mailbox: Mailbox<LoopEvent>) -> MetadataImage {
         state.withLock { state in
             state.loops.append(mailbox)
             return state.image
         }
     }
 
-    /// Mails a loop no more.
-    func withdraw(_ mailbox: Mailbox<LoopLetter>) {
+    /// Stops posting to a loop.
+    func withdraw(_ mailbox: Mailbox<LoopEvent>) {
         state.withLock { state in state.loops.removeAll { $0 === mailbox } }
     }
 
     /// Tells all loops the same.
-    func post(_ letter: LoopLetter) {
-        Mailbox.post(letter, to: state.withLock { $0.loops })
+    func post(_ event: LoopEvent) {
+        Mailbox.post(event, to: state.withLock { $0.loops })
     }
 
     /// Publishes what is committed and not yet in force; one caller at a time does the work.
@@ -104,9 +104,9 @@ final class MetadataPublisher: Sendable {
         start = end
         image.end = end
         image.controllerID = quorum.leaderID ?? -1
-        try hosting.sortOut(against: image, deleted: deleted)
-        hosting.openAll(of: image, threads: threads)
-        hosting.followOthers(in: image)
+        try reconciler.sortOut(against: image, deleted: deleted)
+        reconciler.openAll(of: image, threads: threads)
+        reconciler.followOthers(in: image)
         let loops = state.withLock { state in
             state.image = image
             state.next = start
@@ -143,7 +143,7 @@ final class MetadataPublisher: Sendable {
                 image.offset = offset
                 image.epoch = epoch
             }
-            try hosting.checkIncarnation(in: image, after: old)
+            try reconciler.checkIncarnation(in: image, after: old)
         } catch {
             let isReplaced = quorum.log.startOffset != logStart
             return state.withLock { state in
@@ -154,9 +154,9 @@ final class MetadataPublisher: Sendable {
         image.controllerID = quorum.leaderID ?? -1
         guard end > oldStart else { return }
         image.end = end
-        hosting.follow(changes, to: image)
+        reconciler.follow(changes, to: image)
         var counted = inSyncChanges
-        counted.count(changes.topics, from: old, to: image, on: hosting.node)
+        counted.count(changes.topics, from: old, to: image, on: reconciler.node)
         let loops = state.withLock { state in
             state.inSyncChanges = counted
             state.image = image
@@ -164,7 +164,7 @@ final class MetadataPublisher: Sendable {
             return state.loops
         }
         Mailbox.post(.image(image), to: loops)
-        changes.log(from: old, to: image, hosting.notices.log)
+        changes.log(from: old, to: image, reconciler.brokerLog.log)
     }
 }
 

@@ -5,8 +5,8 @@ import Telemetry
 ///
 /// A broker that is alone needs no login, so its settings pass at the start.
 enum MissingLogin {
-    static var chores: [Chore] {
-        [Chore(everyMs: 1000, first: 0) { broker, _ in report(broker) }]
+    static var tasks: [PeriodicTask] {
+        [PeriodicTask(everyMs: 1000, first: 0) { broker, _ in report(broker) }]
     }
 
     static func report(_ broker: LocalBroker) {
@@ -15,7 +15,7 @@ enum MissingLogin {
             return
         }
         if broker.alerts.raise(alert) {
-            broker.notices.log.error("\(alert.problem). \(alert.advice)")
+            broker.brokerLog.log.error("\(alert.problem). \(alert.advice)")
         }
     }
 }

@@ -4,11 +4,11 @@ import Syscalls
 
 /// Warns of settings that have no effect, because the metadata keeps the value of an earlier start.
 enum OverruledSettings {
-    static var chores: [Chore] {
+    static var tasks: [PeriodicTask] {
         [
-            Chore(everyMs: 1000, first: 0) { broker, _ in
+            PeriodicTask(everyMs: 1000, first: 0) { broker, _ in
                 guard broker.isServing || !broker.configuration.roles.isBroker else { return }
-                broker.notices.keepAlerts(
+                broker.brokerLog.keepAlerts(
                     find(in: broker.image, broker.configuration), of: .overruledSetting)
             }
         ]

@@ -10,7 +10,7 @@ import Syscalls
 /// belong to a cluster whose metadata is elsewhere.
 final class RetiredDirectories: Sendable {
     private let disk: any Disk
-    private let notices: Notices
+    private let brokerLog: BrokerLog
     private let deleted = Lock(Removals())
 
     /// The directories that are to be removed.
@@ -20,9 +20,9 @@ final class RetiredDirectories: Sendable {
         var isDue = false
     }
 
-    init(on disk: any Disk, notices: Notices) {
+    init(on disk: any Disk, brokerLog: BrokerLog) {
         self.disk = disk
-        self.notices = notices
+        self.brokerLog = brokerLog
     }
 
     // MARK: Directories of no topic
@@ -98,7 +98,7 @@ final class RetiredDirectories: Sendable {
         if (try? disk.makeDirectory("\(deleted)")) != nil { removeLater("\(deleted)") }
         let stray = try renameStray(partition, of: id ?? .zero)
         try disk.syncDirectory("")
-        notices.setAside(partition, as: stray)
+        brokerLog.setAside(partition, as: stray)
         return true
     }
 
@@ -130,7 +130,7 @@ final class RetiredDirectories: Sendable {
         do throws(Errno) {
             return try moveAway(partition, of: topic, hadPast: hadPast)
         } catch {
-            notices.cannotMove(partition, because: error)
+            brokerLog.cannotMove(partition, because: error)
             return nil
         }
     }

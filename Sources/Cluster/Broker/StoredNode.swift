@@ -11,21 +11,21 @@ package import Syscalls
 /// nothing gives it scratch disks.
 package struct StoredNode {
     package let image: MetadataImage
-    let hosting: ReplicaHosting
+    let reconciler: ReplicaReconciler
     let files: MetadataFiles
     let voters: VoterSet
-    private let premises: Premises
+    private let environment: BrokerEnvironment
     private let deleted: Set<Uuid>
 
     /// Reads the metadata, and asks no other node.
     package init(
-        _ premises: Premises, _ configuration: BrokerConfiguration, now: Timestamp
+        _ environment: BrokerEnvironment, _ configuration: BrokerConfiguration, now: Timestamp
     ) throws(ClusterError) {
-        self.premises = premises
-        hosting = try LocalBroker.hosting(premises, configuration, now: now)
+        self.environment = environment
+        reconciler = try LocalBroker.reconciler(environment, configuration, now: now)
         files = try MetadataFiles.open(
-            configuration, clusterID: premises.clusterID, hosting, replacesDamage: false, now: now)
-        var replay = MetadataReplay(files, .none, clusterID: premises.clusterID)
+            configuration, clusterID: environment.clusterID, reconciler, replacesDamage: false, now: now)
+        var replay = MetadataReplay(files, .none, clusterID: environment.clusterID)
         try replay.read(files.log)
         replay.commitAll()
         voters = replay.memberships.latest.voters
@@ -36,7 +36,7 @@ package struct StoredNode {
     /// Whether the metadata names other nodes.
     package var hasOthers: Bool {
         let nodes = voters.ids.map(\.rawValue) + image.brokers.keys + image.controllers.keys
-        return nodes.contains { $0 != hosting.node }
+        return nodes.contains { $0 != reconciler.node }
     }
 
     /// The partitions of this node that may be in a data directory which it was not given.
@@ -44,16 +44,16 @@ package struct StoredNode {
     /// The metadata learns the directory of a replica a moment after its creation, and Kafka before 3.7 never tells
     /// it. Kafka makes a folder for each replica, Strom only for those with records.
     package var partitionsInOtherDirectories: [TopicPartition] {
-        let given = premises.partitionDirectories
+        let given = environment.partitionDirectories
         let ids = Set(given.flatMap { [$0.id] + $0.formerIDs })
         let folders = Set(given.flatMap { (try? $0.disk.list("")) ?? [] }.map(\.name))
-        let registered = image.brokers[hosting.node]?.directories ?? []
-        let mayLackOne = premises.isOfKafka || !ids.isSuperset(of: registered)
+        let registered = image.brokers[reconciler.node]?.directories ?? []
+        let mayLackOne = environment.isOfKafka || !ids.isSuperset(of: registered)
         var missing: [TopicPartition] = []
         for topic in image.topics.all {
             for (index, partition) in topic.partitions.enumerated()
-            where partition.replicas.contains(hosting.node) {
-                let id = partition.directory(on: hosting.node)
+            where partition.replicas.contains(reconciler.node) {
+                let id = partition.directory(on: reconciler.node)
                 let name = TopicPartition(
                     topic: topic.name, partition: PartitionIndex(rawValue: Int32(index)))
                 guard !ids.contains(id), id != .lostDirectory,
@@ -68,8 +68,8 @@ package struct StoredNode {
 
     /// Opens the logs of the node's replicas, as a start does.
     package func openReplicas() throws(ClusterError) -> [Replica] {
-        try hosting.sortOut(against: image, deleted: deleted)
-        hosting.openAll(of: image, threads: 1)
-        return hosting.replicas.all
+        try reconciler.sortOut(against: image, deleted: deleted)
+        reconciler.openAll(of: image, threads: 1)
+        return reconciler.replicas.all
     }
 }

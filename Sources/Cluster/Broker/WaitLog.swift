@@ -34,6 +34,6 @@ struct WaitLog {
 
     private func write(_ message: String, _ wait: Wait) {
         let reason = WaitReason(wait, of: broker)
-        broker.notices.log.info(message, ["for": reason.awaited, "reason": reason.obstacle])
+        broker.brokerLog.log.info(message, ["for": reason.awaited, "reason": reason.obstacle])
     }
 }

@@ -83,7 +83,7 @@ private struct Facts {
     }
 
     func registering(at leader: Int32) -> String {
-        broker.member.life.stage == .registering
+        broker.member.lifecycle.stage == .registering
             ? "\(name(leader)) has not answered the registration"
             : "\(name(leader)) has registered this broker, and keeps it fenced"
     }
@@ -100,7 +100,7 @@ private struct Facts {
 
     /// Why the controller does not take this broker's requests; nil if nothing is known.
     func refusal(by leader: Int32) -> String? {
-        guard let error = broker.member.life.lastError else { return trouble(with: leader) }
+        guard let error = broker.member.lifecycle.lastError else { return trouble(with: leader) }
         guard error != .duplicateBrokerRegistration else {
             let endpoint = broker.image.brokers[broker.nodeID].flatMap(broker.nodeEndpoint)
             let place = endpoint.map { " at \(PeerAddress(host: $0.host, port: $0.port))" }

@@ -25,10 +25,10 @@ struct CatalogWriter: Sendable {
     /// The groups of those that it has given up, until their new leaders have written them.
     private var handedOver: [GroupsPage.Section] = []
 
-    static func chore(_ configuration: BrokerConfiguration) -> Chore {
-        Chore(everyMs: TieringConfiguration(configuration.layers).catalogIntervalMs) {
+    static func task(_ configuration: BrokerConfiguration) -> PeriodicTask {
+        PeriodicTask(everyMs: TieringConfiguration(configuration.layers).catalogIntervalMs) {
             broker, round in
-            guard let tier = broker.hosting.tier else { return }
+            guard let tier = broker.reconciler.tier else { return }
             if broker.image.tierName == nil, broker.controller.isActive {
                 // The next round tries again.
                 _ = try? broker.controller.nameTier(now: round.wallTime)
@@ -66,7 +66,7 @@ struct CatalogWriter: Sendable {
             try refusals.check()
         } catch {
             guard !broker.isStopping else { return }
-            broker.notices.log.warning(
+            broker.brokerLog.log.warning(
                 "cannot write the catalog to the object store; trying again later",
                 ["reason": error.reason])
         }

@@ -43,9 +43,9 @@ final class HistoryCheck: Sendable {
         self.process = process
     }
 
-    static var chore: Chore {
-        Chore { broker, round in
-            guard let tier = broker.hosting.tier else { return }
+    static var task: PeriodicTask {
+        PeriodicTask { broker, round in
+            guard let tier = broker.reconciler.tier else { return }
             // The other history's catalog will be deleted, so all pages are due again.
             if TierHistory.isBehind(broker.image) {
                 tier.catalogWriter.withLock { $0 = CatalogWriter() }
@@ -123,7 +123,7 @@ final class HistoryCheck: Sendable {
         } catch {
             state.withLock { $0.hasFailed = true }
             guard !broker.isStopping else { return }
-            broker.notices.log.warning(
+            broker.brokerLog.log.warning(
                 "cannot check or mark the cluster's history in the object store; trying again later",
                 ["reason": error.reason])
         }
@@ -184,7 +184,7 @@ final class HistoryCheck: Sendable {
                 + "strom.tier.inherited.clusters=\(labels.joined(separator: ",")); "
                 + "the objects that only it needs are then deleted.")
         guard broker.alerts.raise(alert) else { return }
-        broker.notices.log.error(alert.problem, ["advice": alert.advice])
+        broker.brokerLog.log.error(alert.problem, ["advice": alert.advice])
     }
 }
 

@@ -121,7 +121,7 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
     /// What cannot be loaded is tried again: at first after a second, then ever more seldom.
     ///
     /// - Returns: what is new of those that could not.
-    func load(now: Instant) -> [LoadNews] {
+    func load(now: Instant) -> [LoadResult] {
         let due = state.withLock { state in
             let due = state.toLoad.filter { $0.due <= now }
             state.toLoad.removeAll { $0.due <= now }
@@ -130,7 +130,7 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
         return due.compactMap { load($0, now) }
     }
 
-    private func load(_ awaited: AwaitedLoad, _ now: Instant) -> LoadNews? {
+    private func load(_ awaited: AwaitedLoad, _ now: Instant) -> LoadResult? {
         var awaited = awaited
         let failed = awaited.failure
         do throws(LoadFailure) {
@@ -146,12 +146,12 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
             state.withLock { $0.toLoad.append(awaited) }
         }
         guard awaited.failure != failed else { return nil }
-        return LoadNews(replica: awaited.partition.replica, failure: awaited.failure)
+        return LoadResult(replica: awaited.partition.replica, failure: awaited.failure)
     }
 }
 
 /// What became of a load, where the operator should know.
-struct LoadNews {
+struct LoadResult {
     let replica: Replica
     /// Why the log cannot be read: what lies in it has no coordinator; nil where it can again.
     let failure: LoadFailure?

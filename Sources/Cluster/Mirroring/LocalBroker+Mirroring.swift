@@ -45,7 +45,7 @@ extension LocalBroker {
             forget(job, order.id)
             return .unknownServerError
         }
-        notices.log.info("copying topics of another cluster", ["from": order.source.brokers])
+        brokerLog.log.info("copying topics of another cluster", ["from": order.source.brokers])
         return .none
     }
 

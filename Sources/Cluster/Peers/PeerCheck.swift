@@ -13,11 +13,11 @@ package struct PeerCheck: Sendable {
         case wrong(PeerFailure)
     }
 
-    private let end: PeerLine.End
+    private let end: ConnectionKey.End
     private let clusterID: String
 
     /// With an empty `clusterID` a node of any cluster will do.
-    package init(of end: PeerLine.End, clusterID: String) {
+    package init(of end: ConnectionKey.End, clusterID: String) {
         self.end = end
         self.clusterID = clusterID
     }

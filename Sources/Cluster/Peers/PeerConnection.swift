@@ -27,7 +27,7 @@ final class PeerConnection {
     private let names: PeerNames
     private let clientID: String
     private let check: PeerCheck
-    private let security: PeerLineSecurity
+    private let security: ConnectionSecurity
     /// When the login is about to end (KIP-368).
     private var sessionEnd: Instant?
     private let closed: (PeerConnection) -> Void
@@ -49,7 +49,7 @@ final class PeerConnection {
     /// Prepares a connection; `closed` is called once.
     init(
         to addresses: [PeerAddress], on loop: EventLoop, names: PeerNames, clientID: String,
-        check: PeerCheck, security: PeerLineSecurity, closed: @escaping (PeerConnection) -> Void
+        check: PeerCheck, security: ConnectionSecurity, closed: @escaping (PeerConnection) -> Void
     ) {
         self.addresses = addresses
         self.loop = loop

@@ -6,7 +6,7 @@ import TLS
 final class PeerDial {
     private let loop: EventLoop
     private let names: PeerNames
-    private let security: PeerLineSecurity
+    private let security: ConnectionSecurity
     private let done: (Result<PeerSocket, PeerFailure>) -> Void
     /// Host names and literal addresses that were not resolved yet.
     private var hosts: ArraySlice<PeerAddress>
@@ -33,7 +33,7 @@ final class PeerDial {
 
     /// Prepares a connection; `done` is called once after ``start()``, and once after each ``skip(_:)``.
     init(
-        _ hosts: [PeerAddress], on loop: EventLoop, names: PeerNames, security: PeerLineSecurity,
+        _ hosts: [PeerAddress], on loop: EventLoop, names: PeerNames, security: ConnectionSecurity,
         done: @escaping (Result<PeerSocket, PeerFailure>) -> Void
     ) {
         self.hosts = hosts[...]

@@ -2,103 +2,103 @@ import EventLoop
 import Syscalls
 
 /// A message to the thread of ``Peers``.
-enum PeerLetter: Sendable {
-    case request(PeerRequest, PeerLine, [PeerAddress])
+enum PeerCommand: Sendable {
+    case request(PeerRequest, ConnectionKey, [PeerAddress])
     case wake(Instant)
     /// The addresses of a name; none if it could not be resolved.
     case resolved(PeerAddress, [SocketAddress])
     case stop
 }
 
-/// The letters to the thread of ``Peers``.
+/// The events to the thread of ``Peers``.
 ///
-/// It starts the thread when the first letter comes, and takes none after the thread was stopped, so
-/// that each letter is read.
+/// It starts the thread when the first event comes, and takes none after the thread was stopped, so
+/// that each event is read.
 final class PeerInbox: Sendable {
     private enum Phase {
         case idle
-        case running(Bell, Thread)
+        case running(Waker, Thread)
         case stopped
     }
 
     private struct State {
         var phase = Phase.idle
-        var letters: [PeerLetter] = []
+        var events: [PeerCommand] = []
     }
 
     private let state = Lock(State())
 
-    /// Puts down a letter, and starts the thread with `run` if there is none.
+    /// Posts an event, and starts the thread with `run` if there is none.
     ///
     /// - Returns: false if the thread was stopped or cannot be started.
-    func post(_ letter: PeerLetter, run: @escaping @Sendable (Bell) -> Void) -> Bool {
-        let bell: Bell? = state.withLock { state in
+    func post(_ event: PeerCommand, run: @escaping @Sendable (Waker) -> Void) -> Bool {
+        let waker: Waker? = state.withLock { state in
             switch state.phase {
             case .stopped: return nil
-            case .running(let bell, _):
-                state.letters.append(letter)
-                return bell
+            case .running(let waker, _):
+                state.events.append(event)
+                return waker
             case .idle:
-                guard let bell = try? Bell(),
-                    let thread = try? Thread.start(name: "strom-peers", { run(bell) })
+                guard let waker = try? Waker(),
+                    let thread = try? Thread.start(name: "strom-peers", { run(waker) })
                 else { return nil }
-                state.phase = .running(bell, thread)
-                state.letters.append(letter)
-                return bell
+                state.phase = .running(waker, thread)
+                state.events.append(event)
+                return waker
             }
         }
-        bell?.ring()
-        return bell != nil
+        waker?.wake()
+        return waker != nil
     }
 
-    /// Puts down a letter if the thread runs.
-    func postIfRunning(_ letter: PeerLetter) {
-        let bell: Bell? = state.withLock { state in
-            guard case .running(let bell, _) = state.phase else { return nil }
-            state.letters.append(letter)
-            return bell
+    /// Posts an event if the thread runs.
+    func postIfRunning(_ event: PeerCommand) {
+        let waker: Waker? = state.withLock { state in
+            guard case .running(let waker, _) = state.phase else { return nil }
+            state.events.append(event)
+            return waker
         }
-        bell?.ring()
+        waker?.wake()
     }
 
-    /// Puts down the last letter, and waits until the thread has ended.
+    /// Posts the last event, and waits until the thread has ended.
     func stop() {
-        let running: (Bell, Thread)? = state.withLock { state in
+        let running: (Waker, Thread)? = state.withLock { state in
             defer { state.phase = .stopped }
-            guard case .running(let bell, let thread) = state.phase else { return nil }
-            state.letters.append(.stop)
-            return (bell, thread)
+            guard case .running(let waker, let thread) = state.phase else { return nil }
+            state.events.append(.stop)
+            return (waker, thread)
         }
-        guard let (bell, thread) = running else { return }
-        bell.ring()
+        guard let (waker, thread) = running else { return }
+        waker.wake()
         thread.join()
     }
 
     // MARK: On the thread
 
-    var isEmpty: Bool { state.withLock { $0.letters.isEmpty } }
+    var isEmpty: Bool { state.withLock { $0.events.isEmpty } }
 
-    /// Takes all letters.
-    func drain() -> [PeerLetter] {
+    /// Takes all events.
+    func drain() -> [PeerCommand] {
         state.withLock { state in
-            let letters = state.letters
-            state.letters = []
-            return letters
+            let events = state.events
+            state.events = []
+            return events
         }
     }
 
-    /// The thread cannot work and ends; the next letter starts another one.
+    /// The thread cannot work and ends; the next event starts another one.
     ///
-    /// - Returns: the letters that it has not read.
-    func abandon() -> [PeerLetter] {
+    /// - Returns: the events that it has not read.
+    func abandon() -> [PeerCommand] {
         state.withLock { state in
             if case .running(_, let thread) = state.phase {
                 thread.detach()
                 state.phase = .idle
             }
-            let letters = state.letters
-            state.letters = []
-            return letters
+            let events = state.events
+            state.events = []
+            return events
         }
     }
 }

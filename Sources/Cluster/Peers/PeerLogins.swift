@@ -24,11 +24,11 @@ package struct PeerLogins: Sendable {
         self.failed = failed
     }
 
-    func login(for purpose: PeerLine.Purpose) -> ClientLogin? {
+    func login(for purpose: ConnectionKey.Purpose) -> ClientLogin? {
         switch purpose {
-        case .quorum, .controller, .forwarding, .life, .incarnation:
+        case .quorum, .controller, .forwarding, .heartbeats, .incarnation:
             withToken(changed.controllers ?? controllers, controllerToken)
-        case .markers, .enrollment, .replication, .copies:
+        case .markers, .verification, .replication, .copies:
             withToken(changed.brokers ?? brokers, brokerToken)
         }
     }

@@ -16,13 +16,13 @@ final class PeerLoop {
     private let settings: Settings
     private let loop: EventLoop
     private let names: PeerNames
-    private var connections: [PeerLine: PeerConnection] = [:]
+    private var connections: [ConnectionKey: PeerConnection] = [:]
     private var wakeTimer: (time: Instant, token: Timers<() -> Void>.Token)?
 
-    /// Runs until the letter ``PeerLetter/stop``.
-    static func run(_ inbox: PeerInbox, wokenBy bell: Bell, _ settings: Settings) {
+    /// Runs until the event ``PeerCommand/stop``.
+    static func run(_ inbox: PeerInbox, wokenBy waker: Waker, _ settings: Settings) {
         do throws(Errno) {
-            let loop = try EventLoop(wokenBy: bell)
+            let loop = try EventLoop(wokenBy: waker)
             PeerLoop(inbox, loop, settings).run()
         } catch {
             // The process has too many open files.
@@ -38,12 +38,12 @@ final class PeerLoop {
     }
 
     private func run() {
-        loop.run(hasMail: { !inbox.isEmpty }, mail: { inbox.drain().forEach(read) })
+        loop.run(hasEvents: { !inbox.isEmpty }, readEvents: { inbox.drain().forEach(read) })
         for connection in Array(connections.values) { connection.close(.disconnected) }
     }
 
-    private func read(_ letter: PeerLetter) {
-        switch letter {
+    private func read(_ event: PeerCommand) {
+        switch event {
         case .request(let request, let line, let addresses): send(request, line, addresses)
         case .wake(let time): wake(at: time)
         case .resolved(let address, let found): names.finish(address, found)
@@ -51,12 +51,12 @@ final class PeerLoop {
         }
     }
 
-    private func send(_ request: PeerRequest, _ line: PeerLine, _ addresses: [PeerAddress]) {
+    private func send(_ request: PeerRequest, _ line: ConnectionKey, _ addresses: [PeerAddress]) {
         if let connection = usableConnection(line, addresses) { return connection.send(request) }
         let connection = PeerConnection(
             to: addresses, on: loop, names: names, clientID: settings.clientID,
             check: PeerCheck(of: line.end, clusterID: settings.clusterID),
-            security: PeerLineSecurity(settings.security, for: line.purpose)
+            security: ConnectionSecurity(settings.security, for: line.purpose)
         ) { [weak self] closed in
             guard let self, connections[line] === closed else { return }
             connections[line] = nil
@@ -68,7 +68,7 @@ final class PeerLoop {
 
     /// Returns the line's connection, ready for another request; nil if a new one is needed.
     private func usableConnection(
-        _ line: PeerLine, _ addresses: [PeerAddress]
+        _ line: ConnectionKey, _ addresses: [PeerAddress]
     ) -> PeerConnection? {
         guard let connection = connections[line] else { return nil }
         let isBusy = line.purpose.isExclusive && connection.isAwaitingResponse

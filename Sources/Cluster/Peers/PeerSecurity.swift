@@ -19,7 +19,7 @@ package struct PeerSecurity: Sendable {
 }
 
 /// How one connection is protected.
-struct PeerLineSecurity {
+struct ConnectionSecurity {
     let tls: ListenerTLS?
     let failed: @Sendable (PeerAddress, String) -> Void
     /// How to log in; nil if the node requires no login.
@@ -27,11 +27,11 @@ struct PeerLineSecurity {
     /// Is told of a node that this one cannot log in to, and why.
     let loginFailed: @Sendable (String, String) -> Void
 
-    init(_ security: PeerSecurity, for purpose: PeerLine.Purpose) {
+    init(_ security: PeerSecurity, for purpose: ConnectionKey.Purpose) {
         tls =
             switch purpose {
-            case .quorum, .controller, .forwarding, .life, .incarnation: security.quorum
-            case .markers, .enrollment, .replication, .copies: security.brokers
+            case .quorum, .controller, .forwarding, .heartbeats, .incarnation: security.quorum
+            case .markers, .verification, .replication, .copies: security.brokers
             }
         failed = security.failed
         login = security.logins.login(for: purpose)

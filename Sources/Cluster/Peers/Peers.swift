@@ -11,7 +11,7 @@ package final class Peers: Sendable {
     package typealias Resolver = @Sendable (PeerAddress) -> [SocketAddress]
 
     private let inbox: PeerInbox
-    private let run: @Sendable (Bell) -> Void
+    private let run: @Sendable (Waker) -> Void
 
     /// Prepares the thread.
     ///
@@ -34,7 +34,7 @@ package final class Peers: Sendable {
         let settings = PeerLoop.Settings(
             clientID: clientID, clusterID: clusterID, security: security, resolver: resolver,
             timer: timer)
-        run = { bell in PeerLoop.run(inbox, wokenBy: bell, settings) }
+        run = { waker in PeerLoop.run(inbox, wokenBy: waker, settings) }
     }
 
     /// Sends a request in the newest version that both nodes know.
@@ -50,7 +50,7 @@ package final class Peers: Sendable {
     ///   - completion: is called once, on the peers' thread, and must not block. Only if that thread
     ///     was stopped or cannot be started, it is called before this returns.
     package func send<Request: RequestMessage>(
-        _ request: Request, over line: PeerLine, to addresses: [PeerAddress], timeoutMs: Int64,
+        _ request: Request, over line: ConnectionKey, to addresses: [PeerAddress], timeoutMs: Int64,
         minimumVersion: Int16 = 0,
         _ completion: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
     ) {

@@ -2,17 +2,17 @@ package import EventLoop
 
 /// A loop that wants to be told when something has moved.
 package struct LoopWatch: Hashable, Sendable {
-    let mailbox: Mailbox<LoopLetter>
+    let mailbox: Mailbox<LoopEvent>
     /// What the loop is told of; nil for the replica itself.
     let object: ObjectIdentifier?
 
-    init(_ mailbox: Mailbox<LoopLetter>) {
+    init(_ mailbox: Mailbox<LoopEvent>) {
         self.mailbox = mailbox
         object = nil
     }
 
     /// A watch of many replicas, which are all told of by one name.
-    package init(_ mailbox: Mailbox<LoopLetter>, of object: AnyObject) {
+    package init(_ mailbox: Mailbox<LoopEvent>, of object: AnyObject) {
         self.mailbox = mailbox
         self.object = ObjectIdentifier(object)
     }

@@ -29,7 +29,7 @@ extension Replica {
     ///
     /// - Returns: whether there is something to wait for.
     package func watch(
-        durableStartBefore offset: Offset, tell mailbox: Mailbox<LoopLetter>
+        durableStartBefore offset: Offset, tell mailbox: Mailbox<LoopEvent>
     ) -> Bool {
         state.withLock { state in
             guard state.isOnline, state.isLeading, !state.isStartDurable(at: offset) else {

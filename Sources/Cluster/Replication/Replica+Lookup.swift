@@ -117,7 +117,7 @@ private struct LookupGround: Sendable {
     ) throws(ReplicaError) -> TimedOffset? {
         guard let tiered, let localStart, start < min(end, localStart) else { return nil }
         let offsets = start..<min(end, localStart)
-        do throws(TierPause) {
+        do throws(ReadPending) {
             if case .timestamp(let time) = query {
                 return try tiered.log.offset(
                     atOrAfter: time, among: offsets, in: tiered.pointer, for: reader(),

@@ -76,23 +76,23 @@ extension Replica {
         while true {
             var result = ReadResult()
             do throws(ReplicaError) {
-                let glance = try state.withLock { state throws(ReplicaError) in
-                    var glance = try state.glance(for: request, at: offset)
+                let readSnapshot = try state.withLock { state throws(ReplicaError) in
+                    var readSnapshot = try state.readSnapshot(for: request, at: offset)
                     if request.replicaID >= 0 {
-                        glance.standing = state.inSync.standing(of: request.replicaID)
+                        readSnapshot.standing = state.inSync.standing(of: request.replicaID)
                     }
-                    return glance
+                    return readSnapshot
                 }
-                result = ReadResult(glance)
-                guard glance.divergingEpoch == nil else { return result }
-                if let tiered = glance.tiered {
-                    try result.take(from: tiered, glance, at: offset, request, for: tierReader)
+                result = ReadResult(readSnapshot)
+                guard readSnapshot.divergingEpoch == nil else { return result }
+                if let tiered = readSnapshot.tiered {
+                    try result.take(from: tiered, readSnapshot, at: offset, request, for: tierReader)
                     return result
                 }
                 do throws(LogError) {
-                    try result.take(from: glance, at: offset, request)
+                    try result.take(from: readSnapshot, at: offset, request)
                 } catch {
-                    if isOutdated(glance.view, after: error) { continue }
+                    if isOutdated(readSnapshot.view, after: error) { continue }
                     note(readingFailed: error)
                     throw .log(error)
                 }
@@ -125,7 +125,7 @@ extension Replica {
     }
 
     /// What a read needs to know of the state: taken at one moment.
-    fileprivate struct Glance: Sendable {
+    fileprivate struct ReadSnapshot: Sendable {
         var highWatermark: Offset
         var lastStableOffset: Offset
         var startOffset: Offset
@@ -146,28 +146,28 @@ extension Replica {
 
 extension ReadResult {
     /// What is answered also where no batch is.
-    fileprivate init(_ glance: Replica.Glance) {
-        highWatermark = glance.highWatermark
-        lastStableOffset = glance.lastStableOffset
-        logStartOffset = glance.startOffset
-        progress = glance.progress
-        divergingEpoch = glance.divergingEpoch
-        purge = glance.purge
-        standing = glance.standing
+    fileprivate init(_ readSnapshot: Replica.ReadSnapshot) {
+        highWatermark = readSnapshot.highWatermark
+        lastStableOffset = readSnapshot.lastStableOffset
+        logStartOffset = readSnapshot.startOffset
+        progress = readSnapshot.progress
+        divergingEpoch = readSnapshot.divergingEpoch
+        purge = readSnapshot.purge
+        standing = readSnapshot.standing
     }
 
     /// Takes the batches from `offset` on, as far as the asker may see them.
     fileprivate mutating func take(
-        from glance: Replica.Glance, at offset: Offset, _ request: ReadRequest
+        from readSnapshot: Replica.ReadSnapshot, at offset: Offset, _ request: ReadRequest
     ) throws(LogError) {
-        guard offset >= glance.startOffset, offset <= glance.endOffset else {
+        guard offset >= readSnapshot.startOffset, offset <= readSnapshot.endOffset else {
             // A follower that is behind gets the records later: the consumer must not start over.
-            if glance.isFollower, offset > glance.endOffset { return }
-            throw .outOfRange(offset, available: glance.startOffset..<glance.endOffset)
+            if readSnapshot.isFollower, offset > readSnapshot.endOffset { return }
+            throw .outOfRange(offset, available: readSnapshot.startOffset..<readSnapshot.endOffset)
         }
-        let end = request.end(glance)
-        awaitsSync = request.awaitsSync(at: offset, glance)
-        guard offset < end, let view = glance.view else { return }
+        let end = request.end(readSnapshot)
+        awaitsSync = request.awaitsSync(at: offset, readSnapshot)
+        guard offset < end, let view = readSnapshot.view else { return }
         let found = try view.slice(
             from: offset, upTo: end, maxBytes: request.maxBytes,
             wholeFirstBatch: request.wholeFirstBatch)
@@ -188,12 +188,12 @@ extension ReadResult {
 extension ReadResult {
     /// Takes the batches from `offset` on out of the object store.
     fileprivate mutating func take(
-        from tiered: TieredRange, _ glance: Replica.Glance, at offset: Offset,
+        from tiered: TieredRange, _ readSnapshot: Replica.ReadSnapshot, at offset: Offset,
         _ request: ReadRequest, for reader: @autoclosure () -> TierReader
     ) throws(ReplicaError) {
         guard request.replicaID < 0 else { throw .movedToTier }
-        let end = request.end(glance)
-        do throws(TierPause) {
+        let end = request.end(readSnapshot)
+        do throws(ReadPending) {
             let found = try tiered.log.read(
                 from: offset, upTo: end, maxBytes: request.maxBytes,
                 wholeFirstBatch: request.wholeFirstBatch, in: tiered.pointer, for: reader())
@@ -212,28 +212,28 @@ extension ReadRequest {
     fileprivate var seesCommittedOnly: Bool { replicaID == -1 && isolation == .readCommitted }
 
     /// Whether a consumer at `offset` will see records as soon as the sync that is under way is done.
-    fileprivate func awaitsSync(at offset: Offset, _ glance: Replica.Glance) -> Bool {
-        guard replicaID == -1, let end = glance.endAfterSync, offset < end else { return false }
-        return isolation == .readUncommitted || glance.lastStableOffset == glance.highWatermark
+    fileprivate func awaitsSync(at offset: Offset, _ readSnapshot: Replica.ReadSnapshot) -> Bool {
+        guard replicaID == -1, let end = readSnapshot.endAfterSync, offset < end else { return false }
+        return isolation == .readUncommitted || readSnapshot.lastStableOffset == readSnapshot.highWatermark
     }
 
     /// The offset before which the asker may see records.
-    fileprivate func end(_ glance: Replica.Glance) -> Offset {
+    fileprivate func end(_ readSnapshot: Replica.ReadSnapshot) -> Offset {
         switch (replicaID, isolation) {
-        case (-1, .readUncommitted): glance.highWatermark
-        case (-1, .readCommitted): glance.lastStableOffset
-        default: glance.endOffset
+        case (-1, .readUncommitted): readSnapshot.highWatermark
+        case (-1, .readCommitted): readSnapshot.lastStableOffset
+        default: readSnapshot.endOffset
         }
     }
 }
 
 extension Replica.State {
-    fileprivate func glance(
+    fileprivate func readSnapshot(
         for request: ReadRequest, at offset: Offset
-    ) throws(ReplicaError) -> Replica.Glance {
+    ) throws(ReplicaError) -> Replica.ReadSnapshot {
         if request.allowsFollower { try checkService() } else { try checkLeading() }
         try check(request.currentLeaderEpoch)
-        return Replica.Glance(
+        return Replica.ReadSnapshot(
             highWatermark: highWatermark, lastStableOffset: lastStableOffset,
             startOffset: startOffset, endOffset: endOffset, isFollower: isFollowing,
             endAfterSync: endAfterSync,

@@ -13,7 +13,7 @@ extension Replica {
     /// Has the loop told when a log that this broker leads no longer waits for its place.
     ///
     /// - Returns: whether it waits.
-    package func watchOpening(tell mailbox: Mailbox<LoopLetter>) -> Bool {
+    package func watchOpening(tell mailbox: Mailbox<LoopEvent>) -> Bool {
         state.withLock { state in
             guard state.isLeading, state.service.failure == .disk(.inProgress) else { return false }
             state.watch(mailbox)

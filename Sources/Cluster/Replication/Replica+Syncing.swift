@@ -7,7 +7,7 @@ import Syscalls
 /// How soon a log is to be synced.
 enum LogSyncRequest: Equatable {
     /// When so many milliseconds have passed, together with what comes until then.
-    case resting(milliseconds: Int64)
+    case idle(milliseconds: Int64)
     case now
 }
 
@@ -19,7 +19,7 @@ extension Replica {
         switch sync {
         case nil: return
         case .now: syncs.add(self)
-        case .resting(let milliseconds): syncs.add(self, restingMs: milliseconds)
+        case .idle(let milliseconds): syncs.add(self, restingMs: milliseconds)
         }
     }
 
@@ -50,7 +50,7 @@ extension Replica.State {
             return .now
         }
         guard syncRequest == nil else { return nil }
-        let request = LogSyncRequest.resting(
+        let request = LogSyncRequest.idle(
             milliseconds: min(configuration.flushMs, Self.longestRestMs))
         syncRequest = request
         return request

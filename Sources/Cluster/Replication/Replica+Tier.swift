@@ -30,7 +30,7 @@ extension Replica {
             return (TieredRange(source: tier.log, pointer: pointer), ObjectIdentifier(tier))
         }
         guard let (range, id) = found else { return nil }
-        do throws(TierPause) {
+        do throws(ReadPending) {
             return .tiered(
                 end: range.pointer.endOffset,
                 try range.log.producers(

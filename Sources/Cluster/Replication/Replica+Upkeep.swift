@@ -13,7 +13,7 @@ extension Replica {
     ///
     /// - Returns: what has to be done before this broker can lead.
     @discardableResult
-    func assume(
+    func applyPartitionChange(
         _ image: PartitionImage, on broker: Int32, _ configuration: TopicConfiguration
     ) -> Truncation? {
         let beginning = state.withLock { state in
@@ -25,7 +25,7 @@ extension Replica {
             state.uncleanEpoch = image.uncleanEpoch
             let isNewEpoch = image.leaderEpoch > state.leaderEpoch
             let isChanged = image.partitionEpoch > state.inSync.partitionEpoch
-            state.inSync.assume(
+            state.inSync.applyPartitionChange(
                 image.isr, partitionEpoch: image.partitionEpoch, replicas: image.replicas,
                 leader: broker, isNewEpoch: isNewEpoch)
             guard isNewEpoch else {
@@ -113,7 +113,7 @@ extension Replica {
     /// Whether a round of upkeep may find something to do here, or to tell the operator.
     var isInUse: Bool {
         state.withLock { state in
-            state.hasPast || state.trouble != state.toldTrouble
+            state.hasPast || state.trouble != state.reportedFault
         }
     }
 
@@ -236,23 +236,23 @@ extension Replica {
 
 extension Replica {
     /// What has gone wrong, or right again, since this was asked last.
-    func takeTrouble() -> Trouble? {
+    func takeFault() -> Fault? {
         state.withLock { state in
             let trouble = state.trouble
-            guard trouble != state.toldTrouble else { return nil }
-            defer { state.toldTrouble = trouble }
+            guard trouble != state.reportedFault else { return nil }
+            defer { state.reportedFault = trouble }
             return trouble ?? .recovered
         }
     }
 }
 
 extension Replica.State {
-    fileprivate var trouble: Replica.Trouble? {
+    fileprivate var trouble: Replica.Fault? {
         if let error = service.failure { return .outOfService(error) }
         if isFull { return .full }
         if let unreadable { return .unreadable(unreadable) }
         if let tier, tier.log == nil, tier.pointer != nil { return .noStore }
         guard configuration.cleanupPolicy.contains(.compact) else { return nil }
-        return compactionFailure.map { Replica.Trouble.uncompacted($0) }
+        return compactionFailure.map { Replica.Fault.uncompacted($0) }
     }
 }

@@ -7,11 +7,11 @@ extension Replica {
     /// Has the loop told of the next advance, unless the high watermark has reached `goal` already
     /// or never will, because the replica leads no more.
     ///
-    /// A replica holds at most one watch per loop, for one letter: waits that time out leave
+    /// A replica holds at most one watch per loop, for one event: waits that time out leave
     /// nothing behind, nothing is ever cancelled, and no wake-up is lost. Who waits, the loop knows.
     ///
     /// - Returns: whether there is something to wait for.
-    package func watch(before goal: Offset, tell mailbox: Mailbox<LoopLetter>) -> Bool {
+    package func watch(before goal: Offset, tell mailbox: Mailbox<LoopEvent>) -> Bool {
         state.withLock { state in
             guard state.isOnline, state.isLeading, state.highWatermark < goal else {
                 return false
@@ -23,7 +23,7 @@ extension Replica {
 
     /// As ``watch(before:tell:)``, for the last stable offset: records of a transaction that is open
     /// wake nobody, its marker does.
-    package func watch(stableBefore goal: Offset, tell mailbox: Mailbox<LoopLetter>) -> Bool {
+    package func watch(stableBefore goal: Offset, tell mailbox: Mailbox<LoopEvent>) -> Bool {
         state.withLock { state in
             guard state.isOnline, state.lastStableOffset < goal else { return false }
             let watch = LoopWatch(mailbox)
@@ -36,7 +36,7 @@ extension Replica {
     /// Has the loop told when a reader may see more or something else, and says how far the partition is.
     ///
     /// A later value that is larger by `n` means that at most `n` bytes were added; see ``ReadResult/progress``.
-    package func progress(tell mailbox: Mailbox<LoopLetter>) -> Int {
+    package func progress(tell mailbox: Mailbox<LoopEvent>) -> Int {
         state.withLock { state in
             state.watch(mailbox)
             return state.progress.total
@@ -80,7 +80,7 @@ extension Replica {
     }
 
     /// What has become of a batch; while that is open the loop is told when something has moved.
-    func fate(of batch: AppendedBatch, tell mailbox: Mailbox<LoopLetter>) -> BatchFate {
+    func fate(of batch: AppendedBatch, tell mailbox: Mailbox<LoopEvent>) -> BatchFate {
         let fate: BatchFate = state.withLock { state in
             guard state.isOnline, state.isLeading, state.leaderEpoch == batch.leaderEpoch else {
                 return .lost
@@ -129,7 +129,7 @@ extension Replica.State {
     }
 
     /// Puts a loop on the list, once.
-    mutating func watch(_ mailbox: Mailbox<LoopLetter>) {
+    mutating func watch(_ mailbox: Mailbox<LoopEvent>) {
         let watch = LoopWatch(mailbox)
         if !watchers.contains(watch) { watchers.append(watch) }
     }

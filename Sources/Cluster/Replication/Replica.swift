@@ -92,7 +92,7 @@ package final class Replica: Sendable {
         /// The first error of a reader who came to a batch that cannot be read; nil where nobody has.
         var unreadable: LogError?
         /// What the operator was told last.
-        var toldTrouble: Trouble?
+        var reportedFault: Fault?
         /// How far the log was compacted; nil where it never was.
         var cleanedTo: Offset?
         /// Why the last round of compaction failed; nil where it did not.
@@ -116,7 +116,7 @@ package final class Replica: Sendable {
     }
 
     /// What an operator should know of a replica.
-    enum Trouble: Equatable {
+    enum Fault: Equatable {
         case outOfService(LogError)
         case full
         case unreadable(LogError)

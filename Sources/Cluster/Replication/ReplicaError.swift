@@ -2,7 +2,7 @@ package import KafkaProtocol
 package import LogEngine
 package import ObjectStorage
 
-/// Why a replica refused what was asked of it: the closed set of it.
+/// Why a replica refused a request.
 package enum ReplicaError: Error, Equatable, Sendable {
     /// Another broker leads, or none (`leader` -1).
     case notLeader(leader: Int32, epoch: LeaderEpoch)
@@ -31,7 +31,7 @@ package enum ReplicaError: Error, Equatable, Sendable {
 }
 
 extension ReplicaError {
-    init(_ pause: TierPause) {
+    init(_ pause: ReadPending) {
         self =
             switch pause {
             case .loading: .awaitsTier

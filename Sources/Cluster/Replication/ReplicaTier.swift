@@ -52,7 +52,7 @@ struct TieredRange: Sendable {
     let pointer: TierPointer
 
     var log: TieredLog {
-        get throws(TierPause) {
+        get throws(ReadPending) {
             guard let source else { throw .failed(.refused("strom.tier is not set")) }
             return source
         }

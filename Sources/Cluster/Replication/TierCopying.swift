@@ -19,12 +19,12 @@ struct TierCopying {
     }
 
     private enum Stage {
-        case resting
+        case idle
         case atWork
         case proposing(Proposal)
     }
 
-    private var stage = Stage.resting
+    private var stage = Stage.idle
     private var begunAt = Instant(nanoseconds: 0)
     private var failures = 0
     private var restsUntil: Instant?
@@ -42,7 +42,7 @@ struct TierCopying {
 
     /// Begins a round, unless the last one has not ended, or it `rests` after a failure.
     mutating func begin(at now: Instant, rests: Bool = true) -> Bool {
-        guard case .resting = stage, !rests || restsUntil ?? now <= now else { return false }
+        guard case .idle = stage, !rests || restsUntil ?? now <= now else { return false }
         stage = .atWork
         begunAt = now
         return true
@@ -83,14 +83,14 @@ struct TierCopying {
 
     /// Ends a round that has changed nothing.
     mutating func end() {
-        stage = .resting
+        stage = .idle
         failures = 0
         restsUntil = nil
     }
 
     /// Ends a round that has failed.
     mutating func fail(at now: Instant, restMs: (Int) -> Int64) {
-        stage = .resting
+        stage = .idle
         failures += 1
         restsUntil = now.advanced(byMilliseconds: restMs(failures))
     }
@@ -107,7 +107,7 @@ struct TierCopying {
     /// A pointer that was not taken is forgotten; its objects are removed as all that no manifest names.
     mutating func follow(_ pointer: TierPointer?, in epoch: LeaderEpoch) {
         guard case .proposing(let proposal) = stage else { return }
-        if epoch != proposal.leaderEpoch || pointer != proposal.previous { stage = .resting }
+        if epoch != proposal.leaderEpoch || pointer != proposal.previous { stage = .idle }
     }
 
     /// Whether the controller has not decided about a pointer yet.
@@ -121,7 +121,7 @@ struct TierCopying {
             now.milliseconds(since: proposal.askedAt) >= Self.answerMs
         else { return nil }
         guard isInTime(at: now) else {
-            stage = .resting
+            stage = .idle
             return nil
         }
         proposal.askedAt = now

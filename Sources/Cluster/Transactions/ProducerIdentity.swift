@@ -1,6 +1,6 @@
 package import KafkaProtocol
 
-/// A producer in one of its lives.
+/// A producer in one of its incarnations.
 package struct ProducerIdentity: Sendable, Hashable {
     package let id: ProducerID
     package let epoch: ProducerEpoch

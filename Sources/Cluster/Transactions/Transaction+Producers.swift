@@ -2,7 +2,7 @@ import KafkaProtocol
 import Syscalls
 
 extension Transaction {
-    /// What comes of a producer's wish to begin a life.
+    /// What comes of a producer's wish to begin an incarnation.
     enum Beginning: Equatable {
         /// It is this one from now on.
         case identity(ProducerIdentity)

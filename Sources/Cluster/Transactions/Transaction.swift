@@ -9,13 +9,13 @@ package import Syscalls
 /// the next record says. Whoever asks writes that record, and forgets the copy that it asked where the
 /// log refuses.
 ///
-/// - `Transaction+Producers`: a producer begins a life (InitProducerId)
+/// - `Transaction+Producers`: a producer begins an incarnation (InitProducerId)
 /// - `Transaction+Partitions`: what the transaction writes to
 /// - `Transaction+Ending`: commit and abort, by the producer and by time
 package struct Transaction: Sendable, Equatable {
     package internal(set) var state = State.empty
     package internal(set) var producerID: ProducerID
-    /// -1 until the first life has begun.
+    /// -1 until the first incarnation has begun.
     package internal(set) var epoch = ProducerEpoch.none
     /// The producer id before this one, by which a repeated request is known when epochs ran out.
     var previousProducerID = ProducerID.none

@@ -22,7 +22,7 @@ protocol Prerequisite {
 ///
 /// Until then no Produce of its connection begins behind it, so that records are appended in the order in
 /// which they were sent. What it has written is waited for as by any other request.
-struct DelayedWrite<Awaited: Prerequisite>: WaitAround {
+struct DelayedWrite<Awaited: Prerequisite>: WaitingDecorator {
     var waiting: any Waiting
     private var hasWritten = false
 

@@ -5,7 +5,7 @@ import Syscalls
 /// An answer that another thread gives to a request which waits on a loop.
 final class Answer<Value: Sendable>: Sendable {
     private let value = Lock<Value?>(nil)
-    private let mailbox: Mailbox<LoopLetter>
+    private let mailbox: Mailbox<LoopEvent>
 
     init(to loop: LoopContext) {
         mailbox = loop.mailbox

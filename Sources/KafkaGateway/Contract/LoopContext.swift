@@ -18,14 +18,14 @@ package final class LoopContext {
     /// Where an operator is warned of what clients run into.
     package let warnings: ClientWarnings
     /// Where other threads tell this loop that something it watches has moved.
-    package let mailbox: Mailbox<LoopLetter>
+    package let mailbox: Mailbox<LoopEvent>
     /// The image in force, as this loop was last told.
     package internal(set) var image: MetadataImage
     /// Whether the broker has begun to take part in the cluster.
     private var hasJoined: Bool
     /// Whether ``image`` has the cluster's users and ACLs, and not only those of the node's last run.
     private(set) var hasMetadata: Bool
-    /// Whether others may lead the partitions of this broker, because it stood still: see ``Cluster/Pulse``.
+    /// Whether others may lead the partitions of this broker, because it stood still: see ``Cluster/PauseDetector``.
     package private(set) var isStale = false
     /// This broker's settings in force: what it was started with, and what was changed since.
     package private(set) var configuration: BrokerConfiguration
@@ -62,7 +62,7 @@ package final class LoopContext {
         warnings: ClientWarnings = ClientWarnings(), tokens: TokenVerifiers = TokenVerifiers(),
         nodePrincipal: Principal? = .anonymous,
         random: any RandomNumberGenerator = SystemRandomNumberGenerator(),
-        mailbox: Mailbox<LoopLetter>, image: MetadataImage,
+        mailbox: Mailbox<LoopEvent>, image: MetadataImage,
         security: SecurityHooks = SecurityHooks()
     ) {
         self.security = security
@@ -91,14 +91,14 @@ package final class LoopContext {
     }
 
     /// Whether clients can use the broker.
-    package var isServing: Bool { hasJoined && !(isStale && broker.pulse.isWithdrawn) }
+    package var isServing: Bool { hasJoined && !(isStale && broker.pauseDetector.isWithdrawn) }
 
     /// Begins a turn of the loop.
     package func beginTurn(at now: Instant, _ wallTime: Timestamp) {
         self.now = now
         self.wallTime = wallTime
         isStale =
-            !broker.pulse.beat(at: now) && (image.brokers.count > 1 || broker.pulse.isWithdrawn)
+            !broker.pauseDetector.check(at: now) && (image.brokers.count > 1 || broker.pauseDetector.isWithdrawn)
     }
 
     /// Whether a request that waits until then must be answered now, with what there is.
@@ -142,7 +142,7 @@ package final class LoopContext {
 
     /// Takes a later image into force.
     ///
-    /// Several threads mail images, so an older one may arrive after a newer one. It changes nothing.
+    /// Several threads post images, so an older one may arrive after a newer one. It changes nothing.
     ///
     /// - Returns: whether this broker's settings are others now.
     package func take(_ later: MetadataImage) -> Bool {

@@ -1,7 +1,7 @@
 package import Bytes
 
 extension RecordBatch {
-    /// Checks a batch that a client sends, and mends what the broker mends.
+    /// Checks a batch that a client sends, and repairs what the broker repairs.
     ///
     /// The bytes are kept as they came (P-14), with these exceptions: the mark of LogAppendTime that a
     /// client should not have set is taken off, and the largest timestamp is what it says (P-12);
@@ -24,10 +24,10 @@ extension RecordBatch {
         taking memory: Decompression.Memory = { _ in }, rewriteInto rewritten: inout ByteBuffer
     ) throws(RecordBatchError) -> RecordBatchHeader {
         rewritten.removeAll()
-        var (header, isMended) = try inspect(
+        var (header, isRepaired) = try inspect(
             frame.bytes.extracting(range), by: rules, now: now, taking: memory,
             rewriteInto: &rewritten)
-        if isMended, rewritten.isEmpty {
+        if isRepaired, rewritten.isEmpty {
             RecordBatchPatch.writeTimestamps(&frame, batchAt: range.lowerBound, header: &header)
         }
         return header
@@ -37,7 +37,7 @@ extension RecordBatch {
     private static func inspect(
         _ bytes: RawSpan, by rules: BatchRules, now: Int64, taking memory: Decompression.Memory,
         rewriteInto rewritten: inout ByteBuffer
-    ) throws(RecordBatchError) -> (header: RecordBatchHeader, isMended: Bool) {
+    ) throws(RecordBatchError) -> (header: RecordBatchHeader, isRepaired: Bool) {
         let batch = try RecordBatch(atFrontOf: bytes)
         let codec = try batch.validateHeader(by: rules, bytesGiven: bytes.byteCount)
         if let wanted = rules.compression, wanted.codec != codec {
@@ -47,8 +47,8 @@ extension RecordBatch {
         }
         var header = batch.header
         let maxTimestamp = try batch.inspectRecords(by: rules, now: now, taking: memory)
-        let isMended = header.mend(maxTimestamp: maxTimestamp, by: rules)
-        return (header, isMended)
+        let isRepaired = header.repair(maxTimestamp: maxTimestamp, by: rules)
+        return (header, isRepaired)
     }
 
     /// The order of the questions is Kafka's: it decides what a client is told.
@@ -108,7 +108,7 @@ extension RecordBatch {
             var inspection = RecordInspection(of: header, by: rules, now: now)
             _ = try inspection.read(records, moreFollows: false)
             let maxTimestamp = try inspection.finish()
-            _ = header.mend(maxTimestamp: maxTimestamp, by: rules)
+            _ = header.repair(maxTimestamp: maxTimestamp, by: rules)
             header.write(records, with: wanted, into: &rewritten)
         }
         guard header.byteCount <= rules.largestBatch else {
@@ -123,7 +123,7 @@ extension RecordBatchHeader {
     /// where the broker stamps the batch itself, it does that when it appends it.
     ///
     /// - Returns: whether anything was wrong.
-    fileprivate mutating func mend(maxTimestamp: Int64, by rules: BatchRules) -> Bool {
+    fileprivate mutating func repair(maxTimestamp: Int64, by rules: BatchRules) -> Bool {
         guard rules.timestampType == .createTime else { return false }
         let isRight = self.maxTimestamp == maxTimestamp && !attributes.usesLogAppendTime
         self.maxTimestamp = maxTimestamp

@@ -18,7 +18,7 @@ internal import KafkaProtocol
 package final class SyncQueue: Sendable {
     /// Where a log stands that the queue knows.
     fileprivate enum Standing {
-        case resting
+        case idle
         case waiting
         case atWork
         /// It was added again while a thread had it.
@@ -45,7 +45,7 @@ package final class SyncQueue: Sendable {
     fileprivate struct State {
         var lines: [Line]
         /// Those that rest, and some that were added again since and do not.
-        var resting: [Rest] = []
+        var idle: [Rest] = []
         var standings: [ObjectIdentifier: Standing] = [:]
         /// Threads that wait until no other thread has a log.
         var pausingThreads = 0
@@ -88,7 +88,7 @@ package final class SyncQueue: Sendable {
             case .atWork, .atWorkAndResting:
                 state.standings[ObjectIdentifier(log)] = .atWorkAndWaiting(line: line)
                 return false
-            case .resting, nil:
+            case .idle, nil:
                 return state.enlist(log, in: line)
             }
         }
@@ -118,7 +118,7 @@ package final class SyncQueue: Sendable {
         let line = line(of: log)
         state.withLock { state in
             switch state.standings[ObjectIdentifier(log)] {
-            case .resting, .waiting, .atWorkAndWaiting, .atWorkAndResting:
+            case .idle, .waiting, .atWorkAndWaiting, .atWorkAndResting:
                 return
             case .atWork:
                 state.standings[ObjectIdentifier(log)] = .atWorkAndResting(
@@ -132,18 +132,18 @@ package final class SyncQueue: Sendable {
     /// Has those synced that have rested long enough; called every few hundred milliseconds.
     package func tick(now: Instant) {
         let mustWake = state.withLock { state in
-            guard !state.resting.isEmpty else { return false }
-            let resting = state.resting
-            state.resting = []
+            guard !state.idle.isEmpty else { return false }
+            let idle = state.idle
+            state.idle = []
             var mustWake = false
-            for var rest in resting {
-                guard case .resting = state.standings[ObjectIdentifier(rest.log)] else { continue }
+            for var rest in idle {
+                guard case .idle = state.standings[ObjectIdentifier(rest.log)] else { continue }
                 let end = rest.end ?? now.advanced(byMilliseconds: rest.milliseconds)
                 rest.end = end
                 if end <= now {
                     mustWake = state.enlist(rest.log, in: rest.line) || mustWake
                 } else {
-                    state.resting.append(rest)
+                    state.idle.append(rest)
                 }
             }
             return mustWake
@@ -280,10 +280,10 @@ extension SyncQueue.State {
         let standing = standings[ObjectIdentifier(log)]
         switch standing {
         case .atWork, .atWorkAndWaiting, .atWorkAndResting: return nil
-        case .waiting, .resting, nil: break
+        case .waiting, .idle, nil: break
         }
         for line in lines.indices { lines[line].waiting.removeAll { $0 === log } }
-        resting.removeAll { $0.log === log }
+        idle.removeAll { $0.log === log }
         standings[ObjectIdentifier(log)] = .atWork
         return standing != nil
     }
@@ -297,7 +297,7 @@ extension SyncQueue.State {
         case .atWorkAndResting(let milliseconds, let line):
             rest(log, milliseconds: milliseconds, in: line)
             return nil
-        case .resting, .waiting, .atWork, nil: return nil
+        case .idle, .waiting, .atWork, nil: return nil
         }
     }
 
@@ -311,7 +311,7 @@ extension SyncQueue.State {
     }
 
     fileprivate mutating func rest(_ log: any Syncable, milliseconds: Int64, in line: Int) {
-        standings[ObjectIdentifier(log)] = .resting
-        resting.append(SyncQueue.Rest(log: log, milliseconds: milliseconds, line: line))
+        standings[ObjectIdentifier(log)] = .idle
+        idle.append(SyncQueue.Rest(log: log, milliseconds: milliseconds, line: line))
     }
 }

@@ -68,11 +68,11 @@ package struct RefusedBatches: Sendable {
     private var isComplete = true
     private var sweptAt: Instant?
     /// For so long a refused batch is expected to come again; after that another broker may have taken it.
-    private let patienceMs: Int64
+    private let timeoutMs: Int64
 
     /// Logs forget their producers after `producerExpirationMs`.
     package init(producerExpirationMs: Int64) {
-        patienceMs = min(30_000, producerExpirationMs)
+        timeoutMs = min(30_000, producerExpirationMs)
     }
 
     /// Notes that a batch for `topic` was refused; `wasDoubted` if that was for ``Verdict/sendAgain``.
@@ -116,7 +116,7 @@ package struct RefusedBatches: Sendable {
     ) -> Bool {
         let distance = run.distance(to: header.baseSequence)
         return distance > 0 && distance <= run.length && (run.topic == nil || run.topic == topic)
-            && now.milliseconds(since: run.since) < patienceMs
+            && now.milliseconds(since: run.since) < timeoutMs
     }
 
     /// Forgets old refusals if there are too many; recent ones stay, so that their batches are admitted.
@@ -127,7 +127,7 @@ package struct RefusedBatches: Sendable {
         isComplete = false
         guard sweptAt.map({ now.milliseconds(since: $0) >= 1000 }) ?? true else { return false }
         sweptAt = now
-        runs = runs.filter { now.milliseconds(since: $0.value.since) < patienceMs }
+        runs = runs.filter { now.milliseconds(since: $0.value.since) < timeoutMs }
         return runs.count < Self.limit
     }
 }

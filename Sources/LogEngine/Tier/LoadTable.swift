@@ -24,10 +24,10 @@ struct LoadTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
 
     /// Claims a value that a reader is about to ask for.
     ///
-    /// - Throws: ``TierPause/loading`` if it would have to be loaded, and the reader must wait for room.
+    /// - Throws: ``ReadPending/loading`` if it would have to be loaded, and the reader must wait for room.
     mutating func claim(
         _ key: Key, _ request: ReaderClaims<Key>.Request, for reader: TierReader?, now: Instant
-    ) throws(TierPause) {
+    ) throws(ReadPending) {
         let entry = entries[key]
         if case .failed(_, let until) = entry, now < until { return }
         if claims.claim(key, request, for: reader, at: now) { return }
@@ -43,7 +43,7 @@ struct LoadTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     /// - Returns: nil if the caller is to load it.
     mutating func find(
         _ key: Key, for reader: TierReader?, now: Instant
-    ) throws(TierPause) -> Value? {
+    ) throws(ReadPending) -> Value? {
         if let value = use(key) {
             if reader != nil { hits += 1 }
             return value

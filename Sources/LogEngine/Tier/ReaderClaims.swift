@@ -26,7 +26,7 @@ struct ReaderClaims<Key: Hashable & Sendable>: Sendable {
     }
 
     /// A reader that has not asked for so long, while others did, has gone.
-    private static var patienceMs: Int64 { 10_000 }
+    private static var timeoutMs: Int64 { 10_000 }
     /// Refusals that are closer together belong to one fetch.
     private static var fetchMs: Int64 { 200 }
 
@@ -88,7 +88,7 @@ struct ReaderClaims<Key: Hashable & Sendable>: Sendable {
         guard let last = lastRefusal else { return lastRefusal = now }
         guard now.milliseconds(since: last) >= Self.fetchMs else { return }
         lastRefusal = now
-        let isRecent = { (time: Instant) in time.advanced(byMilliseconds: Self.patienceMs) > last }
+        let isRecent = { (time: Instant) in time.advanced(byMilliseconds: Self.timeoutMs) > last }
         for (key, claim) in claims where !isRecent(claim.lastUse) { release(key) }
         queue = queue.filter { isRecent($0.value.askedAt) }
     }

@@ -60,7 +60,7 @@ extension LogView {
         for segment in candidates where segment.endOffset <= stable {
             guard let first = try SegmentReader(segment).batch(at: max(start, segment.baseOffset))
             else { continue }
-            let survey = CopySurvey(
+            let survey = SegmentSummaryBuilder(
                 from: start, producers: producers?.end == start ? producers : nil, now: now)
             return try copy(segment, from: first.position, as: id, survey)
         }
@@ -68,7 +68,7 @@ extension LogView {
     }
 
     private func copy(
-        _ segment: ClosedSegment, from position: Int, as id: Uuid, _ survey: CopySurvey
+        _ segment: ClosedSegment, from position: Int, as id: Uuid, _ survey: SegmentSummaryBuilder
     ) throws(LogError) -> SegmentCopy {
         var survey = survey
         let file: any DiskFile

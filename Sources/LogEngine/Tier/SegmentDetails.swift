@@ -3,7 +3,7 @@ import KafkaProtocol
 
 /// What stands behind the batches of a segment in the object store.
 ///
-/// Behind the header of ``SealedBytes`` it has, all big-endian:
+/// Behind the header of ``ChecksummedFrame`` it has, all big-endian:
 ///
 /// | bytes | |
 /// |---|---|
@@ -65,7 +65,7 @@ struct SegmentDetails: Sendable, Equatable {
 
     /// What the object holds behind the batches.
     var bytes: [UInt8] {
-        var writer = SealedBytes.writer(
+        var writer = ChecksummedFrame.writer(
             .details, capacity: 8 + chunks.count * 24 + aborted.count * 34 + producers.count)
         writer.write(Int32(chunks.count))
         for chunk in chunks {
@@ -78,14 +78,14 @@ struct SegmentDetails: Sendable, Equatable {
         for row in aborted { row.append(to: &rows) }
         writer.write(rows)
         writer.write(producers)
-        return SealedBytes.seal(writer)
+        return ChecksummedFrame.seal(writer)
     }
 
     /// Reads the details of a segment; nil if they are damaged, or do not fit it.
     init?(_ bytes: [UInt8], of segment: TieredSegment) {
         let span = unsafe bytes.span.bytes
         var reader = ByteReader(span)
-        SealedBytes.open(.details, &reader, of: span)
+        ChecksummedFrame.open(.details, &reader, of: span)
         for _ in 0..<max(0, reader.read(Int32.self)) where !reader.failed {
             let chunk = Chunk(
                 position: Int(reader.read(Int64.self)), baseOffset: Offset(rawValue: reader.read()),

@@ -5,7 +5,7 @@ import Syscalls
 
 /// A new object made of the batches of others; it lies on the disk until it is uploaded.
 struct SegmentRewrite: ~Copyable {
-    var survey: CopySurvey
+    var survey: SegmentSummaryBuilder
     private let log: TieredLog
     private let id: Uuid
     private let file: any DiskFile
@@ -21,7 +21,7 @@ struct SegmentRewrite: ~Copyable {
         self.log = log
         id = log.tier.newID()
         self.file = file
-        survey = CopySurvey(from: start, now: now)
+        survey = SegmentSummaryBuilder(from: start, now: now)
     }
 
     mutating func append(_ batch: RawSpan, _ header: RecordBatchHeader) throws(LogError) {
@@ -39,7 +39,7 @@ struct SegmentRewrite: ~Copyable {
         pending.removeAll()
     }
 
-    /// Uploads the batches; the parameters are those of ``CopySurvey/copy(of:as:endingAt:modified:aborted:)``.
+    /// Uploads the batches; the parameters are those of ``SegmentSummaryBuilder/copy(of:as:endingAt:modified:aborted:)``.
     mutating func store(
         endingAt end: Offset, modified: Timestamp, aborted: [AbortedTransaction] = [],
         _ pace: @escaping @Sendable (Int) -> Bool

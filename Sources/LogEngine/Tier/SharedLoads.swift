@@ -2,7 +2,7 @@ package import ObjectStorage
 import Syscalls
 
 /// Why a read from the object store gives nothing yet.
-package enum TierPause: Error, Equatable, Sendable {
+package enum ReadPending: Error, Equatable, Sendable {
     /// The reader is told when it is there.
     case loading
     /// It can be tried again in a while.
@@ -66,9 +66,9 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     func value(
         of key: Key, for reader: TierReader?, claiming request: ReaderClaims<Key>.Request? = nil,
         _ load: @escaping Load
-    ) throws(TierPause) -> Value {
+    ) throws(ReadPending) -> Value {
         let now = clock()
-        if let found = try state.withLock({ state throws(TierPause) in
+        if let found = try state.withLock({ state throws(ReadPending) in
             if let request { try state.claim(key, request, for: reader, now: now) }
             return try state.find(key, for: reader, now: now)
         }) {

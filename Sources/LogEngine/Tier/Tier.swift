@@ -11,7 +11,7 @@ package final class Tier: Sendable {
     package typealias Executor = @Sendable (@escaping @Sendable () -> Void) -> Void
 
     /// What a tier works with.
-    package struct Surroundings: Sendable {
+    package struct Dependencies: Sendable {
         package var store: any ObjectStore
         /// The files of the data directory, beside which the cache lies.
         package var files: OpenFiles
@@ -86,20 +86,20 @@ package final class Tier: Sendable {
     let report: TierObjects.Report
 
     /// Begins with an empty cache.
-    package init(_ surroundings: Surroundings) throws(Errno) {
-        let (clock, run) = (surroundings.clock, surroundings.run)
+    package init(_ dependencies: Dependencies) throws(Errno) {
+        let (clock, run) = (dependencies.clock, dependencies.run)
         self.clock = clock
-        store = surroundings.store
-        random = Lock(surroundings.random)
-        pace = surroundings.pace
-        report = surroundings.report
-        segmentsInPage = surroundings.segmentsInPage
-        let cache = try ChunkFiles(in: Self.directory, surroundings.files)
+        store = dependencies.store
+        random = Lock(dependencies.random)
+        pace = dependencies.pace
+        report = dependencies.report
+        segmentsInPage = dependencies.segmentsInPage
+        let cache = try ChunkFiles(in: Self.directory, dependencies.files)
         self.cache = cache
-        manifests = SharedLoads(limit: surroundings.memoryBytes / 2, clock: clock, run: run)
-        producers = SharedLoads(limit: surroundings.memoryBytes / 4, clock: clock, run: run)
-        details = SharedLoads(limit: surroundings.memoryBytes / 4, clock: clock, run: run)
-        chunks = SharedLoads(limit: surroundings.cacheBytes, clock: clock, run: run) {
+        manifests = SharedLoads(limit: dependencies.memoryBytes / 2, clock: clock, run: run)
+        producers = SharedLoads(limit: dependencies.memoryBytes / 4, clock: clock, run: run)
+        details = SharedLoads(limit: dependencies.memoryBytes / 4, clock: clock, run: run)
+        chunks = SharedLoads(limit: dependencies.cacheBytes, clock: clock, run: run) {
             cache.remove($0)
         }
     }

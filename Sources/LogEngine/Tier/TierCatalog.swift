@@ -60,12 +60,12 @@ package struct TierCatalog: Sendable {
     package func add(
         _ page: String, version: [Int64], as id: Uuid, _ contents: RawSpan
     ) throws(ObjectStoreError) -> String {
-        var writer = SealedBytes.writer(.catalog, capacity: contents.byteCount)
+        var writer = ChecksummedFrame.writer(.catalog, capacity: contents.byteCount)
         writer.write(contents)
         let numbers = version.map { String(max($0, 0)) }
             .map { String(repeating: "0", count: 20 - $0.count) + $0 + "-" }
         let key = "\(prefix)\(page)/\(numbers.joined())\(id)"
-        try store.putAndCheck(key, SealedBytes.seal(writer))
+        try store.putAndCheck(key, ChecksummedFrame.seal(writer))
         return key
     }
 
@@ -126,7 +126,7 @@ package struct TierCatalog: Sendable {
             let bytes = try store.read(object.key, in: 0..<object.size)
             let span = unsafe bytes.span.bytes
             var reader = ByteReader(span)
-            SealedBytes.open(.catalog, &reader, of: span)
+            ChecksummedFrame.open(.catalog, &reader, of: span)
             let contents = reader.readBytes(reader.remaining)
             guard !reader.failed, let version = Version(object), let decoded = decode(contents)
             else {

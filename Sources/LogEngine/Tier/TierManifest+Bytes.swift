@@ -10,7 +10,7 @@ extension TierManifest {
 
     /// What the object holds.
     package func bytes(for folder: TierFolder) -> [UInt8] {
-        var writer = SealedBytes.writer(
+        var writer = ChecksummedFrame.writer(
             .manifest, version: pages.isEmpty ? 1 : Self.pagedVersion,
             capacity: 64 + (pages.count + segments.count) * Self.rowByteCount)
         writer.write(folder.topicID)
@@ -28,14 +28,14 @@ extension TierManifest {
         }
         writer.write(Int32(segments.count))
         for segment in segments { segment.write(to: &writer) }
-        return SealedBytes.seal(writer)
+        return ChecksummedFrame.seal(writer)
     }
 
     /// Reads an object; nil if it is damaged, or the manifest of another partition.
     package init?(_ bytes: [UInt8], of folder: TierFolder) {
         let span = unsafe bytes.span.bytes
         var reader = ByteReader(span)
-        let version = SealedBytes.open(.manifest, upTo: Self.pagedVersion, &reader, of: span)
+        let version = ChecksummedFrame.open(.manifest, upTo: Self.pagedVersion, &reader, of: span)
         guard reader.readUuid() == folder.topicID, reader.read() == folder.partition.rawValue
         else { return nil }
         let end = Offset(rawValue: reader.read())

@@ -39,7 +39,7 @@ extension TieredLog {
         atOrAfter timestamp: Timestamp, among offsets: Range<Offset>, in pointer: TierPointer,
         for reader: TierReader, expandingTo limit: Int = Decompression.largestBatch,
         taking memory: Decompression.Memory = { _ in }
-    ) throws(TierPause) -> TimedOffset? {
+    ) throws(ReadPending) -> TimedOffset? {
         var left = Array(try candidates(in: pointer, for: reader).reversed())
         while let next = left.popLast() {
             guard next.largestTimestamp >= timestamp.rawValue, next.offsets.overlaps(offsets) else {
@@ -67,7 +67,7 @@ extension TieredLog {
         among offsets: Range<Offset>, orElse known: TimedOffset? = nil, in pointer: TierPointer,
         for reader: TierReader, expandingTo limit: Int = Decompression.largestBatch,
         taking memory: Decompression.Memory = { _ in }
-    ) throws(TierPause) -> TimedOffset? {
+    ) throws(ReadPending) -> TimedOffset? {
         var best = known
         var left = try candidates(in: pointer, for: reader)
         while true {
@@ -97,7 +97,7 @@ extension TieredLog {
     private func latestRecord(
         in place: Place, among offsets: Range<Offset>, for reader: TierReader, _ limit: Int,
         _ memory: Decompression.Memory
-    ) throws(TierPause) -> TimedOffset? {
+    ) throws(ReadPending) -> TimedOffset? {
         let key = Tier.SegmentPart(segment: place.segment.id, offsets: offsets)
         if let known = tier.latestRecords.withLock({ $0[key] }) { return known }
         let found = try search(place, from: offsets.lowerBound, for: reader) {
@@ -115,7 +115,7 @@ extension TieredLog {
     private func search(
         _ place: Place, from start: Offset, for reader: TierReader,
         _ body: (LogView) throws(LogError) -> TimedOffset?
-    ) throws(TierPause) -> TimedOffset? {
+    ) throws(ReadPending) -> TimedOffset? {
         let file = try chunk(place, for: reader, within: .max)
         defer { tier.chunks.release(place.key) }
         return try use(place, for: reader) { () throws(LogError) in
@@ -125,13 +125,13 @@ extension TieredLog {
 
     private func candidates(
         in pointer: TierPointer, for reader: TierReader
-    ) throws(TierPause) -> [Candidate] {
+    ) throws(ReadPending) -> [Candidate] {
         let manifest = try manifest(pointer, for: reader)
         return manifest.pages.map { Candidate(.page($0), $0.span) }
             + manifest.segments.map { Candidate(.segment($0), $0.span) }
     }
 
-    private func parts(of whole: Candidate, for reader: TierReader) throws(TierPause) -> [Candidate]
+    private func parts(of whole: Candidate, for reader: TierReader) throws(ReadPending) -> [Candidate]
     {
         switch whole.part {
         case .page(let page):

@@ -48,7 +48,7 @@ package struct TieredLog: Sendable {
     package func read(
         from offset: Offset, upTo end: Offset, maxBytes: Int, wholeFirstBatch: Bool,
         in pointer: TierPointer, for reader: TierReader
-    ) throws(TierPause) -> Batches? {
+    ) throws(ReadPending) -> Batches? {
         let manifest = try manifest(pointer, for: reader)
         var next = offset
         while next < min(end, pointer.endOffset) {
@@ -91,7 +91,7 @@ package struct TieredLog: Sendable {
     /// Reads a chunk; one whose file is gone is loaded again.
     func use<Result>(
         _ place: Place, for reader: TierReader, _ body: () throws(LogError) -> Result
-    ) throws(TierPause) -> Result {
+    ) throws(ReadPending) -> Result {
         do throws(LogError) {
             return try body()
         } catch {
@@ -108,7 +108,7 @@ package struct TieredLog: Sendable {
     /// - Returns: nil if all segments have expired.
     package func producers(
         atEndOf pointer: TierPointer, for reader: TierReader
-    ) throws(TierPause) -> ProducerStates? {
+    ) throws(ReadPending) -> ProducerStates? {
         guard let last = try manifest(pointer, for: reader).segments.last else { return nil }
         let states = try tier.producers.value(of: last.id, for: reader) {
             () throws(ObjectStoreError) in
@@ -127,7 +127,7 @@ package struct TieredLog: Sendable {
     /// The manifest that a pointer names.
     func manifest(
         _ pointer: TierPointer, for reader: TierReader?
-    ) throws(TierPause) -> TierManifest {
+    ) throws(ReadPending) -> TierManifest {
         try tier.manifests.value(of: pointer.manifest, for: reader) {
             () throws(ObjectStoreError) in try load(pointer)
         }
@@ -149,7 +149,7 @@ package struct TieredLog: Sendable {
     /// What the object of a page lists.
     func contents(
         of page: ManifestPage, for reader: TierReader?
-    ) throws(TierPause) -> TierManifest {
+    ) throws(ReadPending) -> TierManifest {
         try tier.manifests.value(of: page.id, for: reader) { () throws(ObjectStoreError) in
             (try objects.contents(of: page), page.byteCount)
         }
@@ -164,8 +164,8 @@ package struct TieredLog: Sendable {
 
     private func place(
         of offset: Offset, in manifest: TierManifest, for reader: TierReader?
-    ) throws(TierPause) -> Place {
-        let list = try manifest.page(holding: offset).map { page throws(TierPause) in
+    ) throws(ReadPending) -> Place {
+        let list = try manifest.page(holding: offset).map { page throws(ReadPending) in
             try contents(of: page, for: reader)
         }
         guard let segment = (list ?? manifest).segment(holding: offset) else {
@@ -177,7 +177,7 @@ package struct TieredLog: Sendable {
 
     func details(
         of segment: TieredSegment, for reader: TierReader?
-    ) throws(TierPause) -> SegmentDetails {
+    ) throws(ReadPending) -> SegmentDetails {
         try tier.details.value(of: segment.id, for: reader) { () throws(ObjectStoreError) in
             var details = try objects.details(of: segment)
             // Only those who copy or follow need them.
@@ -196,7 +196,7 @@ package struct TieredLog: Sendable {
     /// A chunk, which stays claimed until it is released; the claims of all readers may have `limit` bytes.
     func chunk(
         _ place: Place, for reader: TierReader?, within limit: Int
-    ) throws(TierPause) -> ClosedSegment {
+    ) throws(ReadPending) -> ClosedSegment {
         let byteCount = place.details.range(of: place.chunk, in: place.segment).count
         return try tier.chunks.value(
             of: place.key, for: reader, claiming: .init(byteCount: byteCount, limit: limit)

@@ -7,17 +7,17 @@ import Telemetry
 struct CredentialProcess: Sendable {
     let command: String
     let profile: String
-    var patienceMs: Int32 = 60_000
+    var timeoutMs: Int32 = 60_000
 
     /// Runs the program.
     func credentials() throws(ObjectStoreError) -> Credentials {
         let name = "the credential_process of the profile \(profile)"
         let result: (exitCode: Int32, output: [UInt8])
         do throws(Shell.Failure) {
-            result = try Shell.run(command, milliseconds: patienceMs, limit: 64 << 10)
+            result = try Shell.run(command, milliseconds: timeoutMs, limit: 64 << 10)
         } catch {
             switch error {
-            case .tooSlow: throw .refused("\(name) has not ended within \(patienceMs) ms")
+            case .tooSlow: throw .refused("\(name) has not ended within \(timeoutMs) ms")
             case .tooMuchOutput: throw .refused("\(name) prints 64 KiB or more")
             case .notStarted(let problem): throw .unavailable("\(name) cannot start: \(problem)")
             }

@@ -3,7 +3,7 @@ import Web
 
 extension CredentialSource {
     /// What a search for keys needs to know.
-    struct Surroundings {
+    struct Dependencies {
         let configuration: TierConfiguration
         let environment: [String: String]
         let profiles: AwsProfiles
@@ -15,7 +15,7 @@ extension CredentialSource {
     /// container.
     ///
     /// The metadata service of the machine is used only if a setting has its address.
-    static func find(_ place: Surroundings) throws(SettingError) -> CredentialSource {
+    static func find(_ place: Dependencies) throws(SettingError) -> CredentialSource {
         let (configuration, environment) = (place.configuration, place.environment)
         guard configuration.credentialsFile == nil else {
             let setting = "strom.tier.credentials.location"
@@ -51,7 +51,7 @@ extension CredentialSource {
     }
 
     private static func find(
-        profile name: String, _ place: Surroundings, depth: Int
+        profile name: String, _ place: Dependencies, depth: Int
     ) throws(SettingError) -> CredentialSource {
         func flaw(_ problem: String) -> SettingError {
             .conflict(["strom.tier.profile"], "strom.tier.profile: \(problem)")
@@ -127,7 +127,7 @@ extension TierConfiguration {
     }
 }
 
-extension CredentialSource.Surroundings {
+extension CredentialSource.Dependencies {
     fileprivate var keysOfVariables: Credentials? {
         guard let accessKey = environment["AWS_ACCESS_KEY_ID"],
             let secretKey = environment["AWS_SECRET_ACCESS_KEY"]

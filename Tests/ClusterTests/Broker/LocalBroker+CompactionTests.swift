@@ -46,13 +46,13 @@ import Testing
         #expect(try world.replica(other).cleanedTo != nil)
         for _ in 0..<2 { #expect(!compact(world)) }
         #expect(replica.cleanedTo == nil)
-        #expect(replica.takeTrouble() == .uncompacted(.full))
+        #expect(replica.takeFault() == .uncompacted(.full))
         #expect(!compact(world))
-        #expect(replica.takeTrouble() == nil)
+        #expect(replica.takeFault() == nil)
         world.disk.heal()
         #expect(compact(world))
         #expect(replica.cleanedTo != nil)
-        #expect(replica.takeTrouble() == .recovered)
+        #expect(replica.takeFault() == .recovered)
     }
 
     @Test func `a clock that jumps ahead by years has nothing compacted before its time`() throws {

@@ -17,13 +17,13 @@ import Testing
         private static let id = Uuid(high: 7, low: 8)
 
         init() throws {
-            broker = try BrokerWorld(others: [Self.premises(second)]) {
+            broker = try BrokerWorld(others: [Self.environment(second)]) {
                 $0.dataDirectories = ["/first", "/second"]
             }
         }
 
-        static func premises(_ disk: SimulatedDisk, clean: Bool = false) -> DirectoryPremises {
-            DirectoryPremises(path: "/second", disk: disk, id: id, wasStoppedClean: clean)
+        static func environment(_ disk: SimulatedDisk, clean: Bool = false) -> LogDirectoryInfo {
+            LogDirectoryInfo(path: "/second", disk: disk, id: id, wasStoppedClean: clean)
         }
 
         /// Rounds of upkeep, a second and more after each other, with all syncs.
@@ -147,7 +147,7 @@ import Testing
         _ = world.broker.broker.stop()
 
         world.broker.unusable = []
-        world.broker.others = [World.premises(world.second, clean: true)]
+        world.broker.others = [World.environment(world.second, clean: true)]
         try world.broker.begin(clean: true)
         #expect(try world.broker.values(in: world.broker.replica("t", away)) == ["kept"])
     }
@@ -159,7 +159,7 @@ import Testing
         let away = try #require(world.paths(of: "t").first { $0.value == "/second" }?.key)
         try world.broker.append(["kept"], to: world.broker.replica("t", away))
         world.broker.settle()
-        for others in [[], [World.premises(world.second, clean: true)]] {
+        for others in [[], [World.environment(world.second, clean: true)]] {
             _ = world.broker.broker.stop()
             world.broker.others = others
             try world.broker.begin(clean: true)

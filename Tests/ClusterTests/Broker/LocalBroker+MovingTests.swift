@@ -165,7 +165,7 @@ import Testing
             try world.crash(.kill)
             #expect(try !world.broker.replica("t").status.isOnline)
         }
-        (world.broker.others, world.broker.unusable) = ([World.premises(world.second)], [])
+        (world.broker.others, world.broker.unusable) = ([World.environment(world.second)], [])
         try world.crash(.kill)
         world.tick(2)
         #expect(try world.broker.values(in: world.broker.replica("t")) == ["a"])
@@ -216,7 +216,7 @@ import Testing
         let (world, replica, target) = try world(["a"])
         try #require(target == "/second")
         announce(replica, to: target, in: world)
-        _ = world.broker.broker.hosting.directories[1].fail(
+        _ = world.broker.broker.reconciler.directories[1].fail(
             .inputOutput, at: Instant(nanoseconds: 0))
         world.tick(2)
         world.finishMoves()

@@ -216,7 +216,7 @@ private struct KnownTopic {
         defer { try? FileSystem.removeTree(path) }
         func start(clean: Bool) throws -> LocalBroker {
             try LocalBroker.start(
-                Premises(
+                BrokerEnvironment(
                     disk: PosixDisk(root: path), clusterID: "4L6g3nShT-eMCtK--X86sw",
                     directoryID: Uuid(high: 7, low: 7), wasStoppedClean: clean, endpoints: []),
                 configuration: BrokerConfiguration(), random: SystemRandomNumberGenerator(),

@@ -16,8 +16,8 @@ import Testing
         let image = PartitionImage(
             replicas: [1, 2], isr: [2], leader: 2, leaderEpoch: epoch,
             partitionEpoch: epoch.rawValue, directories: [], uncleanEpoch: unclean)
-        replica.assume(image, on: 1, replica.configuration)
-        world.broker.hosting.fetchers.surroundings.truncate(
+        replica.applyPartitionChange(image, on: 1, replica.configuration)
+        world.broker.reconciler.fetchers.context.truncate(
             Truncation(
                 replica: replica, divergence: .tiered(end: Offset(rawValue: offset), nil),
                 position: try #require(replica.fetchPosition(in: epoch)), done: done))
@@ -35,7 +35,7 @@ import Testing
         try restart(world, at: 1, in: 5, unclean: replica.leaderEpoch) {}
         world.broker.truncateFollowers()
         #expect(replica.status.endOffset.rawValue == 3)
-        #expect(world.broker.hosting.undecided.withLock { $0.refusals.values.map(\.leader) } == [2])
+        #expect(world.broker.reconciler.undecided.withLock { $0.refusals.values.map(\.leader) } == [2])
         try restart(world, at: 1, in: 7, unclean: LeaderEpoch(rawValue: 6)) {}
         world.broker.truncateFollowers()
         #expect(replica.status.endOffset.rawValue == 1)
@@ -74,7 +74,7 @@ import Testing
         replica.state.withLock { $0.cleanedTo = Offset(rawValue: 3) }
         try #require(
             world.broker.checkpoint([replica])
-                && world.broker.storeCleanedOffsets(in: world.broker.hosting.directories[0]))
+                && world.broker.storeCleanedOffsets(in: world.broker.reconciler.directories[0]))
         try restart(world, at: 1, in: 5) {}
         world.broker.truncateFollowers()
         try world.crash(.kill)

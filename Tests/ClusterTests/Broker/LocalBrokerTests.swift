@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `every start is a new life, with new epochs of the broker and of each partition`(
+    func `every start is a new incarnation, with new epochs of the broker and of each partition`(
         clean: Bool
     ) throws {
         let world = try BrokerWorld()
@@ -83,17 +83,17 @@ import Testing
         #expect(result.slice == nil)
     }
 
-    @Test func `loops are mailed each new image, and it is the one in force`() throws {
+    @Test func `each new image is posted to the loops, and it is the one in force`() throws {
         let world = try BrokerWorld()
-        let mailbox = try Mailbox<LoopLetter>()
+        let mailbox = try Mailbox<LoopEvent>()
         let image = world.broker.enlist(mailbox)
         #expect(image.topics["t"] == nil)
         try world.create("t")
-        let mailed = mailbox.drain().compactMap { letter in
-            if case .image(let image) = letter { image } else { nil }
+        let posted = mailbox.drain().compactMap { event in
+            if case .image(let image) = event { image } else { nil }
         }
-        #expect(mailed.last?.topics["t"] != nil)
-        #expect(mailed.last?.offset == world.broker.image.offset)
+        #expect(posted.last?.topics["t"] != nil)
+        #expect(posted.last?.offset == world.broker.image.offset)
         world.broker.withdraw(mailbox)
         try world.create("u")
         #expect(mailbox.isEmpty)
@@ -239,7 +239,7 @@ import Testing
         try world.append(["a"], to: replica)
         try world.append(["b"], to: replica)
         world.settle()
-        let mailbox = try Mailbox<LoopLetter>()
+        let mailbox = try Mailbox<LoopEvent>()
         let start = try world.broker.deleteRecords(of: replica, before: Offset(rawValue: 1))
         #expect(start == Offset(rawValue: 1))
         #expect(replica.watch(durableStartBefore: start, tell: mailbox))

@@ -26,7 +26,7 @@ import Testing
 
     private func ask(
         _ peers: Peers, _ addresses: [PeerAddress],
-        _ line: PeerLine = .init(to: .node(1), for: .quorum)
+        _ line: ConnectionKey = .init(to: .node(1), for: .quorum)
     ) throws -> Result<Int16, PeerFailure> {
         let answers = try Mailbox<Result<Int16, PeerFailure>>()
         peers.send(VoteRequest(), over: line, to: addresses, timeoutMs: 60_000) {
@@ -43,17 +43,17 @@ import Testing
     private let name = PeerAddress(host: "pod1.test", port: 9092)
 
     @Test(arguments: [
-        PeerLine.Purpose.quorum, .controller, .forwarding, .markers, .enrollment, .copies,
+        ConnectionKey.Purpose.quorum, .controller, .forwarding, .markers, .verification, .copies,
         .replication(0),
     ])
     func `no request goes to another node, and its name is resolved again`(
-        purpose: PeerLine.Purpose
+        purpose: ConnectionKey.Purpose
     ) throws {
         let (wrong, right) = (try node(2, answering: 2), try node(1, answering: 1))
         let known = Lock([place(of: wrong)])
         let peers = Peers(clientID: "test", resolver: { _ in known.withLock { $0 } })
         defer { peers.stop() }
-        let line = PeerLine(to: .node(1), for: purpose)
+        let line = ConnectionKey(to: .node(1), for: purpose)
         #expect(try ask(peers, [name], line) == .failure(.otherNode(2)))
         known.withLock { $0 = [place(of: right)] }
         #expect(try ask(peers, [name], line) == .success(1))
@@ -74,7 +74,7 @@ import Testing
         let other = try node(2, answering: 2, isOtherCluster: true)
         let peers = Peers(clientID: "test")
         defer { peers.stop() }
-        let line = PeerLine(to: .server(other.address), for: .quorum)
+        let line = ConnectionKey(to: .server(other.address), for: .quorum)
         #expect(try ask(peers, [other.address], line) == .success(2))
     }
 

@@ -22,12 +22,12 @@ import Testing
 
     /// Sends a request and waits for its end.
     private func ask(
-        _ peers: Peers, _ addresses: [PeerAddress], _ purpose: PeerLine.Purpose = .quorum,
+        _ peers: Peers, _ addresses: [PeerAddress], _ purpose: ConnectionKey.Purpose = .quorum,
         timeoutMs: Int64 = 60_000, minimumVersion: Int16 = 0
     ) throws -> Answer {
         let answers = try Mailbox<Answer>()
         peers.send(
-            VoteRequest(), over: PeerLine(to: .node(1), for: purpose), to: addresses,
+            VoteRequest(), over: ConnectionKey(to: .node(1), for: purpose), to: addresses,
             timeoutMs: timeoutMs, minimumVersion: minimumVersion
         ) { answers.post($0.map(\.response.errorCode)) }
         return try answers.take(1)[0]
@@ -170,7 +170,7 @@ import Testing
         let answers = try Mailbox<Answer>()
         for _ in 0..<3 {
             peers.send(
-                VoteRequest(), over: PeerLine(to: .node(1), for: .controller),
+                VoteRequest(), over: ConnectionKey(to: .node(1), for: .controller),
                 to: [peer.address], timeoutMs: 60_000
             ) { answers.post($0.map(\.response.errorCode)) }
         }
@@ -190,7 +190,7 @@ import Testing
         defer { peers.stop() }
         let first = try Mailbox<Answer>()
         peers.send(
-            VoteRequest(), over: PeerLine(to: .node(1), for: .quorum), to: [peer.address],
+            VoteRequest(), over: ConnectionKey(to: .node(1), for: .quorum), to: [peer.address],
             timeoutMs: 60_000
         ) { first.post($0.map(\.response.errorCode)) }
         #expect(try arrivals.take(1) == [0])
@@ -216,7 +216,7 @@ import Testing
         defer { peers.stop() }
         let answers = try Mailbox<[UInt8]>()
         peers.send(
-            FetchRequest(), over: PeerLine(to: .node(1), for: .quorum), to: [peer.address],
+            FetchRequest(), over: ConnectionKey(to: .node(1), for: .quorum), to: [peer.address],
             timeoutMs: 60_000
         ) { result in
             let reply = try? result.get()
@@ -236,7 +236,7 @@ import Testing
         for index in 0..<3 {
             if index == 2 { peers.stop() }
             peers.send(
-                VoteRequest(), over: PeerLine(to: .node(1), for: .controller),
+                VoteRequest(), over: ConnectionKey(to: .node(1), for: .controller),
                 to: [peer.address], timeoutMs: 60_000
             ) { answers.post($0.map(\.response.errorCode)) }
         }
@@ -258,12 +258,12 @@ import Testing
 
 extension Mailbox {
     /// Waits for so many letters.
-    fileprivate func take(_ count: Int) throws -> [Letter] {
-        var letters: [Letter] = []
-        while letters.count < count {
+    fileprivate func take(_ count: Int) throws -> [Event] {
+        var events: [Event] = []
+        while events.count < count {
             try wait()
-            letters += drain()
+            events += drain()
         }
-        return letters
+        return events
     }
 }

@@ -16,13 +16,13 @@ import Testing
         var image = world.image
         (image.isr, image.formerMembers) = ([1], [2])
         image.partitionEpoch += 1
-        leader.assume(image, on: 1, world.configuration)
+        leader.applyPartitionChange(image, on: 1, world.configuration)
         try world.append("a", to: 1)
         world.settle([1])
         #expect(leader.status.highWatermark == .zero && leader.mustConfirmInSync)
         image.formerMembers = []
         image.partitionEpoch += 1
-        leader.assume(image, on: 1, world.configuration)
+        leader.applyPartitionChange(image, on: 1, world.configuration)
         #expect(leader.status.highWatermark.rawValue == 1 && !leader.mustConfirmInSync)
     }
 

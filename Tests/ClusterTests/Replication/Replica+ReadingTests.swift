@@ -94,7 +94,7 @@ import Testing
         }
         world.settle()
         #expect(try world.values(in: replica, from: 4) == ["e"])
-        #expect(replica.takeTrouble() == .unreadable(.corruptBatch(at: Offset(rawValue: 1))))
-        #expect(replica.takeTrouble() == nil)
+        #expect(replica.takeFault() == .unreadable(.corruptBatch(at: Offset(rawValue: 1))))
+        #expect(replica.takeFault() == nil)
     }
 }

@@ -11,7 +11,7 @@ import Testing
         let world = try BrokerWorld()
         try world.create("t", configs: [("strom.durability", durability)])
         let replica = try world.replica("t")
-        let mailbox = try Mailbox<LoopLetter>()
+        let mailbox = try Mailbox<LoopEvent>()
         var before = replica.progress(tell: mailbox)
         for value in ["a", "bcd"] {
             let start = replica.status.highWatermark

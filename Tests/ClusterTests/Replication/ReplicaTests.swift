@@ -12,7 +12,7 @@ import Testing
         let world = try BrokerWorld()
         try world.create("t")
         let replica = try world.replica("t")
-        let mailbox = try Mailbox<LoopLetter>()
+        let mailbox = try Mailbox<LoopEvent>()
         let batch = try world.append(["a", "b"], to: replica)
         #expect(replica.status.highWatermark == .zero)
         #expect(replica.watch(before: batch.end, tell: mailbox))
@@ -98,11 +98,11 @@ import Testing
         world.settle()
     }
 
-    @Test func `one watch for each loop, one letter for each watch`() throws {
+    @Test func `one watch for each loop, one event for each watch`() throws {
         let world = try BrokerWorld()
         try world.create("t")
         let replica = try world.replica("t")
-        let mailbox = try Mailbox<LoopLetter>()
+        let mailbox = try Mailbox<LoopEvent>()
         for _ in 0..<3 { #expect(replica.watch(before: Offset(rawValue: 1), tell: mailbox)) }
         try world.append(["a"], to: replica)
         world.settle()
@@ -142,7 +142,7 @@ import Testing
         let world = try BrokerWorld()
         try world.create("t")
         let replica = try world.replica("t")
-        let mailbox = try Mailbox<LoopLetter>()
+        let mailbox = try Mailbox<LoopEvent>()
         let batch = try world.append(["a"], to: replica)
         #expect(replica.watch(before: batch.end, tell: mailbox))
         world.disk.refuse(Refusal(of: [.sync], with: .inputOutput, suffix: ".log"))

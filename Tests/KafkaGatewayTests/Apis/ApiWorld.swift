@@ -18,7 +18,7 @@ final class ApiWorld {
     let broker: LocalBroker
     let context: LoopContext
     let connection: ConnectionInfo
-    private let mailbox: Mailbox<LoopLetter>
+    private let mailbox: Mailbox<LoopEvent>
     private let logs = Logs()
     /// The objects that have moved, as a loop is told of them.
     private var moves: [ObjectIdentifier] = []
@@ -125,7 +125,7 @@ final class ApiWorld {
 
     /// Asks a request that waits again.
     func proceed<Response>(_ held: Held<Response>) throws {
-        readLetters()
+        readEvents()
         let moved = Set(moves[held.toldMoves...])
         held.toldMoves = moves.count
         for (place, object) in (held.waiting?.watched ?? []).enumerated()
@@ -143,7 +143,7 @@ final class ApiWorld {
     func settle() {
         while broker.syncs.runRound() {}
         broker.tick(now: context.now, wallTime: context.wallTime)
-        readLetters()
+        readEvents()
     }
 
     /// Does what waits for the object store.
@@ -158,10 +158,10 @@ final class ApiWorld {
         context.wallTime = Timestamp(rawValue: context.wallTime.rawValue + milliseconds)
     }
 
-    /// Takes the images and moves that were mailed to the loop.
-    func readLetters() {
-        for letter in mailbox.drain() {
-            switch letter {
+    /// Takes the images and moves that were posted to the loop.
+    func readEvents() {
+        for event in mailbox.drain() {
+            switch event {
             case .advanced(let object): moves.append(object)
             case .image(let image): _ = context.take(image)
             case .stop: break
@@ -297,19 +297,19 @@ extension LocalBroker {
         _ configuration: BrokerConfiguration, _ disk: SimulatedDisk = SimulatedDisk(seed: 1),
         memory: Int = 0, store: SimulatedStore? = nil, storeWork: Tier.Executor? = nil
     ) throws -> LocalBroker {
-        var premises = Premises(
+        var environment = BrokerEnvironment(
             disk: disk, clusterID: "4L6g3nShT-eMCtK--X86sw",
             directoryID: Uuid(high: 7, low: 7), wasStoppedClean: false,
             endpoints: [
                 Endpoint(name: "PLAINTEXT", host: "", port: 9092, securityProtocol: 0),
                 Endpoint(name: "OUTSIDE", host: "example.org", port: 9093, securityProtocol: 0),
             ], memory: memory)
-        premises.nodeEndpoints[0] = Endpoint(
+        environment.nodeEndpoints[0] = Endpoint(
             name: "PLAINTEXT", host: "one.example", port: 9092, securityProtocol: 0)
-        premises.store = store
-        premises.storeWork = storeWork
+        environment.store = store
+        environment.storeWork = storeWork
         return try LocalBroker.start(
-            premises,
+            environment,
             configuration: configuration, random: SeededGenerator(seed: 1),
             now: Timestamp(rawValue: 1_700_000_000_000), threads: false)
     }

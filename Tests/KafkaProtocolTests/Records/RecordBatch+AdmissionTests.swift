@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test(arguments: BatchFixture.named("mended"))
-    func `the largest timestamp and the mark of the append time are mended`(
+    func `the largest timestamp and the mark of the append time are repaired`(
         fixture: BatchFixture
     ) throws {
         let (bytes, _, header) = try Self.admit(fixture.bytes, by: fixture.rules)
@@ -48,7 +48,7 @@ import Testing
         #expect(try PlainRecord.all(in: stored) == PlainRecord.all(in: fixture.bytes))
     }
 
-    @Test func `a batch inside a larger frame is the one that is mended`() throws {
+    @Test func `a batch inside a larger frame is the one that is repaired`() throws {
         let fixture = try #require(BatchFixture.named("mended: the mark").first)
         var frame = [UInt8](repeating: 7, count: 33) + fixture.bytes + [9, 9, 9]
         let range = 33..<33 + fixture.bytes.count

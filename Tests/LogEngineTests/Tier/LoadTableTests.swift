@@ -21,7 +21,7 @@ struct LoadTableTests {
         var table = LoadTable<Int, Int>()
         #expect(try table.find(1, for: nil, now: now) == nil)
         #expect(table.remove(1) == nil)
-        #expect(throws: TierPause.loading) { try table.find(1, for: nil, now: now) }
+        #expect(throws: ReadPending.loading) { try table.find(1, for: nil, now: now) }
     }
 
     @Test func `a failure replaces no value, and goes when room is needed`() throws {

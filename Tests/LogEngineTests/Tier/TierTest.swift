@@ -28,7 +28,7 @@ final class TierTest {
             configure(&configuration)
         }
         tier = try Tier(
-            Tier.Surroundings(
+            Tier.Dependencies(
                 store: store, files: OpenFiles(on: test.disk),
                 clock: { [clock] in clock.withLock { $0 } }, cacheBytes: 20 << 20,
                 memoryBytes: 1 << 20, run: { $0() }, random: SeededGenerator(seed: 1),

@@ -17,7 +17,7 @@ struct TieredLogTests {
             case 1: world.store.objects[key]?.removeLast(10)
             default: world.store.objects[key] = nil
             }
-            #expect(throws: TierPause.self) {
+            #expect(throws: ReadPending.self) {
                 try world.log.read(
                     from: .zero, upTo: pointer.endOffset, maxBytes: 1000, wholeFirstBatch: true,
                     in: pointer, for: world.reader)
@@ -28,16 +28,16 @@ struct TieredLogTests {
     @Test func `after a failure it is tried again a second later`() throws {
         let world = try TierTest.filled()
         let pointer = try #require(world.pointer)
-        func read() throws(TierPause) {
+        func read() throws(ReadPending) {
             _ = try world.log.read(
                 from: .zero, upTo: pointer.endOffset, maxBytes: 1000, wholeFirstBatch: true,
                 in: pointer, for: world.reader)
         }
         world.store.faults.isGone = true
-        #expect(throws: TierPause.failed(.unavailable("nothing answers"))) { try read() }
+        #expect(throws: ReadPending.failed(.unavailable("nothing answers"))) { try read() }
         let calls = world.store.calls
         world.store.faults.isGone = false
-        #expect(throws: TierPause.self) { try read() }
+        #expect(throws: ReadPending.self) { try read() }
         #expect(world.store.calls == calls)
         world.pass(milliseconds: 1000)
         try read()

@@ -28,7 +28,7 @@ import Web
         var configuration = try TierConfiguration("s3://bkt")
         change(&configuration)
         return try CredentialSource.find(
-            CredentialSource.Surroundings(
+            CredentialSource.Dependencies(
                 configuration: configuration, environment: environment,
                 profiles: AwsProfiles(environment), http: HttpClient(), region: "us-east-1"))
     }

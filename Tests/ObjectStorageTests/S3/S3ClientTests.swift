@@ -44,10 +44,10 @@ import Web
             reply.pause = 60_000
             return number == 0 ? .refused(reply) : .served
         }
-        var patience = HttpPatience()
-        patience.stallSeconds = 1
+        var timeouts = HttpTimeouts()
+        timeouts.stallSeconds = 1
         let begun = Instant.now()
-        try bucket.store(patience: patience).put("a", [1])
+        try bucket.store(timeouts: timeouts).put("a", [1])
         #expect(Instant.now().milliseconds(since: begun) < 20_000)
     }
 

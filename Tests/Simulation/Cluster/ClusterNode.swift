@@ -108,7 +108,7 @@ final class ClusterNode {
         case .closing(let node) where life.gateway.isStopped:
             node.stop {
                 life.gateway.end(isNoticed: true)
-            } awaitingChores: {
+            } awaitingTasks: {
             }
             return false
         default: break
@@ -121,10 +121,10 @@ final class ClusterNode {
         let (process, stage) = ((node: index, number: lives), world.stage)
         let directories = try DataDirectories(startup, startup.logs.log("broker"))
         let node = try Node(startup, directories, now: stage.wallTime(at: index), threads: false) {
-            premises in
-            equip(&premises, on: stage)
-            premises.store = world.store
-            premises.segmentsInPage = 3
+            environment in
+            equip(&environment, on: stage)
+            environment.store = world.store
+            environment.segmentsInPage = 3
         }
         life = try SimulatedProcess(
             node: process.node, number: process.number, broker: node.broker, disks: disks,
@@ -133,23 +133,23 @@ final class ClusterNode {
     }
 
     /// Gives a broker the stage's network and clock, and events in the place of threads.
-    private func equip(_ premises: inout Premises, on stage: ClusterStage) {
-        let (node, number, disks, clusterID) = (index, lives, disks, premises.clusterID)
-        premises.endpoints = [
+    private func equip(_ environment: inout BrokerEnvironment, on stage: ClusterStage) {
+        let (node, number, disks, clusterID) = (index, lives, disks, environment.clusterID)
+        environment.endpoints = [
             Endpoint(name: "PLAINTEXT", host: address.host, port: address.port, securityProtocol: 0)
         ]
-        premises.nodeEndpoints = premises.endpoints
-        premises.memory = 0
-        premises.clock = { stage.instant(at: node) }
-        premises.network = { _, timer in
+        environment.nodeEndpoints = environment.endpoints
+        environment.memory = 0
+        environment.clock = { stage.instant(at: node) }
+        environment.network = { _, timer in
             SimulatedPeers(
                 node: node, life: number, clusterID: clusterID, disks: disks, stage: stage,
                 timer: timer)
         }
-        premises.later = { work in
+        environment.later = { work in
             stage.add(to: (node, number), within: 0..<2_000) { _ in work() }
         }
-        premises.storeWork = { work in
+        environment.storeWork = { work in
             stage.add(to: (node, number), within: 0..<100_000) { _ in work() }
         }
     }

@@ -8,7 +8,7 @@ final class ClusterStage: Sendable {
     /// Something that happens at a node.
     struct Event: Sendable {
         let node: Int
-        /// The life of the node's process to which it belongs; nil for any.
+        /// The incarnation of the node's process to which it belongs; nil for any.
         let life: Int?
         let body: @Sendable (SimulatedProcess) -> Void
         /// What happens if no process runs there.
@@ -82,7 +82,7 @@ final class ClusterStage: Sendable {
         state.withLock { $0.schedule.add(event, after: microseconds) }
     }
 
-    /// Has something happen in the same life of a node, between the given numbers of microseconds from now.
+    /// Has something happen in the same incarnation of a node, between the given numbers of microseconds from now.
     func add(
         to life: (node: Int, number: Int), within range: Range<Int>,
         _ body: @escaping @Sendable (SimulatedProcess) -> Void

@@ -49,7 +49,7 @@ extension ClusterWorld {
         try beginKeys()
     }
 
-    /// Mends the network and the disks, and has paused processes go on.
+    /// Repairs the network and the disks, and has paused processes go on.
     func endFaults() {
         stage.state.withLock { state in
             state.network.restoreLinks()

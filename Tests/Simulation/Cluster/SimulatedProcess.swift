@@ -26,7 +26,7 @@ final class SimulatedProcess: @unchecked Sendable {
     let stage: ClusterStage
     let checkers: RecordCheckers
     private var sync = PlannedSync.none
-    private var hasTurnForLetters = false
+    private var hasTurnForEvents = false
     /// When the next turn for a deadline is planned.
     private var nextTimer = Instant.distantFuture
     private var hasMarkerRound = false
@@ -63,15 +63,15 @@ final class SimulatedProcess: @unchecked Sendable {
     /// Runs a turn of the gateway now.
     func turn() { gateway.turn(at: now, wallTime) }
 
-    /// Plans the next turns: soon if there are letters, and at the first deadline.
+    /// Plans the next turns: soon if there are events, and at the first deadline.
     ///
     /// Other threads go on meanwhile.
     func planTurn() {
-        if !hasTurnForLetters, gateway.hasLetters {
-            hasTurnForLetters = true
+        if !hasTurnForEvents, gateway.hasEvents {
+            hasTurnForEvents = true
             stage.add(to: (node, number), within: 0..<2_000) { process in
-                process.hasTurnForLetters = false
-                if process.gateway.hasLetters { process.turn() }
+                process.hasTurnForEvents = false
+                if process.gateway.hasEvents { process.turn() }
             }
         }
         let deadline = gateway.deadline

@@ -82,13 +82,13 @@ package final class TierWorld: CrashWorld {
         _ seed: UInt64, _ time: Lock<Int64>, _ work: Lock<[@Sendable () -> Void]>,
         clean: Bool = false
     ) throws -> LocalBroker {
-        var premises = Premises.alone(on: disk, wasStoppedClean: clean)
-        premises.clock = { Instant(nanoseconds: time.withLock { $0 } * 1_000_000) }
-        premises.store = store
-        premises.segmentsInPage = 1 + Int(seed % 4)
-        premises.storeWork = { body in work.withLock { $0.append(body) } }
+        var environment = BrokerEnvironment.alone(on: disk, wasStoppedClean: clean)
+        environment.clock = { Instant(nanoseconds: time.withLock { $0 } * 1_000_000) }
+        environment.store = store
+        environment.segmentsInPage = 1 + Int(seed % 4)
+        environment.storeWork = { body in work.withLock { $0.append(body) } }
         return try LocalBroker.start(
-            premises, configuration: configuration, random: SeededGenerator(seed: seed),
+            environment, configuration: configuration, random: SeededGenerator(seed: seed),
             now: Timestamp(rawValue: time.withLock { $0 }), threads: false)
     }
 

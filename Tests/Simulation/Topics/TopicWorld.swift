@@ -55,7 +55,7 @@ package final class TopicWorld: CrashWorld {
         _ now: Timestamp, smallTail: Int, clean: Bool = false
     ) throws -> LocalBroker {
         try LocalBroker.start(
-            Premises.alone(on: disk, wasStoppedClean: clean, smallTail: smallTail),
+            BrokerEnvironment.alone(on: disk, wasStoppedClean: clean, smallTail: smallTail),
             configuration: configuration, random: SeededGenerator(seed: seed), now: now,
             threads: false)
     }

@@ -100,9 +100,9 @@ extension TransactionWorld {
         _ disk: SimulatedDisk, _ configuration: BrokerConfiguration, _ seed: UInt64, _ wall: Int64
     ) throws -> SimulatedGateway {
         let broker = try LocalBroker.start(
-            Premises.alone(
+            BrokerEnvironment.alone(
                 on: disk, wasStoppedClean: false,
-                // The same in all lives of a world.
+                // The same in all incarnations of a world.
                 smallTail: configuration.logs.checkpointIntervalMs == 500
                     ? 0 : 64 << 10),
             configuration: configuration, random: SeededGenerator(seed: seed),
@@ -133,7 +133,7 @@ extension TransactionWorld {
             wall += 2_000
             broker.tick(now: instant, wallTime: now)
             while broker.syncs.runRound() {}
-            broker.transactions.drive(with: broker.courier, now: now)
+            broker.transactions.drive(with: broker.markerSender, now: now)
             while broker.syncs.runRound() {}
         }
     }

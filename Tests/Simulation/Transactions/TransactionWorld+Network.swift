@@ -74,7 +74,7 @@ extension TransactionWorld {
     // MARK: Markers
 
     /// Brings markers, some late and some twice.
-    struct Courier: MarkerCourier {
+    struct Sender: MarkerSender {
         let world: TransactionWorld
 
         func deliver(_ order: MarkerOrder, now: Timestamp) -> MarkerDelivery {
@@ -83,7 +83,7 @@ extension TransactionWorld {
             if order.transactionVersion >= 2, world.random.happens(0.2) {
                 world.oldOrders.append(order)
             }
-            let delivery = world.broker.courier.deliver(order, now: now)
+            let delivery = world.broker.markerSender.deliver(order, now: now)
             world.note("marker \(order.sentence): \(delivery.sentence)")
             // The answer may be lost.
             return world.random.happens(world.unrest / 2) ? .later : delivery
@@ -95,9 +95,9 @@ extension TransactionWorld {
         if random.happens(0.2), !oldOrders.isEmpty {
             let order = random.pick(oldOrders)
             note(
-                "old marker \(order.sentence): \(broker.courier.deliver(order, now: now).sentence)")
+                "old marker \(order.sentence): \(broker.markerSender.deliver(order, now: now).sentence)")
         }
-        broker.transactions.drive(with: Courier(world: self), now: now)
+        broker.transactions.drive(with: Sender(world: self), now: now)
     }
 }
 

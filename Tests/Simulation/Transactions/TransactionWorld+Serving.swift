@@ -27,7 +27,7 @@ extension TransactionWorld {
 
     /// Whether a request that waits has something to go on with.
     var isTurnDue: Bool {
-        gateway.hasRequests && (gateway.hasLetters || gateway.deadline <= instant)
+        gateway.hasRequests && (gateway.hasEvents || gateway.deadline <= instant)
     }
 
     func turn(_ loop: SimulatedGateway? = nil) {

@@ -7,7 +7,7 @@ internal import Telemetry
 
 /// An event loop of a broker without sockets: frames go through ``ApiTable``, and wait as they do in a real loop.
 ///
-/// It reads no clock. Its owner calls ``turn(at:_:)`` when a frame has come, and when ``hasLetters`` or ``deadline``
+/// It reads no clock. Its owner calls ``turn(at:_:)`` when a frame has come, and when ``hasEvents`` or ``deadline``
 /// says so.
 final class SimulatedGateway {
     let context: LoopContext
@@ -16,12 +16,12 @@ final class SimulatedGateway {
     private var stopDeadline: Instant?
 
     /// Nobody sleeps on it, so all gateways share its descriptor.
-    private static let bell = Result { () throws(Errno) in try Bell() }
-    private static let stopPatienceMs: Int64 = 400
+    private static let waker = Result { () throws(Errno) in try Waker() }
+    private static let stopTimeoutMs: Int64 = 400
 
     init(for broker: LocalBroker, seed: UInt64) throws(Errno) {
         var random = SeededGenerator(seed: seed)
-        let mailbox = Mailbox<LoopLetter>(bell: try Self.bell.get())
+        let mailbox = Mailbox<LoopEvent>(waker: try Self.waker.get())
         context = LoopContext(
             broker: broker,
             sessions: FetchSessions(
@@ -38,7 +38,7 @@ final class SimulatedGateway {
     var isStopped: Bool { isStopping && connections.isEmpty }
 
     /// Whether other threads have told it something since the last turn.
-    var hasLetters: Bool { !context.mailbox.isEmpty }
+    var hasEvents: Bool { !context.mailbox.isEmpty }
 
     /// Whether a request has no reply yet.
     var hasRequests: Bool { connections.contains { $0.hasRequests } }
@@ -62,10 +62,10 @@ final class SimulatedGateway {
         return connection
     }
 
-    /// Reads the letters, asks the requests that wait, begins those that have come, and sends the replies.
+    /// Reads the events, asks the requests that wait, begins those that have come, and sends the replies.
     func turn(at now: Instant, _ wallTime: Timestamp) {
         context.beginTurn(at: now, wallTime)
-        for letter in context.mailbox.drain() { read(letter) }
+        for event in context.mailbox.drain() { read(event) }
         for connection in connections { connection.askWaiting(in: context) }
         for connection in connections where connection.hasWork {
             if let stopDeadline { connection.stop(isLast: now >= stopDeadline, in: context) }
@@ -76,14 +76,14 @@ final class SimulatedGateway {
         removeClosed()
     }
 
-    private func read(_ letter: LoopLetter) {
-        switch letter {
+    private func read(_ event: LoopEvent) {
+        switch event {
         case .advanced(let object): wake(object)
         case .image(let image):
             _ = context.take(image)
             wake(ObjectIdentifier(context.imageWatch))
         case .stop:
-            stopDeadline = stopDeadline ?? context.now.advanced(byMilliseconds: Self.stopPatienceMs)
+            stopDeadline = stopDeadline ?? context.now.advanced(byMilliseconds: Self.stopTimeoutMs)
             for connection in connections { connection.stop(isLast: false, in: context) }
         }
     }

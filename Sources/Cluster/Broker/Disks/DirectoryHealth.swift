@@ -2,7 +2,7 @@ import LogEngine
 import Syscalls
 
 /// What keeps a data directory from storing records.
-package enum DiskTrouble: String, Sendable, CaseIterable {
+package enum DiskFault: String, Sendable, CaseIterable {
     /// A write has found no room, and no probe has found any since.
     case full
     /// A call has not returned for five seconds.
@@ -33,7 +33,7 @@ struct DirectoryHealth: Sendable {
     private static let relapseMs: Int64 = 120_000
 
     /// Why it cannot store records; nil if it can.
-    var trouble: DiskTrouble? {
+    var trouble: DiskFault? {
         if overdueMs >= PendingCalls.longestMs { return .hanging }
         return isFull ? .full : nil
     }

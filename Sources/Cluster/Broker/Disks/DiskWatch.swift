@@ -10,7 +10,7 @@ import Syscalls
 /// their report whatever hangs.
 final class DiskWatch: Sendable {
     private let directories: [HostedDirectory]
-    private let notices: Notices
+    private let brokerLog: BrokerLog
     private let state: Lock<[Watched]>
     private let failedReplicas = Lock<Set<PartitionKey>>([])
     private let metadataRefusal = Lock<Instant?>(nil)
@@ -22,13 +22,13 @@ final class DiskWatch: Sendable {
         var probe: DiskProbe?
         /// The first of its logs that the disk has refused with an error.
         var failedLog: TopicPartition?
-        var told: DiskTrouble?
+        var told: DiskFault?
     }
 
     /// The directory with the metadata log comes first.
-    init(_ directories: [HostedDirectory], notices: Notices) {
+    init(_ directories: [HostedDirectory], brokerLog: BrokerLog) {
         self.directories = directories
-        self.notices = notices
+        self.brokerLog = brokerLog
         state = Lock(directories.map { _ in Watched() })
     }
 
@@ -41,10 +41,10 @@ final class DiskWatch: Sendable {
     }
 
     /// Why the directory with the metadata log cannot store records; nil if it can.
-    var metadataTrouble: DiskTrouble? { state.withLock { $0[0].health.trouble } }
+    var metadataTrouble: DiskFault? { state.withLock { $0[0].health.trouble } }
 
     /// The path of each directory, and its trouble.
-    var troubles: [(path: String, trouble: DiskTrouble?)] {
+    var troubles: [(path: String, trouble: DiskFault?)] {
         zip(directories, state.withLock { $0 }).map { directory, watched in
             let hasFailed = !directory.isOnline || watched.failedLog != nil
             return (directory.path, watched.health.trouble ?? (hasFailed ? .failed : nil))
@@ -76,13 +76,13 @@ final class DiskWatch: Sendable {
     // MARK: Finding out
 
     /// Looks for replicas that have found no room, or are out of service.
-    func survey(_ replicas: [Replica], of hosting: ReplicaHosting, at now: Instant) {
+    func survey(_ replicas: [Replica], of reconciler: ReplicaReconciler, at now: Instant) {
         var failed: Set<PartitionKey> = []
         var failedLogs = [TopicPartition?](repeating: nil, count: directories.count)
         for replica in replicas {
             let (wasRefused, failure) = replica.takeDiskNews()
             guard wasRefused || failure != nil, failure != .disk(.inProgress) else { continue }
-            let directory = hosting.directory(of: replica)
+            let directory = reconciler.directory(of: replica)
             // The controller knows of directories that are missing or offline.
             guard let number = directories.firstIndex(where: { $0 === directory && $0.isOnline })
             else { continue }
@@ -137,16 +137,16 @@ final class DiskWatch: Sendable {
     // MARK: The operator
 
     /// Raises and clears the alerts, and logs what has changed.
-    func tellOperator(stopsWrites: (DiskTrouble, HostedDirectory) -> Bool) {
+    func tellOperator(stopsWrites: (DiskFault, HostedDirectory) -> Bool) {
         for (number, (_, trouble)) in troubles.enumerated() {
             let (before, failedLog) = state.withLock { watched in
                 defer { watched[number].told = trouble }
                 return (watched[number].told, watched[number].failedLog)
             }
             let directory = directories[number]
-            if trouble != before { notices.tell(trouble, after: before, of: directory) }
+            if trouble != before { brokerLog.tell(trouble, after: before, of: directory) }
             guard let trouble else { continue }
-            notices.alert(
+            brokerLog.alert(
                 trouble, of: directory, failedLog: failedLog,
                 stopsWrites: stopsWrites(trouble, directory))
         }

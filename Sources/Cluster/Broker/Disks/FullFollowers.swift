@@ -11,11 +11,11 @@ final class FullFollowers: Sendable {
     private let starts = Lock<[(LeaderStarts.Question, Offset)]>([])
 
     /// It runs on a thread that may wait for disks.
-    static var chores: [Chore] {
+    static var tasks: [PeriodicTask] {
         [
-            Chore(everyMs: 1000) { broker, round in
-                broker.hosting.fullFollowers.raiseStarts(in: broker, now: round.wallTime)
-                broker.hosting.fullFollowers.ask(from: broker)
+            PeriodicTask(everyMs: 1000) { broker, round in
+                broker.reconciler.fullFollowers.raiseStarts(in: broker, now: round.wallTime)
+                broker.reconciler.fullFollowers.ask(from: broker)
             }
         ]
     }
@@ -37,12 +37,12 @@ final class FullFollowers: Sendable {
     }
 
     private func ask(from broker: LocalBroker) {
-        let hosting = broker.hosting
-        let full = hosting.directories.filter { hosting.disks.health(of: $0).trouble == .full }
+        let reconciler = broker.reconciler
+        let full = reconciler.directories.filter { reconciler.disks.health(of: $0).trouble == .full }
         guard !full.isEmpty, awaited.withLock({ $0 == 0 }) else { return }
         let topics = broker.image.topics
         var questions = LeaderStarts()
-        for replica in full.flatMap({ hosting.share(of: $0, in: broker.replicas.inUse) }) {
+        for replica in full.flatMap({ reconciler.share(of: $0, in: broker.replicas.inUse) }) {
             guard
                 let partition = topics[replica.topicID]?
                     .partition(replica.partition.partition.rawValue),

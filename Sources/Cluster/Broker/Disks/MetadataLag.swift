@@ -2,7 +2,7 @@ import KafkaProtocol
 
 /// Whether a broker's metadata is old because its disk does not store the metadata log.
 ///
-/// Such a broker cannot learn who leads in its place, so it must answer no client (``Pulse/isWithdrawn``).
+/// Such a broker cannot learn who leads in its place, so it must answer no client (``PauseDetector/isWithdrawn``).
 struct MetadataLag: Sendable {
     /// The last record of the image in force.
     private(set) var offset = Offset(rawValue: -1)

@@ -14,7 +14,7 @@ final class DirectoryEpochs: Sendable {
     private static let fileName = "broker-epoch"
 
     /// Reads the files; one that cannot be read counts as absent.
-    init(_ directories: [DirectoryPremises]) {
+    init(_ directories: [LogDirectoryInfo]) {
         disks = directories.map(\.disk)
         found = directories.compactMap { directory in
             guard let bytes = try? CheckpointFile.read(Self.fileName, on: directory.disk),
@@ -52,8 +52,8 @@ final class DirectoryEpochs: Sendable {
 
 extension LocalBroker {
     /// Stores the epoch of a broker that started alone, once others have joined it.
-    static var directoryEpochChores: [Chore] {
-        [Chore { broker, _ in if broker.isServing { broker.storeEpochOnce() } }]
+    static var directoryEpochTasks: [PeriodicTask] {
+        [PeriodicTask { broker, _ in if broker.isServing { broker.storeEpochOnce() } }]
     }
 
     func storeEpochOnce() {

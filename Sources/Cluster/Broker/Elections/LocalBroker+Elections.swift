@@ -5,15 +5,15 @@ import Syscalls
 
 /// This broker's part in elections, and the controller's wait for it.
 extension LocalBroker {
-    static var electionChores: [Chore] {
+    static var electionTasks: [PeriodicTask] {
         [
-            Chore { broker, round in
+            PeriodicTask { broker, round in
                 broker.answerController(again: true)
                 guard broker.controller.isActive else { return }
                 // What cannot be written now is tried again in the next round.
                 try? broker.controller.electOverdueLeaders(at: round.now, now: round.wallTime)
             },
-            Chore(everyMs: 1000) { broker, _ in broker.tellOfElections() },
+            PeriodicTask(everyMs: 1000) { broker, _ in broker.tellOfElections() },
         ]
     }
 
@@ -21,7 +21,7 @@ extension LocalBroker {
     ///
     /// With `again` also what was said before. It does not wait.
     func answerController(again: Bool = false) {
-        let unconfirmed = hosting.undecided.withLock { $0.takeUnconfirmed(again: again) }
+        let unconfirmed = reconciler.undecided.withLock { $0.takeUnconfirmed(again: again) }
         requestInSync(
             unconfirmed.compactMap { replica(of: $0.topic, $0.partition) }
                 .filter(\.mustConfirmInSync))
@@ -29,11 +29,11 @@ extension LocalBroker {
     }
 
     private func reportLogs() {
-        guard hosting.undecided.withLock({ $0.hasReports }), let own = image.brokers[nodeID],
+        guard reconciler.undecided.withLock({ $0.hasReports }), let own = image.brokers[nodeID],
             own.isUsable, own.incarnation == member.registration.incarnation
         else { return }
         let now = clock()
-        guard let due = hosting.undecided.withLock({ $0.beginReport(at: now) ? $0 : nil }) else {
+        guard let due = reconciler.undecided.withLock({ $0.beginReport(at: now) ? $0 : nil }) else {
             return
         }
         let reports =
@@ -59,16 +59,16 @@ extension LocalBroker {
     }
 
     private func endReport() {
-        hosting.undecided.withLock { $0.endReport() }
+        reconciler.undecided.withLock { $0.endReport() }
         reportLogs()
     }
 
     private func tellOfElections() {
-        let (image, undecided) = (image, hosting.undecided.withLock { $0 })
+        let (image, undecided) = (image, reconciler.undecided.withLock { $0 })
         let logs = controller.isActive ? controller.reportedLogs.withLock { $0 } : nil
         let changes = awaitedElections.withLock {
             [$0.update(logs, in: image), $0.update(undecided, in: image, on: nodeID)]
         }
-        for change in changes { change.tell(alerts, notices.log) }
+        for change in changes { change.tell(alerts, brokerLog.log) }
     }
 }

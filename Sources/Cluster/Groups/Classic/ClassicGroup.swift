@@ -37,7 +37,7 @@ package struct ClassicGroup: Sendable {
     package internal(set) var members: [Member] = [] {
         didSet { followMembers() }
     }
-    var places = MemberPlaces()
+    var places = MemberIndex()
     /// Ids that were given out and whose owners have not joined with them yet, and until when they hold (KIP-394).
     var pendingMembers: [String: Instant] = [:]
     /// Members of this generation that have not synced yet.

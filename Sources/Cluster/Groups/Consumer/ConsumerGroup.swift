@@ -23,7 +23,7 @@ package struct ConsumerGroup: Sendable {
     package internal(set) var members: [Member] = [] {
         didSet { followMembers() }
     }
-    var places = MemberPlaces()
+    var places = MemberIndex()
     var subscriptions = SubscriptionCounts()
     /// What each member is to have, by its id.
     package internal(set) var targets: [String: PartitionSet] = [:]

@@ -57,7 +57,7 @@ package final class GroupCoordinator: Sendable {
     /// Loads what was taken on.
     ///
     /// - Returns: what is new of those that could not be.
-    func load(now: Instant) -> [LoadNews] { partitions.load(now: now) }
+    func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
 
     /// Forgets the offsets of topics that are gone.
     func forget(topics: Set<String>, wallTime: Timestamp) {

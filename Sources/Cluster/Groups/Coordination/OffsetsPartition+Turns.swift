@@ -14,11 +14,11 @@ package enum GroupTurn<Answer: Sendable>: Sendable {
 /// Whom to tell when the answer to a waiting request has been filed: only the loop that has its connection, and there
 /// only that request.
 package struct TurnWatch: Sendable {
-    let mailbox: Mailbox<LoopLetter>
+    let mailbox: Mailbox<LoopEvent>
     let object: ObjectIdentifier
 
     /// The loop of the mailbox is told that `object` has advanced.
-    package init(_ mailbox: Mailbox<LoopLetter>, for object: AnyObject) {
+    package init(_ mailbox: Mailbox<LoopEvent>, for object: AnyObject) {
         self.mailbox = mailbox
         self.object = ObjectIdentifier(object)
     }

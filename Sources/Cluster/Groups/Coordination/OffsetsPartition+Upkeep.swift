@@ -10,13 +10,13 @@ extension OffsetsPartition {
 
     /// Takes out who fell silent, and ends rebalances that took too long.
     package func tick(topics: TopicDirectory, now: Instant, wallTime: Timestamp) {
-        var news: [RebalanceNews] = []
+        var news: [RebalanceEvent] = []
         let watches = state.withLock { state -> [TurnWatch] in
             guard state.phase == .serving, state.nextDeadline <= now else { return [] }
             var watches: [TurnWatch] = []
             for (id, group) in state.groups.all where group.nextDeadline <= now {
                 watches += tick(id, group, &state, topics, now, wallTime)
-                RebalanceNews(of: id, from: group, to: state.groups[id]).map { news.append($0) }
+                RebalanceEvent(of: id, from: group, to: state.groups[id]).map { news.append($0) }
             }
             state.lookForDeadlines()
             updateLedger(&state)

@@ -8,7 +8,7 @@ package struct BrokerSessions: Sendable {
     private var sessions: [Int32: Session] = [:]
 
     private struct Session {
-        /// The broker's epoch: what an earlier life of it says does not count.
+        /// The broker's epoch: what an earlier incarnation of it says does not count.
         var epoch: Int64
         var lastHeartbeat: Instant
         /// The last record of the metadata log that the broker has replayed.
@@ -44,13 +44,13 @@ package struct BrokerSessions: Sendable {
         renew(broker, epoch: epoch, at: now)
     }
 
-    /// Begins a session for a life of a broker that has none.
+    /// Begins a session for an incarnation of a broker that has none.
     package mutating func begin(_ broker: Int32, epoch: Int64, at now: Instant) {
         guard sessions[broker]?.epoch != epoch else { return }
         sessions[broker] = Session(epoch: epoch, lastHeartbeat: now)
     }
 
-    /// Ends the session of a broker, whose next life may then register at once.
+    /// Ends the session of a broker, whose next incarnation may then register at once.
     package mutating func end(_ broker: Int32) { sessions[broker] = nil }
 
     /// Forgets all brokers but these.
@@ -66,7 +66,7 @@ package struct BrokerSessions: Sendable {
 
     // MARK: Silence
 
-    /// Whether this life of a broker was heard of within the session time.
+    /// Whether this incarnation of a broker was heard of within the session time.
     package func isAlive(
         _ broker: Int32, epoch: Int64, at now: Instant, timeoutMs: Int64
     ) -> Bool {

@@ -145,7 +145,7 @@ extension Draft {
         add(.abortTransaction(record))
     }
 
-    /// A broker alone takes on what this build can do and its last life could not; with others it is
+    /// A broker alone takes on what this build can do and its last incarnation could not; with others it is
     /// an administrator's decision, and so is a level that was lowered since.
     private mutating func finalizeFeatures(for broker: Int32) {
         guard image.brokers.allSatisfy({ $0.key == broker }) else { return }

@@ -10,7 +10,7 @@ extension Controller {
     /// A replica in a directory that does not work is not in sync. One in ``Bytes/Uuid/lostDirectory`` has no
     /// records any more. The request may also report logs (``LogReport``).
     ///
-    /// - Throws: ``ClusterError/staleBrokerEpoch`` for an earlier life of the broker, or an unknown one.
+    /// - Throws: ``ClusterError/staleBrokerEpoch`` for an earlier incarnation of the broker, or an unknown one.
     package func assignReplicas(
         _ request: AssignReplicasToDirsRequest, now: Timestamp
     ) throws(ClusterError) -> Decision<AssignReplicasToDirsResponse> {

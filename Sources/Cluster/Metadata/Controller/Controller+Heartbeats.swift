@@ -7,7 +7,7 @@ extension Controller {
     /// Answers a heartbeat, and does what follows from it: a broker that has caught up takes part, one that
     /// wants to end hands over what it leads.
     ///
-    /// - Throws: ``ClusterError/staleBrokerEpoch`` for an earlier life of the broker, or an unknown one.
+    /// - Throws: ``ClusterError/staleBrokerEpoch`` for an earlier incarnation of the broker, or an unknown one.
     package func answer(
         _ heartbeat: Heartbeat, at instant: Instant, now: Timestamp
     ) throws(ClusterError) -> Decision<Heartbeat.Answer> {
@@ -36,7 +36,7 @@ extension Controller {
         case .shuttingDown: offset = try handOver(from: id, epoch: epoch, now: now)
         }
         sessions.withLock { sessions in
-            // Its next life may register at once.
+            // Its next incarnation may register at once.
             guard next != .ended else { return sessions.end(id) }
             sessions.note(id, epoch: epoch, metadataOffset: heartbeat.metadataOffset, at: instant)
             if next == .shuttingDown { sessions.awaitShutdown(of: id, until: offset) }
@@ -94,7 +94,7 @@ extension Controller {
         return silent.map(\.id)
     }
 
-    /// Fences a broker whose process has ended; its next life can register at once.
+    /// Fences a broker whose process has ended; its next incarnation can register at once.
     ///
     /// - Returns: whether it took part until now.
     func fenceEnded(_ id: Int32, epoch: Int64, now: Timestamp) throws(ClusterError) -> Bool {
@@ -130,7 +130,7 @@ extension Controller {
 }
 
 extension Draft {
-    /// The broker as it is, and how it is to take part after its heartbeat; nil for a life that has ended.
+    /// The broker as it is, and how it is to take part after its heartbeat; nil for an incarnation that has ended.
     fileprivate func step(
         after heartbeat: Heartbeat, _ sessions: BrokerSessions
     ) -> (before: BrokerImage, next: BrokerState)? {

@@ -7,12 +7,12 @@ extension Controller {
     /// Changes which replicas are in sync with the partitions that a broker leads (KIP-497).
     ///
     /// A change counts only where nothing else has changed the partition since the broker learned of it,
-    /// and where all members take part in the lives that the broker has heard of (KIP-841, KIP-903). A member
+    /// and where all members take part in the incarnations that the broker has heard of (KIP-841, KIP-903). A member
     /// that joins may complete a reassignment.
     ///
     /// - Returns: for each partition its state, or why it stays as it is. The state is in force with the
     ///   decision's offset.
-    /// - Throws: ``ClusterError/staleBrokerEpoch`` for an earlier life of the broker, or an unknown one.
+    /// - Throws: ``ClusterError/staleBrokerEpoch`` for an earlier incarnation of the broker, or an unknown one.
     package func alterPartitions(
         _ request: AlterPartitionRequest, now: Timestamp
     ) throws(ClusterError) -> Decision<AlterPartitionResponse> {
@@ -112,7 +112,7 @@ extension Draft {
 }
 
 extension MetadataImage {
-    /// Whether a replica's broker takes part, in the life that the leader has heard of if it names one.
+    /// Whether a replica's broker takes part, in the incarnation that the leader has heard of if it names one.
     ///
     /// One that joins the set also needs a data directory that works.
     func canBeInSync(_ member: InSyncSet.Member, with partition: PartitionImage) -> Bool {

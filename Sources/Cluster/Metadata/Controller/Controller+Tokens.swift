@@ -22,7 +22,7 @@ extension Controller {
                 end: min(limit, now.advanced(byAtMost: settings.renewalMs)))
             return Result { () throws(ClusterError) in
                 guard settings.secret != nil else { throw .tokensOff }
-                try draft.checkRoom(for: KeptFacts.recordByteCount, isNew: true)
+                try draft.checkRoom(for: RetainedRecords.recordByteCount, isNew: true)
                 draft.add(token.record)
                 return token
             }

@@ -65,7 +65,7 @@ extension Draft {
         }
         guard let function = SaslMechanism(scramNumber: alteration.mechanism)?.scram?.function
         else { throw .unknownMechanism }
-        let subject = KeptFacts.Subject.scramCredential(
+        let subject = RetainedRecords.Subject.scramCredential(
             user: ExactName(alteration.user), mechanism: alteration.mechanism)
         switch alteration.change {
         case .delete:
@@ -86,7 +86,7 @@ extension Draft {
                 throw .unacceptableCredential(
                     "The salted password, the salt or the name has a wrong length")
             }
-            try checkRoom(for: KeptFacts.recordByteCount, isNew: image.kept[subject] == nil)
+            try checkRoom(for: RetainedRecords.recordByteCount, isNew: image.kept[subject] == nil)
             let credential = ScramCredential(
                 saltedPassword: saltedPassword, salt: salt, iterations: iterations, function)
             return .scramCredential(

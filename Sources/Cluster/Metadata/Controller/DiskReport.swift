@@ -83,10 +83,10 @@ extension DiskReport {
 struct DiskReports: Sendable {
     private var reports: [Int32: (epoch: Int64, report: DiskReport)] = [:]
 
-    /// The report of a broker, in whichever life.
+    /// The report of a broker, in whichever incarnation.
     subscript(broker: Int32) -> DiskReport? { reports[broker]?.report }
 
-    /// The report of a broker's present life.
+    /// The report of a broker's present incarnation.
     subscript(broker: BrokerImage) -> DiskReport? {
         reports[broker.id].flatMap { $0.epoch == broker.epoch ? $0.report : nil }
     }

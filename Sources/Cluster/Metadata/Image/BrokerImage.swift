@@ -3,7 +3,7 @@ package import Bytes
 /// A broker as the cluster knows it.
 package struct BrokerImage: Sendable, Equatable {
     package let id: Int32
-    /// Which of the broker's lives this is: drawn at each start.
+    /// Which of the broker's incarnations this is: drawn at each start.
     package let incarnation: Uuid
     /// The offset of the registration in the metadata log; an older one is refused (KIP-841).
     package let epoch: Int64

@@ -4,7 +4,7 @@ import KafkaMessages
 /// A node that can decide about metadata, as it has registered (KIP-919).
 package struct ControllerImage: Sendable, Equatable {
     package let id: Int32
-    /// Which of the node's lives this is: drawn at each start.
+    /// Which of the node's incarnations this is: drawn at each start.
     package let incarnation: Uuid
     package let endpoints: [Endpoint]
     /// The versions of the cluster's features that it can do.

@@ -5,7 +5,7 @@ package import KafkaProtocol
 /// What the cluster knows at one offset of the metadata log: an immutable value, replaced whole.
 ///
 /// It is made by replay of the log's records (`MetadataImage+Replay.swift`), on every broker the
-/// same way. Each event loop holds the image that it was last mailed, so reading it needs no lock.
+/// same way. Each event loop holds the last image that was posted to it, so reading it needs no lock.
 package struct MetadataImage: Sendable {
     /// The cluster's identifier, the same on all brokers (M-9).
     package let clusterID: String
@@ -40,7 +40,7 @@ package struct MetadataImage: Sendable {
     /// The first producer id that was given to no broker.
     package internal(set) var nextProducerID: Int64 = 0
     /// What is only kept, so that others find it.
-    package internal(set) var kept = KeptFacts()
+    package internal(set) var kept = RetainedRecords()
     /// The records of a transaction that has not ended: they count when it does (KIP-868).
     var openTransaction: [MetadataRecord]?
 

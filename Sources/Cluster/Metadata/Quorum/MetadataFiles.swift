@@ -20,21 +20,21 @@ struct MetadataFiles {
     /// With `replacesDamage`, a node that knows other voters sets aside files that it cannot replay. It begins
     /// without metadata then, and the leader sends all of it again.
     static func open(
-        _ configuration: BrokerConfiguration, clusterID: String, _ hosting: ReplicaHosting,
+        _ configuration: BrokerConfiguration, clusterID: String, _ reconciler: ReplicaReconciler,
         replacesDamage: Bool, now: Timestamp
     ) throws(ClusterError) -> MetadataFiles {
-        let disk = hosting.files.disk
-        let history = hosting.knownLogs.history(of: MetadataLog.partition)
+        let disk = reconciler.files.disk
+        let history = reconciler.knownLogs.history(of: MetadataLog.partition)
         let nodes = try RaftQuorum.reading { () throws(Errno) in try ClusterNodes.load(from: disk) }
         let isReplaceable = replacesDamage && nodes.haveOtherVoters(configuration)
         do throws(LogError) {
             do throws(LogError) {
-                let files = try MetadataFiles(configuration, clusterID, hosting, history, now)
+                let files = try MetadataFiles(configuration, clusterID, reconciler, history, now)
                 if isReplaceable || nodes.isOnlyVoter { try files.checkBatches() }
                 return files
             } catch .damaged where isReplaceable, .corruptBatch where isReplaceable {
-                try setAside(on: disk, hosting.notices, now: now)
-                var files = try MetadataFiles(configuration, clusterID, hosting, .none, now)
+                try setAside(on: disk, reconciler.brokerLog, now: now)
+                var files = try MetadataFiles(configuration, clusterID, reconciler, .none, now)
                 files.lacksRecords = true
                 return files
             }
@@ -51,22 +51,22 @@ struct MetadataFiles {
     }
 
     private init(
-        _ configuration: BrokerConfiguration, _ clusterID: String, _ hosting: ReplicaHosting,
+        _ configuration: BrokerConfiguration, _ clusterID: String, _ reconciler: ReplicaReconciler,
         _ history: LogHistory, _ now: Timestamp
     ) throws(LogError) {
-        let disk = hosting.files.disk
+        let disk = reconciler.files.disk
         var isDamaged = false
         do throws(Errno) {
             try MetadataSnapshot.removeUnfinished(from: disk)
             snapshot = try MetadataSnapshot.load(
-                clusterID: clusterID, from: disk, notices: hosting.notices, noting: &isDamaged)
+                clusterID: clusterID, from: disk, brokerLog: reconciler.brokerLog, noting: &isDamaged)
             election = try QuorumState.load(on: disk)
         } catch {
             throw .disk(error)
         }
         hasDamagedSnapshot = isDamaged
         log = try MetadataLog(
-            configuration, in: hosting.files, history, syncs: hosting.syncs,
+            configuration, in: reconciler.files, history, syncs: reconciler.syncs,
             snapshotEnd: snapshot.flatMap { $0.isShared(by: configuration) ? $0.end : nil },
             now: now)
         do throws(Errno) {
@@ -85,7 +85,7 @@ struct MetadataFiles {
     /// The checkpoints promise its records until they are written again. A start before that finds the new log
     /// damaged too, and comes here once more.
     private static func setAside(
-        on disk: any Disk, _ notices: Notices, now: Timestamp
+        on disk: any Disk, _ brokerLog: BrokerLog, now: Timestamp
     ) throws(LogError) {
         let name = "\(MetadataLog.directory).\(now.rawValue)\(RetiredName.Kind.stray.rawValue)"
         do throws(Errno) {
@@ -95,7 +95,7 @@ struct MetadataFiles {
         } catch {
             throw .disk(error)
         }
-        notices.damagedMetadata(keptIn: name)
+        brokerLog.damagedMetadata(keptIn: name)
     }
 
     /// Whether the log is whole and names this replica as the only voter.

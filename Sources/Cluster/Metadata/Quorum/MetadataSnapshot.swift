@@ -112,13 +112,13 @@ enum MetadataSnapshot {
     ///
     /// - Returns: nil where there is none.
     static func load(
-        clusterID: String, from disk: any Disk, notices: Notices, noting isDamaged: inout Bool
+        clusterID: String, from disk: any Disk, brokerLog: BrokerLog, noting isDamaged: inout Bool
     ) throws(Errno) -> Contents? {
         for name in try all(on: disk) {
             if let contents = try load(name, clusterID: clusterID, from: disk) { return contents }
             isDamaged = true
             try disk.rename(name.path, to: name.path + damagedSuffix)
-            notices.damagedSnapshot(name.path, renamedTo: name.path + damagedSuffix)
+            brokerLog.damagedSnapshot(name.path, renamedTo: name.path + damagedSuffix)
         }
         return nil
     }

@@ -45,14 +45,14 @@ final class NodeLocator: Sendable {
         state = Lock(State(routes: QuorumRoutes(timeoutMs: timeoutMs)))
     }
 
-    func contact(with end: PeerLine.End) -> QuorumContact? {
+    func contact(with end: ConnectionKey.End) -> QuorumContact? {
         state.withLock { $0.routes.contact(with: end) }
     }
 
     // MARK: Requests of the quorum
 
     /// Chooses the addresses of a request, and searches for its receiver if that is missing.
-    func begin(to end: PeerLine.End, at recorded: [PeerAddress]) -> QuorumRoutes.Attempt {
+    func begin(to end: ConnectionKey.End, at recorded: [PeerAddress]) -> QuorumRoutes.Attempt {
         let now = clock()
         let attempt = state.withLock { $0.routes.begin(to: end, at: recorded, now: now) }
         searchIfLost(end, now: now)
@@ -82,7 +82,7 @@ final class NodeLocator: Sendable {
 
     // MARK: Searching
 
-    private func searchIfLost(_ end: PeerLine.End, now: Instant) {
+    private func searchIfLost(_ end: ConnectionKey.End, now: Instant) {
         guard case .node = end else { return }
         let addresses: [PeerAddress] = state.withLock { state in
             guard state.routes.contact(with: end)?.isLost == true, state.nextSearch ?? now <= now
@@ -100,7 +100,7 @@ final class NodeLocator: Sendable {
         for address in Set(addresses).sorted(by: { $0.description < $1.description })
         where address != own {
             peers.send(
-                request, over: PeerLine(to: .server(address), for: .life), to: [address],
+                request, over: ConnectionKey(to: .server(address), for: .life), to: [address],
                 timeoutMs: Self.searchMs, minimumVersion: 0
             ) { [weak self] result in
                 guard let response = try? result.get().response else { return }

@@ -15,7 +15,7 @@ struct PeerTransport: QuorumTransport {
     /// What the requests say about this node.
     var sender: @Sendable () -> QuorumSender? = { nil }
     /// Learns how a node has answered a request: with this error for all of it, or with none.
-    var answered: @Sendable (PeerLine.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }
+    var answered: @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }
 
     func send(
         _ request: OutgoingRequest, _ completion: @escaping @Sendable (QuorumAnswer) -> Void
@@ -83,7 +83,7 @@ struct PeerTransport: QuorumTransport {
         let (end, recorded) = destination(of: request)
         let attempt = locator.begin(to: end, at: recorded)
         peers.send(
-            message, over: PeerLine(to: end, for: .quorum), to: attempt.addresses,
+            message, over: ConnectionKey(to: end, for: .quorum), to: attempt.addresses,
             timeoutMs: timeoutMs, minimumVersion: minimumVersion
         ) { result in
             switch result {
@@ -109,12 +109,12 @@ struct PeerTransport: QuorumTransport {
     private func tell(_ message: some RequestMessage, at addresses: [PeerAddress]) {
         guard let address = addresses.first else { return }
         peers.send(
-            message, over: PeerLine(to: .server(address), for: .incarnation), to: [address],
+            message, over: ConnectionKey(to: .server(address), for: .incarnation), to: [address],
             timeoutMs: timeoutMs, minimumVersion: 0
         ) { _ in }
     }
 
-    private func destination(of request: OutgoingRequest) -> (PeerLine.End, [PeerAddress]) {
+    private func destination(of request: OutgoingRequest) -> (ConnectionKey.End, [PeerAddress]) {
         switch request.receiver {
         case .node(let id):
             let addresses = identity.onListener(request.endpoints).map {

@@ -10,7 +10,7 @@ package import Syscalls
 /// It works on the data directory of a node that does not run. All records of the node's metadata log count as
 /// committed afterwards, and the node is the only voter.
 package final class QuorumRecovery {
-    private let hosting: ReplicaHosting
+    private let reconciler: ReplicaReconciler
     private let log: MetadataLog
     private let local: Voter
     private let image: MetadataImage
@@ -20,18 +20,18 @@ package final class QuorumRecovery {
 
     /// Reads the metadata, and changes nothing.
     package init(
-        _ premises: Premises, _ configuration: BrokerConfiguration, now: Timestamp
+        _ environment: BrokerEnvironment, _ configuration: BrokerConfiguration, now: Timestamp
     ) throws(ClusterError) {
-        let stored = try StoredNode(premises, configuration, now: now)
+        let stored = try StoredNode(environment, configuration, now: now)
         let known = stored.voters
         let id = NodeID(rawValue: configuration.nodeID)
-        hosting = stored.hosting
+        reconciler = stored.reconciler
         log = stored.files.log
         image = stored.image
         voters = known.ids.map(\.rawValue)
         // The start writes the present addresses.
         local = Voter(
-            key: ReplicaKey(configuration.nodeID, directory: premises.directoryID),
+            key: ReplicaKey(configuration.nodeID, directory: environment.directoryID),
             endpoints: known[id]?.endpoints ?? [], versions: 0...1)
         let newest = log.epochs.last.map { Epoch(rawValue: $0.epoch.rawValue) } ?? .zero
         epoch = max(newest, stored.files.election?.epoch ?? .zero)
@@ -82,7 +82,7 @@ package final class QuorumRecovery {
             throw .storage("The metadata log cannot be written: \(log.failure ?? LogError.full)")
         }
         log.requestSync()
-        while hosting.syncs.runRound() {}
+        while reconciler.syncs.runRound() {}
         if let failure = log.failure {
             throw .storage("The metadata log cannot be written: \(failure)")
         }

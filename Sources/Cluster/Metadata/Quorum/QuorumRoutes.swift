@@ -33,7 +33,7 @@ struct QuorumContact: Equatable, Sendable {
 struct QuorumRoutes: Sendable {
     /// A request that is under way.
     struct Attempt: Sendable {
-        let end: PeerLine.End
+        let end: ConnectionKey.End
         let addresses: [PeerAddress]
         let isAtHint: Bool
         fileprivate let number: Int
@@ -48,20 +48,20 @@ struct QuorumRoutes: Sendable {
     }
 
     var hints = AddressHints()
-    private var routes: [PeerLine.End: Route] = [:]
+    private var routes: [ConnectionKey.End: Route] = [:]
     private var attempts = 0
     private let timeoutMs: Int64
 
     /// Addresses that are silent for `timeoutMs` have failed.
     init(timeoutMs: Int64) { self.timeoutMs = timeoutMs }
 
-    func contact(with end: PeerLine.End) -> QuorumContact? { routes[end]?.contact }
+    func contact(with end: ConnectionKey.End) -> QuorumContact? { routes[end]?.contact }
 
     /// All recorded addresses.
     var addresses: [PeerAddress] { routes.values.flatMap(\.recorded) }
 
     /// Begins a request; it cancels the previous one to the same end.
-    mutating func begin(to end: PeerLine.End, at recorded: [PeerAddress], now: Instant) -> Attempt {
+    mutating func begin(to end: ConnectionKey.End, at recorded: [PeerAddress], now: Instant) -> Attempt {
         // Elections can cancel each request before it times out.
         if let open = routes[end]?.open, now.milliseconds(since: open.since) >= timeoutMs {
             finish(open.attempt, .failed(.timedOut), now: now)
@@ -97,11 +97,11 @@ struct QuorumRoutes: Sendable {
     }
 
     /// Whether the next request to this end goes to a hint.
-    func usesHint(for end: PeerLine.End, now: Instant) -> Bool {
+    func usesHint(for end: ConnectionKey.End, now: Instant) -> Bool {
         routes[end].flatMap { hint(for: end, on: $0, now: now) } != nil
     }
 
-    private func hint(for end: PeerLine.End, on route: Route, now: Instant) -> PeerAddress? {
+    private func hint(for end: ConnectionKey.End, on route: Route, now: Instant) -> PeerAddress? {
         guard route.hasRecordedFailed, case .node(let node) = end,
             let hint = hints.address(of: node, at: now), !route.recorded.contains(hint)
         else { return nil }

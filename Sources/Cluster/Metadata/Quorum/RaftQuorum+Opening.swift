@@ -6,7 +6,7 @@ import Syscalls
 
 extension RaftQuorum {
     /// What a quorum needs to know of its broker.
-    struct Surroundings: Sendable {
+    struct Dependencies: Sendable {
         let clusterID: String
         /// This node as the others should know it.
         let local: Voter
@@ -48,29 +48,29 @@ extension RaftQuorum {
     ///
     /// The only voter of a quorum then leads in a new epoch. It is durable once `replacements` are placed and the log is synced.
     static func open(
-        _ surroundings: Surroundings, _ files: MetadataFiles, seed: UInt64,
+        _ dependencies: Dependencies, _ files: MetadataFiles, seed: UInt64,
         adding replacements: inout Replacements, now: Timestamp
     ) throws(ClusterError) -> Opened {
         let (log, election) = (files.log, files.election)
-        try log.finishInstallation(of: files.snapshot, surroundings, now: now)
-        surroundings.admission.history.restoreHighWatermark()
+        try log.finishInstallation(of: files.snapshot, dependencies, now: now)
+        dependencies.admission.history.restoreHighWatermark()
         var replay = MetadataReplay(
-            files, surroundings.membership, clusterID: surroundings.clusterID)
+            files, dependencies.membership, clusterID: dependencies.clusterID)
         try replay.read(log)
-        if surroundings.isOfKafka {
-            try replay.refuseOthers(than: surroundings.local)
+        if dependencies.isOfKafka {
+            try replay.refuseOthers(than: dependencies.local)
             try replay.refuseUnknownLevels()
         }
-        replay.adoptSoleVoter(surroundings.local, election)
-        let isAlone = replay.memberships.latest.voters.isOnly(surroundings.local.key)
+        replay.adoptSoleVoter(dependencies.local, election)
+        let isAlone = replay.memberships.latest.voters.isOnly(dependencies.local.key)
         if isAlone { replay.commitAll() }
 
         let isFirst =
-            surroundings.isNew
-            && (log.endOffset == .zero || surroundings.membership.voters.ids.isEmpty)
+            dependencies.isNew
+            && (log.endOffset == .zero || dependencies.membership.voters.ids.isEmpty)
         // A voter that the settings name has the same key as before, so Raft must recover its vote.
         let isLost =
-            files.lacksRecords && !isAlone && !surroundings.membership.voters.ids.isEmpty
+            files.lacksRecords && !isAlone && !dependencies.membership.voters.ids.isEmpty
         if isLost, election != nil {
             // Without the file, the next start notices the loss too.
             try reading { () throws(Errno) in
@@ -80,16 +80,16 @@ extension RaftQuorum {
         let memory: RaftStart.Memory =
             isLost ? .lost : election.map { .kept($0) } ?? (isFirst ? .none : .lost)
         var start = RaftStart(
-            local: surroundings.local, settings: surroundings.settings,
+            local: dependencies.local, settings: dependencies.settings,
             log: log.outline(
                 try reading { () throws(Errno) in try MetadataSnapshot.all(on: log.disk) }),
             memberships: replay.memberships,
             memory: memory, seed: seed)
         if !files.lacksRecords { start.committed = LogOffset(log.highWatermark) }
-        start.formsQuorum = surroundings.formsQuorum
+        start.formsQuorum = dependencies.formsQuorum
         start.mayReplaceVoter = replay.memberships.latest.version == 0
         let quorum = RaftQuorum(
-            log: log, node: RaftNode(start, at: Moment(surroundings.clock())), surroundings,
+            log: log, node: RaftNode(start, at: Moment(dependencies.clock())), dependencies,
             wallTime: now)
         log.tellSyncs(to: quorum)
         let epoch = isAlone ? try quorum.leadAlone(adding: &replacements) : nil
@@ -148,12 +148,12 @@ extension MetadataLog {
     /// The log may be longer than the snapshot and have other records there. For the only voter a log that ends
     /// before the snapshot is damage.
     fileprivate func finishInstallation(
-        of snapshot: MetadataSnapshot.Contents?, _ surroundings: RaftQuorum.Surroundings,
+        of snapshot: MetadataSnapshot.Contents?, _ dependencies: RaftQuorum.Dependencies,
         now: Timestamp
     ) throws(ClusterError) {
         guard let snapshot, snapshot.end > endOffset || !hasRecords(of: snapshot) else { return }
-        let voters = (snapshot.membership ?? surroundings.membership).voters
-        guard !voters.isOnly(surroundings.local.key) else { return }
+        let voters = (snapshot.membership ?? dependencies.membership).voters
+        guard !voters.isOnly(dependencies.local.key) else { return }
         do throws(LogError) {
             try restart(at: snapshot.end, now: now)
         } catch {

@@ -56,15 +56,15 @@ final class RaftQuorum: Sendable {
     }
 
     init(
-        log: MetadataLog, node: RaftNode, _ surroundings: Surroundings, wallTime: Timestamp
+        log: MetadataLog, node: RaftNode, _ dependencies: Dependencies, wallTime: Timestamp
     ) {
-        clusterID = surroundings.clusterID
+        clusterID = dependencies.clusterID
         self.log = log
-        clock = surroundings.clock
-        transport = surroundings.transport
-        wake = surroundings.wake
-        admission = surroundings.admission
-        let (threads, later) = (surroundings.threads, surroundings.later)
+        clock = dependencies.clock
+        transport = dependencies.transport
+        wake = dependencies.wake
+        admission = dependencies.admission
+        let (threads, later) = (dependencies.threads, dependencies.later)
         logWork = WorkLine(name: "strom-quorum", hasThread: threads, later: later)
         decisions = WorkLine(name: "strom-metadata", hasThread: threads, later: later)
         state = Lock(State(node: node, wallTime: wallTime))

@@ -28,7 +28,7 @@ struct LeaderStarts {
             }
             broker.member.peers.send(
                 ListOffsetsRequest(startsOf: asked),
-                over: PeerLine(to: .node(leader), for: .copies),
+                over: ConnectionKey(to: .node(leader), for: .copies),
                 to: [PeerAddress(host: endpoint.host, port: endpoint.port)],
                 timeoutMs: broker.configuration.requests.timeoutMs, minimumVersion: 4
             ) { result in

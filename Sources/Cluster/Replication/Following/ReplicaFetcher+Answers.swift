@@ -26,16 +26,16 @@ extension ReplicaFetcher {
 
     /// Rests a while, longer after each failure; then all partitions are named again.
     private func fail() {
-        let now = surroundings.clock()
+        let now = context.clock()
         let end = state.withLock { state in
             state.session.reset()
             let restMs = min(
-                20 << Int64(min(state.failures, 10)), surroundings.settings.fetchBackoffMs)
+                20 << Int64(min(state.failures, 10)), context.settings.fetchBackoffMs)
             state.failures += 1
             state.pausedUntil = now.advanced(byMilliseconds: restMs)
             return state.pausedUntil
         }
-        surroundings.network.wake(at: end)
+        context.network.wake(at: end)
     }
 
     private func read(_ reply: PeerReply<FetchResponse>, to request: Int) {
@@ -54,7 +54,7 @@ extension ReplicaFetcher {
                 guard let followed, followed.afterRequest < request, let position else { continue }
                 if let end = take(partition, from: position, in: reply, of: key, followed) {
                     appended.append((key, followed.replica, end))
-                } else if surroundings.settings.prefersSameRack
+                } else if context.settings.prefersSameRack
                     || partition.logStartOffset > position.startOffset.rawValue
                 {
                     tellPosition(of: key, followed)
@@ -75,7 +75,7 @@ extension ReplicaFetcher {
     /// Has records stored before the next turn begins.
     func store(_ appended: [(PartitionKey, Replica, Offset)]) {
         guard !appended.isEmpty else { return }
-        let checkAt = surroundings.clock().advanced(byMilliseconds: Self.storedCheckMs)
+        let checkAt = context.clock().advanced(byMilliseconds: Self.storedCheckMs)
         let isFirst = state.withLock { state in
             for (key, _, end) in appended where state.partitions[key] != nil {
                 state.unstored[key] = end
@@ -83,7 +83,7 @@ extension ReplicaFetcher {
             defer { state.checksStoredAt = state.checksStoredAt ?? checkAt }
             return state.checksStoredAt == nil
         }
-        if isFirst { surroundings.network.wake(at: checkAt) }
+        if isFirst { context.network.wake(at: checkAt) }
         for (_, replica, _) in appended { replica.requestSync() }
         // A sync may have ended before anybody waited for it.
         for (key, replica, end) in appended where replica.hasStored(end) {
@@ -129,7 +129,7 @@ extension ReplicaFetcher {
         let purge = PurgeMark(
             end: Offset(rawValue: partition.purge.endOffset), digest: partition.purge.digest)
         guard !followed.replica.hasMissed(purge, at: position.offset) else {
-            if followed.replica.isInSync(surroundings.node) {
+            if followed.replica.isInSync(context.node) {
                 rest(key, followed)
             } else {
                 truncate(key, followed, from: position, at: .purged(leaderStart: start))
@@ -137,7 +137,7 @@ extension ReplicaFetcher {
             return nil
         }
         let records = reply.bytes(of: partition.records)
-        if followed.replica.isThrottled(as: surroundings.node) {
+        if followed.replica.isThrottled(as: context.node) {
             throttle(key, followed, records.count)
         }
         do throws(ReplicaError) {
@@ -146,11 +146,11 @@ extension ReplicaFetcher {
                 .init(
                     highWatermark: Offset(rawValue: partition.highWatermark),
                     startOffset: start, purge: purge),
-                now: surroundings.wallTime)
+                now: context.wallTime)
         } catch {
-            surroundings.notices.tellTrouble(of: followed.replica)
+            context.brokerLog.logFault(of: followed.replica)
             if case .log(.full) = error {
-                let end = surroundings.clock().advanced(byMilliseconds: Self.longRestMs)
+                let end = context.clock().advanced(byMilliseconds: Self.longRestMs)
                 pause(key, in: followed.epoch, until: end)
             } else {
                 fail(key, followed, because: "\(error)")
@@ -163,12 +163,12 @@ extension ReplicaFetcher {
     private func fail(
         _ key: PartitionKey, _ followed: Followed, because reason: @autoclosure () -> String
     ) {
-        let now = surroundings.clock()
+        let now = context.clock()
         let verdict = state.withLock { $0.partitionFailures.note(key, at: now) }
         guard verdict != .recent else { return rest(key, followed) }
         pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: Self.longRestMs))
         guard verdict == .beginsToLast else { return }
-        surroundings.notices.log.warning(
+        context.brokerLog.log.warning(
             "cannot copy a partition from its leader; it is tried again every second",
             [
                 "partition": "\(followed.replica.partition)", "leader": "\(leader)",
@@ -178,9 +178,9 @@ extension ReplicaFetcher {
 
     /// Fetches a throttled partition no more until the rate allows it.
     private func throttle(_ key: PartitionKey, _ followed: Followed, _ byteCount: Int) {
-        let now = surroundings.clock()
-        surroundings.throttle.take(byteCount)
-        guard !surroundings.allowsThrottled(at: now) else { return }
+        let now = context.clock()
+        context.throttle.take(byteCount)
+        guard !context.allowsThrottled(at: now) else { return }
         pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: Self.throttleMs))
     }
 
@@ -193,8 +193,8 @@ extension ReplicaFetcher {
         // The truncation ends the pause; if it is not done by then, the leader says the same again.
         pause(
             key, in: followed.epoch,
-            until: surroundings.clock().advanced(byMilliseconds: Self.longestTruncationMs))
-        surroundings.truncate(
+            until: context.clock().advanced(byMilliseconds: Self.longestTruncationMs))
+        context.truncate(
             Truncation(
                 replica: followed.replica, divergence: divergence, position: position,
                 done: { [weak self] in self?.resume(key, in: followed.epoch) }))
@@ -202,7 +202,7 @@ extension ReplicaFetcher {
 
     /// Ends the pause of a partition, and fetches it from where its log ends now.
     func resume(_ key: PartitionKey, in epoch: LeaderEpoch) {
-        pause(key, in: epoch, until: surroundings.clock())
+        pause(key, in: epoch, until: context.clock())
         interrupt()
     }
 
@@ -210,7 +210,7 @@ extension ReplicaFetcher {
     ///
     /// The moment is short while its epoch is new: the leader is about to learn of it, and producers wait.
     private func rest(_ key: PartitionKey, _ followed: Followed) {
-        let now = surroundings.clock()
+        let now = context.clock()
         let restMs = min(1 + now.milliseconds(since: followed.since) / 4, Self.longestRestMs)
         pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: restMs))
     }

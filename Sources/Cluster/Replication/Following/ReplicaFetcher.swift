@@ -15,13 +15,13 @@ final class ReplicaFetcher: Sendable {
     let leader: Int32
     /// Tells the connections to the same leader apart.
     let number: Int
-    let surroundings: FetcherSurroundings
+    let context: FetcherContext
     let state = Lock(State())
 
     struct State {
         var partitions: [PartitionKey: Followed] = [:]
         var session = FetcherSession()
-        /// This broker's life for which the leader has heard of the partitions.
+        /// This broker's incarnation for which the leader has heard of the partitions.
         var brokerEpoch: Int64 = -1
         /// The request that waits for its response.
         var request: Int?
@@ -51,10 +51,10 @@ final class ReplicaFetcher: Sendable {
         let afterRequest: Int
     }
 
-    init(leader: Int32, number: Int, _ surroundings: FetcherSurroundings) {
+    init(leader: Int32, number: Int, _ context: FetcherContext) {
         self.leader = leader
         self.number = number
-        self.surroundings = surroundings
+        self.context = context
     }
 
     // MARK: Partitions
@@ -64,7 +64,7 @@ final class ReplicaFetcher: Sendable {
     /// ``interrupt()`` follows, once for all partitions of an image.
     func add(_ replica: Replica, as key: PartitionKey, in epoch: LeaderEpoch) {
         replica.tellAdvances(to: self)
-        let now = surroundings.clock()
+        let now = context.clock()
         state.withLock { state in
             state.partitions[key] = Followed(
                 replica: replica, epoch: epoch, since: now, afterRequest: state.lastRequest)
@@ -125,11 +125,11 @@ final class ReplicaFetcher: Sendable {
 
     /// Sends the next request, if it is time for it.
     func proceed() {
-        let now = surroundings.clock()
+        let now = context.clock()
         checkStored(at: now)
         resumePaused(at: now)
-        guard let address = surroundings.address(of: leader) else { return }
-        let brokerEpoch = surroundings.brokerEpoch
+        guard let address = context.address(of: leader) else { return }
+        let brokerEpoch = context.brokerEpoch
         let next = state.withLock { state -> (FetchRequest, Int)? in
             guard state.mayFetch else { return nil }
             if state.brokerEpoch != brokerEpoch {
@@ -140,14 +140,14 @@ final class ReplicaFetcher: Sendable {
             state.lastRequest += 1
             state.request = state.lastRequest
             let request = state.session.request(
-                by: surroundings.node, brokerEpoch: brokerEpoch, surroundings.settings)
+                by: context.node, brokerEpoch: brokerEpoch, context.settings)
             return (request, state.lastRequest)
         }
         guard let (request, id) = next else { return }
-        surroundings.network.send(
-            request, over: PeerLine(to: .node(leader), for: .replication(number)), to: [address],
-            timeoutMs: Int64(surroundings.settings.fetchWaitMs)
-                + surroundings.settings.socketTimeoutMs,
+        context.network.send(
+            request, over: ConnectionKey(to: .node(leader), for: .replication(number)), to: [address],
+            timeoutMs: Int64(context.settings.fetchWaitMs)
+                + context.settings.socketTimeoutMs,
             minimumVersion: 15
         ) { [weak self] result in
             self?.take(result, of: id)
@@ -212,7 +212,7 @@ final class ReplicaFetcher: Sendable {
             state.paused[key] = end
             state.session.set(nil, for: key)
         }
-        surroundings.network.wake(at: end)
+        context.network.wake(at: end)
     }
 }
 

@@ -9,7 +9,7 @@ import Syscalls
 /// There are `num.replica.fetchers` connections to each leader, and each has its share of the partitions. The
 /// publisher of images calls it, one call at a time.
 final class ReplicaFetchers: Sendable {
-    let surroundings: FetcherSurroundings
+    let context: FetcherContext
     private let listener: String?
     private let state = Lock(State())
 
@@ -27,17 +27,17 @@ final class ReplicaFetchers: Sendable {
     }
 
     init(
-        _ configuration: BrokerConfiguration, network: Premises.Network,
-        clock: @escaping @Sendable () -> Instant, notices: Notices
+        _ configuration: BrokerConfiguration, network: BrokerEnvironment.Network,
+        clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog
     ) {
         listener = configuration.interBrokerListenerName
         let target = Lock(Target())
         let peers = network("strom-replica-\(configuration.nodeID)") {
             target.withLock { $0.fetchers }?.timeIsUp()
         }
-        surroundings = FetcherSurroundings(
+        context = FetcherContext(
             node: configuration.nodeID, configuration.replication, network: peers, clock: clock,
-            notices: notices)
+            brokerLog: brokerLog)
         target.withLock { $0.fetchers = self }
     }
 
@@ -49,15 +49,15 @@ final class ReplicaFetchers: Sendable {
     // MARK: Images
 
     /// Takes over who is where, before the partitions of the image.
-    func follow(_ image: MetadataImage) { surroundings.follow(image, listener: listener) }
+    func follow(_ image: MetadataImage) { context.follow(image, listener: listener) }
 
     /// Copies a partition from its leader, as the image says; from nobody if this broker leads.
     func follow(_ replica: Replica, _ image: PartitionImage) {
         let key = PartitionKey(replica)
-        let follows = image.hasLeader && image.leader != surroundings.node
+        let follows = image.hasLeader && image.leader != context.node
         let known = state.withLock { $0.places[key] }
         guard follows else { return forget(key) }
-        let place = Place(leader: image.leader, number: key.share(of: surroundings.fetcherCount))
+        let place = Place(leader: image.leader, number: key.share(of: context.fetcherCount))
         if let known, known.replica === replica, known.epoch == image.leaderEpoch,
             known.place == place
         {
@@ -68,7 +68,7 @@ final class ReplicaFetchers: Sendable {
             state.places[key] = (place, image.leaderEpoch, replica)
             state.changed.insert(place)
             if let fetcher = state.fetchers[place] { return fetcher }
-            let new = ReplicaFetcher(leader: place.leader, number: place.number, surroundings)
+            let new = ReplicaFetcher(leader: place.leader, number: place.number, context)
             state.fetchers[place] = new
             return new
         }
@@ -134,7 +134,7 @@ final class ReplicaFetchers: Sendable {
             return Array(state.fetchers.values)
         }
         for fetcher in all { fetcher.stop() }
-        surroundings.network.stop()
+        context.network.stop()
     }
 
     // MARK: Time
@@ -142,7 +142,7 @@ final class ReplicaFetchers: Sendable {
     private func timeIsUp() {
         let all = state.withLock { Array($0.fetchers.values) }
         for fetcher in all { fetcher.proceed() }
-        surroundings.network.wake(at: all.compactMap(\.deadline).min())
+        context.network.wake(at: all.compactMap(\.deadline).min())
     }
 }
 

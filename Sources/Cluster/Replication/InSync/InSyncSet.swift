@@ -19,13 +19,13 @@ struct InSyncSet: Sendable {
     /// Brokers that fetch, but are followers only in a newer image than this broker has.
     private var strangers: [Follower] = []
 
-    /// A broker of a proposal, with the life in which it has fetched; -1 for the leader.
+    /// A broker of a proposal, with the incarnation in which it has fetched; -1 for the leader.
     typealias Member = (id: Int32, epoch: Int64)
 
     /// What a leader knows of another broker that holds the partition.
     private struct Follower {
         let id: Int32
-        /// Which of its lives it fetched in.
+        /// Which of its incarnations it fetched in.
         var brokerEpoch: Int64 = -1
         /// It has all records before this offset on its disk; nil until it has fetched in this epoch.
         var end: Offset?
@@ -45,7 +45,7 @@ struct InSyncSet: Sendable {
     /// Takes over what the controller has decided.
     ///
     /// With `isNewEpoch`, a leader's epoch begins, and nothing is known of the followers.
-    mutating func assume(
+    mutating func applyPartitionChange(
         _ members: [Int32], partitionEpoch: Int32, replicas: [Int32], leader: Int32,
         isNewEpoch: Bool
     ) {
@@ -98,7 +98,7 @@ struct InSyncSet: Sendable {
                     fetchedAt: now, hasFetched: true))
             return false
         }
-        // A new life may have another disk.
+        // A new incarnation may have another disk.
         if followers[index].brokerEpoch != brokerEpoch { followers[index].start = .zero }
         if end >= leaderEnd {
             followers[index].caughtUpAt = now
@@ -172,7 +172,7 @@ struct InSyncSet: Sendable {
         return end >= highWatermark && end >= epochStart
     }
 
-    /// The follower to propose next: it can join, has fetched just now, and is eligible in the life of that fetch.
+    /// The follower to propose next: it can join, has fetched just now, and is eligible in the incarnation of that fetch.
     ///
     /// They join one at a time, since the controller rejects a proposal as a whole.
     func candidate(

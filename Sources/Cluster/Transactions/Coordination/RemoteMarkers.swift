@@ -19,7 +19,7 @@ struct RemoteMarkers {
         case underWay(Int32)
         case told(MarkerDelivery)
         /// It is brought again from then on.
-        case resting(until: Instant)
+        case idle(until: Instant)
     }
 
     private struct Entry {
@@ -34,14 +34,14 @@ struct RemoteMarkers {
 
     /// Tells what became of an order, and has it brought to the partition's leader where that is to be done.
     mutating func deliver(_ order: MarkerOrder, to leader: Int32, now: Instant) -> MarkerDelivery {
-        var entry = entries[order] ?? Entry(stage: .resting(until: now))
+        var entry = entries[order] ?? Entry(stage: .idle(until: now))
         entry.isWanted = true
         let mustSend: Bool
         switch entry.stage {
         case .told(let delivery):
             entries[order] = nil
             return delivery
-        case .resting(let end): mustSend = end <= now
+        case .idle(let end): mustSend = end <= now
         // The leader before may be cut off, and its answer never come.
         case .underWay(let asked): mustSend = asked != leader
         }
@@ -73,7 +73,7 @@ struct RemoteMarkers {
         switch fate {
         case .known(let delivery): entry.stage = .told(delivery)
         case .open:
-            entry.stage = .resting(until: now.advanced(byMilliseconds: Self.restMs(entry.failures)))
+            entry.stage = .idle(until: now.advanced(byMilliseconds: Self.restMs(entry.failures)))
             entry.failures += 1
         }
         entries[order] = entry

@@ -9,7 +9,7 @@ package final class TransactionCoordinator: Sendable {
     let settings: TransactionSettings
     private let memory: MemoryLedger
     /// What wakes whoever drives the markers.
-    let driver: Mailbox<LoopLetter>
+    let driver: Mailbox<LoopEvent>
     private let partitions = CoordinatedPartitions<TransactionsPartition>(
         of: TopicName.transactionState)
 
@@ -56,15 +56,15 @@ package final class TransactionCoordinator: Sendable {
     /// Loads what was taken on.
     ///
     /// - Returns: what is new of those that could not be.
-    func load(now: Instant) -> [LoadNews] { partitions.load(now: now) }
+    func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
 
     /// Ends what is decided, as far as it can now; one caller at a time.
     ///
     /// - Returns: the markers that are refused for good.
     @discardableResult
-    package func drive(with courier: some MarkerCourier, now: Timestamp) -> [MarkerRefusal] {
+    package func drive(with markerSender: some MarkerSender, now: Timestamp) -> [MarkerRefusal] {
         _ = driver.drain()
-        return all.flatMap { $0.drive(with: courier, now: now) }
+        return all.flatMap { $0.drive(with: markerSender, now: now) }
     }
 }
 

@@ -59,11 +59,11 @@ extension TransactionsPartition {
     /// taken now is tried again with the next call.
     ///
     /// - Returns: what was refused for good: as in Kafka it is not waited for, and the operator is told.
-    func drive(with courier: some MarkerCourier, now: Timestamp) -> [MarkerRefusal] {
+    func drive(with markerSender: some MarkerSender, now: Timestamp) -> [MarkerRefusal] {
         guard isEnding, let committed = replica.committedEnd(inEpoch: epoch) else { return [] }
         var refusals: [MarkerRefusal] = []
         for (id, order) in orders(decidedBefore: committed) {
-            switch courier.deliver(order, now: now) {
+            switch markerSender.deliver(order, now: now) {
             case .appended(let replica, let batch):
                 note(Placed(replica: replica, batch: batch), order.partition, id)
             case .needless: strike(order.partition, id)

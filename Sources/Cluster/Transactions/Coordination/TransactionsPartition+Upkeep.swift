@@ -63,13 +63,13 @@ extension TransactionsPartition {
     func forget(_ ids: ArraySlice<String>, now: Timestamp) -> Bool {
         state.withLock { state in
             guard state.phase == .serving else { return false }
-            let resting = ids.filter { id in
+            let idle = ids.filter { id in
                 state.known[id]?.transaction.isExpired(after: settings.idExpirationMs, now) ?? false
             }
-            guard !resting.isEmpty else { return true }
-            let tombstones = resting.map { TransactionRecord(id: $0, transaction: nil) }
+            guard !idle.isEmpty else { return true }
+            let tombstones = idle.map { TransactionRecord(id: $0, transaction: nil) }
             guard (try? write(tombstones, state.version, now: now)) != nil else { return false }
-            for id in resting { keep(nil, of: id, in: &state) }
+            for id in idle { keep(nil, of: id, in: &state) }
             return true
         }
     }

@@ -25,13 +25,13 @@ package final class TransactionsPartition: Sendable {
     let settings: TransactionSettings
     let memory: MemoryLedger
     /// Where whoever drives the markers is told that there is something to do.
-    let driver: Mailbox<LoopLetter>
+    let driver: Mailbox<LoopEvent>
     let state: Lock<State>
 
     /// A partition that serves once it is loaded, with the `transaction.version` in force.
     init(
         replica: Replica, epoch: LeaderEpoch, settings: TransactionSettings,
-        memory: MemoryLedger, version: Int16, driver: Mailbox<LoopLetter>
+        memory: MemoryLedger, version: Int16, driver: Mailbox<LoopEvent>
     ) {
         self.replica = replica
         self.epoch = epoch

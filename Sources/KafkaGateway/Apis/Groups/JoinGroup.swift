@@ -29,7 +29,7 @@ package enum JoinGroup: Api {
                     late: refusal(.notAvailable, request.memberId, context.version), context)
             case .later(let ticket):
                 let (header, memberID) = (context.replyHeader, request.memberId)
-                return AwaitedTurn(
+                return DelayedJoin(
                     for: request.groupId, in: partition, ticket: ticket,
                     take: { $0.takeJoined($1, tell: $2) },
                     reply: { answer in

@@ -27,7 +27,7 @@ package enum SyncGroup: Api {
                     late: refusal(.notAvailable), context)
             case .later(let ticket):
                 let header = context.replyHeader
-                return AwaitedTurn(
+                return DelayedJoin(
                     for: request.groupId, in: partition, ticket: ticket,
                     take: { $0.takeSynced($1, tell: $2) },
                     reply: { answer in

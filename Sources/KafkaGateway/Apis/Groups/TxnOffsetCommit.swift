@@ -46,7 +46,7 @@ package enum TxnOffsetCommit: Api {
         keeping byteCount: Int, _ loop: LoopContext
     ) -> Outcome {
         var append = append
-        let enrollment = Enrollment(
+        let verification = TransactionVerification(
             [partition.replica.partition], of: commit.producer, in: loop
         ) { now in
             let check = try? partition.transactionCheck(by: commit.producer.identity, now: now)
@@ -56,7 +56,7 @@ package enum TxnOffsetCommit: Api {
             append.verificationGuard = renewed
             return true
         }
-        var awaited = DelayedWrite(after: enrollment, keptByteCount: byteCount) { answer, loop in
+        var awaited = DelayedWrite(after: verification, keptByteCount: byteCount) { answer, loop in
             if let refusal = answer[0] {
                 return .reply(commit.reply(commit.producer.client.code(of: refusal)))
             }

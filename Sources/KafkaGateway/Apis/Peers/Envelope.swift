@@ -79,7 +79,7 @@ package enum Envelope: Api {
     }
 
     /// The request in an envelope that waits.
-    private struct WrappedWait: WaitAround {
+    private struct WrappedWait: WaitingDecorator {
         var waiting: any Waiting
         let header: ReplyHeader
 

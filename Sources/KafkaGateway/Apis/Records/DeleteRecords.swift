@@ -19,7 +19,7 @@ package enum DeleteRecords: Api {
 
     /// Deletions that are under way, each partition on its own.
     struct Pending: Waiting {
-        private var patience: Patience
+        private var patience: RequestDeadline
         private let header: ReplyHeader
         private var response = DeleteRecordsResponse()
         private var deletions: [Deletion] = []
@@ -42,7 +42,7 @@ package enum DeleteRecords: Api {
         }
 
         init(_ request: DeleteRecordsRequest, in context: RequestContext) {
-            patience = Patience(timeoutMs: request.timeoutMs, in: context.loop)
+            patience = RequestDeadline(timeoutMs: request.timeoutMs, in: context.loop)
             header = context.replyHeader
             for asked in request.topics {
                 let image = context.image.topics[asked.name]

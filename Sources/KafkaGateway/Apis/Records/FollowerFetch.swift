@@ -4,14 +4,14 @@ import KafkaProtocol
 import Syscalls
 import Telemetry
 
-/// A broker of the cluster, in the life that the controller has registered.
+/// A broker of the cluster, in the incarnation that the controller has registered.
 struct Follower {
     let id: Int32
     let brokerEpoch: Int64
 }
 
 extension RequestContext {
-    /// The broker that sends a fetch; nil for a client, and for a broker that was fenced for another life.
+    /// The broker that sends a fetch; nil for a client, and for a broker that was fenced for another incarnation.
     func follower(sending request: FetchRequest) -> Follower? {
         let (id, epoch) = (request.replicaState.replicaId, request.replicaState.replicaEpoch)
         guard version >= 15, id >= 0, epoch >= 0, loop.image.brokers[id]?.epoch == epoch else {

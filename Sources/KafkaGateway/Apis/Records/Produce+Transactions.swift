@@ -56,17 +56,17 @@ extension Produce {
         for topic in request.topicData {
             admission.look(at: topic, frame.bytes, context)
         }
-        guard var enrollment = admission.enrollment(in: context.loop) else {
+        guard var verification = admission.verification(in: context.loop) else {
             return append(request, on: .each(admission.terms), frame: &frame, in: context)
         }
-        if let answer = enrollment.proceed(in: context.loop) {
+        if let answer = verification.proceed(in: context.loop) {
             admission.take(answer)
             return append(request, on: .each(admission.terms), frame: &frame, in: context)
         }
         // Who wants no answer does not learn that the transaction could not take the records.
         guard request.acks != 0 else { return .close }
         return .wait(
-            DelayedWrite(after: enrollment, keeping: frame.bytes) { answer, bytes in
+            DelayedWrite(after: verification, keeping: frame.bytes) { answer, bytes in
                 admission.take(answer)
                 return append(request, on: .each(admission.terms), frame: &bytes, in: context)
             })
@@ -155,9 +155,9 @@ extension Produce {
         }
 
         /// What the coordinator must be asked; nil for nothing.
-        func enrollment(in loop: LoopContext) -> Enrollment? {
+        func verification(in loop: LoopContext) -> TransactionVerification? {
             guard !asked.isEmpty, producer.mustAskCoordinator(in: loop) else { return nil }
-            return Enrollment(
+            return TransactionVerification(
                 asked.map(\.replica.partition), of: producer, in: loop, renewGuards: renewGuards)
         }
 

@@ -101,7 +101,7 @@ extension Produce {
     /// A Produce whose answer is put together; with acks -1 it waits until its records are on every
     /// disk that counts.
     struct Pending: Waiting {
-        private var patience: Patience
+        private var patience: RequestDeadline
         /// Whether a partition did not take its records.
         private(set) var hasRefused = false
         fileprivate(set) var context: RequestContext
@@ -124,7 +124,7 @@ extension Produce {
 
         init(_ request: ProduceRequest, on terms: Produce.Terms, in context: RequestContext) {
             self.terms = terms
-            patience = Patience(timeoutMs: request.timeoutMs, in: context.loop)
+            patience = RequestDeadline(timeoutMs: request.timeoutMs, in: context.loop)
             self.context = context
             acks = request.acks
             response.responses.reserveCapacity(request.topicData.count)
@@ -161,7 +161,7 @@ extension Produce {
         ///
         /// If not, they are durable, or the answer says why they may not be.
         private mutating func isOpen(
-            _ goal: Goal, after end: Patience.End, in loop: LoopContext
+            _ goal: Goal, after end: RequestDeadline.End, in loop: LoopContext
         ) -> Bool {
             guard goal.replica.watch(before: goal.batch.end, tell: loop.mailbox) else {
                 let epoch = goal.batch.leaderEpoch

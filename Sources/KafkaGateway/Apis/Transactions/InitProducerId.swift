@@ -5,7 +5,7 @@ package import KafkaProtocol
 
 /// InitProducerId (key 22): gives a producer its id (KIP-98).
 ///
-/// With a transactional id it begins a life of that id's producer: its coordinator fences the one before
+/// With a transactional id it begins an incarnation of that id's producer: its coordinator fences the one before
 /// and aborts what that left open (T-1 to T-3).
 ///
 /// - v3: a producer may name the id and epoch that it had (KIP-360)
@@ -28,10 +28,10 @@ package enum InitProducerId: Api {
             let first = ProducerIdentity(id: producerID, epoch: ProducerEpoch(rawValue: 0))
             return .reply(context.reply(answer(first)))
         }
-        return beginLife(of: id, request, context)
+        return beginIncarnation(of: id, request, context)
     }
 
-    private static func beginLife(
+    private static func beginIncarnation(
         of id: String, _ request: InitProducerIdRequest, _ context: RequestContext
     ) -> Outcome {
         do throws(TransactionError) {

@@ -11,7 +11,7 @@ internal import TLS
 /// until the broker sends something. So polls are answered at once, and other requests wait for a few seconds more.
 extension ClientConnection {
     /// How long requests wait after their client has ended.
-    static let patienceMs: Int64 = 5000
+    static let timeoutMs: Int64 = 5000
 
     /// Notes what the kernel tells of the client's end.
     func noteEnd(_ readiness: Readiness) {
@@ -65,7 +65,7 @@ extension ClientConnection {
     /// Answers the requests that need not wait any longer, since their client has ended.
     func endWaits() {
         guard let endedAt, !waits.isEmpty else { return }
-        let end = endedAt.advanced(byMilliseconds: Self.patienceMs)
+        let end = endedAt.advanced(byMilliseconds: Self.timeoutMs)
         let isOver = isCutOff || loop.events.now >= end
         answerNow { $0.canEndEarly || isOver && !$0.isAwaitedAtStop }
         takeReplies()

@@ -14,8 +14,8 @@ package final class Gateway: Sendable {
     package let memory: MemoryLedger
     private let threads = Lock<[Thread]>([])
 
-    /// Where each loop is reached by letter; the broker tells them of images and advances.
-    package var mailboxes: [Mailbox<LoopLetter>] {
+    /// The mailbox of each loop; the broker tells them of images and advances.
+    package var mailboxes: [Mailbox<LoopEvent>] {
         loops.map(\.mailbox)
     }
 
@@ -35,7 +35,7 @@ package final class Gateway: Sendable {
         _ table: ApiTable, configuration: BrokerConfiguration, memory: MemoryLedger,
         isMetered: Bool = false, listeners: [BoundListener], published: PublishedPort? = nil,
         log: Log = Logs.silent,
-        makeContext: @escaping @Sendable (Mailbox<LoopLetter>) -> LoopContext
+        makeContext: @escaping @Sendable (Mailbox<LoopEvent>) -> LoopContext
     ) throws(Errno) {
         Signals.ignoreBrokenPipes()
         Machine.separateLargeBlocks()
@@ -63,7 +63,7 @@ package final class Gateway: Sendable {
         self.doors = doors
         loops = doors.indices.map { index in
             LoopPlan(
-                index: index, shared: shared, mailbox: doors[index].letters,
+                index: index, shared: shared, mailbox: doors[index].events,
                 // One loop takes the connections, and hands each to the loop that has fewest.
                 listeners: index == 0 ? listeners : [], makeContext: makeContext)
         }
@@ -117,19 +117,19 @@ package final class Gateway: Sendable {
     }
 }
 
-/// How a loop is reached: both mailboxes ring the same bell.
+/// How a loop is reached: both mailboxes have the same waker.
 struct LoopDoor: Sendable {
-    let letters: Mailbox<LoopLetter>
-    let arrivals: Mailbox<GatewayLetter>
+    let events: Mailbox<LoopEvent>
+    let arrivals: Mailbox<GatewayEvent>
 
     init() throws(Errno) {
-        letters = try Mailbox()
-        arrivals = Mailbox(bell: letters.bell)
+        events = try Mailbox()
+        arrivals = Mailbox(waker: events.waker)
     }
 }
 
 /// What loops tell each other.
-enum GatewayLetter: Sendable {
+enum GatewayEvent: Sendable {
     /// A connection that is to be served by the reader.
     case connection(ClientSocket)
     /// One connection of this network must go; the loop that has none passes it on so many times.
@@ -161,7 +161,7 @@ struct GatewayShared: Sendable {
 struct LoopPlan: Sendable {
     let index: Int
     let shared: GatewayShared
-    let mailbox: Mailbox<LoopLetter>
+    let mailbox: Mailbox<LoopEvent>
     let listeners: [BoundListener]
-    let makeContext: @Sendable (Mailbox<LoopLetter>) -> LoopContext
+    let makeContext: @Sendable (Mailbox<LoopEvent>) -> LoopContext
 }

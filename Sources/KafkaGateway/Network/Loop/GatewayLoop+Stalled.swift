@@ -104,8 +104,8 @@ extension ClientConnection {
     /// have gone that had stalled when it began to wait, or soon after.
     fileprivate var stall: Stall? {
         let byteCount = charged + outgoingCharged
-        let patienceMs = GatewayLoop.stalledMs * (isPutOff ? 2 : 1)
-        guard byteCount > 0, loop.events.now.milliseconds(since: lastActive) > patienceMs,
+        let timeoutMs = GatewayLoop.stalledMs * (isPutOff ? 2 : 1)
+        guard byteCount > 0, loop.events.now.milliseconds(since: lastActive) > timeoutMs,
             let cause = stallCause(byteCount)
         else { return nil }
         return Stall(cause: cause, byteCount: byteCount)

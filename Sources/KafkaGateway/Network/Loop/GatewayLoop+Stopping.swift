@@ -4,7 +4,7 @@ internal import Syscalls
 /// The end: no more connections, answers for what waits, and nothing left after a second.
 extension GatewayLoop {
     /// What is on its way to the disk when the broker stops is waited for so long.
-    private static let stopPatienceMs: Int64 = 400
+    private static let stopTimeoutMs: Int64 = 400
     /// When a stopping broker ends what connections are left.
     private static let stopLimitMs: Int64 = 800
 
@@ -18,7 +18,7 @@ extension GatewayLoop {
         line.leave()
         askAll(isLast: false)
         let now = events.now
-        events.schedule(at: now.advanced(byMilliseconds: Self.stopPatienceMs)) { [unowned self] in
+        events.schedule(at: now.advanced(byMilliseconds: Self.stopTimeoutMs)) { [unowned self] in
             self.askAll(isLast: true)
         }
         events.schedule(at: now.advanced(byMilliseconds: Self.stopLimitMs)) { [unowned self] in

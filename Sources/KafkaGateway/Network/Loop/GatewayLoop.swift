@@ -6,7 +6,7 @@ internal import Telemetry
 
 /// One loop of the gateway: its connections, and what they have in common.
 ///
-/// It is made on its thread, and only that thread touches it. Told in chapters: letters, connections
+/// It is made on its thread, and only that thread touches it. Told in chapters: events, connections
 /// that come and go, what is refused, the end of a turn, sweeping (what is idle), who keeps memory for which
 /// others wait, stopping.
 final class GatewayLoop {
@@ -28,7 +28,7 @@ final class GatewayLoop {
     var gather = Gather()
     var waits = LoopWaits()
     /// Those that wait for room in the ledger.
-    let line = LoopLine()
+    let line = MemoryWaitQueue()
     /// Whether a search for those that keep memory from them is under way, or was in vain just now.
     var isSeekingStalled = false
     /// What was counted of the requests served.
@@ -71,7 +71,7 @@ final class GatewayLoop {
         shared = plan.shared
         door = plan.shared.doors[plan.index]
         table = plan.shared.table
-        events = try EventLoop(wokenBy: plan.mailbox.bell)
+        events = try EventLoop(wokenBy: plan.mailbox.waker)
         context = plan.makeContext(plan.mailbox)
         memory = context.memory
         frames = plan.shared.frames(within: memory.ledger)
@@ -105,8 +105,8 @@ final class GatewayLoop {
     /// Serves until the broker stops.
     func run() {
         events.run(
-            hasMail: { !door.letters.isEmpty || !door.arrivals.isEmpty },
-            mail: { readLetters() },
+            hasEvents: { !door.events.isEmpty || !door.arrivals.isEmpty },
+            readEvents: { readEvents() },
             atEnd: { endTurn() })
     }
 

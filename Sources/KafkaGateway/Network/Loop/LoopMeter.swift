@@ -35,7 +35,7 @@ package struct ApiFigures: Sendable {
 /// Counts the requests of one loop.
 ///
 /// The figures are the loop's own: nothing is shared, and whoever wants to see them sends the loop a
-/// letter. Where nobody ever will, nothing is counted and no clock is read.
+/// event. Where nobody ever will, nothing is counted and no clock is read.
 struct LoopMeter {
     let isOn: Bool
     /// By the index of the API's key.

@@ -10,7 +10,7 @@ struct WaitKey: Hashable {
 /// Who on a loop waits for what (Kafka's purgatory).
 ///
 /// A replica holds one watch for the whole loop; which of the loop's requests it concerns stands
-/// here. Requests are gathered while letters are read and asked once after all of them, however
+/// here. Requests are gathered while events are read and asked once after all of them, however
 /// many of their partitions have moved.
 ///
 /// The requests that wait for one object form a line, oldest first. Entering one, taking it out and waking

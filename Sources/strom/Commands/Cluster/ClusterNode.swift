@@ -29,12 +29,12 @@ struct ClusterNode: Equatable {
     /// The partitions that no other broker could lead.
     var solePartitions = 0
     /// A data directory is full, has failed or hangs.
-    var hasDiskTrouble = false
+    var hasDiskFault = false
     /// The data directory that votes is not the one that the node has now.
     var hasNewDirectory = false
 
     /// Whether its vote can be counted on.
-    var canVote: Bool { isVoter == true && state == .up && !hasNewDirectory && !hasDiskTrouble }
+    var canVote: Bool { isVoter == true && state == .up && !hasNewDirectory && !hasDiskFault }
 
     /// Corrects the leader's view, which can be seconds old, by whether the broker answers now.
     mutating func note(isReached: Bool, isFenced: Bool) {

@@ -71,8 +71,8 @@ struct ClusterOverview {
                 nodes[id]?.note(isReached: reached.contains(id), isFenced: fenced.contains(id))
             }
         }
-        for alert in alerts where alert.hasDiskTrouble {
-            nodes[alert.nodeId]?.hasDiskTrouble = true
+        for alert in alerts where alert.hasDiskFault {
+            nodes[alert.nodeId]?.hasDiskFault = true
         }
         self.alerts = alerts.sorted { $0.nodeId < $1.nodeId }
         var adding: [String: [Int32]] = [:]
@@ -84,7 +84,7 @@ struct ClusterOverview {
         moving = adding.keys.sorted()
         underReplicated = Self.underReplicated(in: metadata, nodes, adding: adding)
         writes = WriteAvailability(metadata, minimums: minimums, adding: adding) { [nodes] id in
-            nodes[id].map { $0.state != .down && !$0.hasDiskTrouble } ?? false
+            nodes[id].map { $0.state != .down && !$0.hasDiskFault } ?? false
         }
         var failed: [String] = []
         var lost: [String] = []

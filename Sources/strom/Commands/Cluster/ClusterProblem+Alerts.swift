@@ -6,7 +6,7 @@ extension DescribeNodeResponse {
     private static let shown = 3
 
     /// Whether a data directory of the node is full, has failed or hangs.
-    var hasDiskTrouble: Bool { kinds.contains { $0.name == NodeAlert.Kind.disk.rawValue } }
+    var hasDiskFault: Bool { kinds.contains { $0.name == NodeAlert.Kind.disk.rawValue } }
 
     /// The alerts as `strom cluster status` shows them, first those that stop writes.
     var problems: [ClusterProblem] {

@@ -53,7 +53,7 @@ struct ClusterRecover: ParsableCommand {
         configuration.nodeID = properties.nodeID
         let recovery = try recovering { () throws(ClusterError) in
             try QuorumRecovery(
-                Premises(
+                BrokerEnvironment(
                     disk: disk, clusterID: properties.clusterID,
                     directoryID: properties.directoryID, wasStoppedClean: false, endpoints: []),
                 configuration, now: .now())
@@ -71,7 +71,7 @@ struct ClusterRecover: ParsableCommand {
     /// Refuses while another node knows a leader: then nothing is lost.
     private func checkLeaders(_ recovery: QuorumRecovery) throws {
         for address in recovery.otherNodes() {
-            guard let leader = QuorumPlace.leader(at: address) else { continue }
+            guard let leader = QuorumDiscovery.leader(at: address) else { continue }
             throw Failure(
                 "the cluster has a majority: node \(leader) leads, says \(address)",
                 advice: "Start this node. `strom cluster status` shows what to do about others.")

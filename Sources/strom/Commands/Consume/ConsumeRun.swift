@@ -32,7 +32,7 @@ struct ConsumeRun {
     private var output = ByteOutput()
 
     /// How long a fetch waits for new records, in all partitions together.
-    private static let patienceMs: Int32 = 500
+    private static let timeoutMs: Int32 = 500
     /// How often new partitions are looked for.
     static let refreshMs: Int64 = 3000
 
@@ -58,7 +58,7 @@ struct ConsumeRun {
     mutating func read() throws {
         for index in positions.indices {
             while left > 0, !positions[index].isAtEnd {
-                try fetch(index, waitMs: Self.patienceMs)
+                try fetch(index, waitMs: Self.timeoutMs)
             }
         }
         try output.flush()
@@ -82,9 +82,9 @@ struct ConsumeRun {
     /// Fetches once from each partition that is not at its end.
     mutating func readRound() throws {
         let open = positions.indices.filter { !positions[$0].isAtEnd }
-        guard !open.isEmpty else { return Thread.sleep(milliseconds: Int(Self.patienceMs)) }
+        guard !open.isEmpty else { return Thread.sleep(milliseconds: Int(Self.timeoutMs)) }
         for index in open where left > 0 {
-            try fetch(index, waitMs: max(1, Self.patienceMs / Int32(open.count)))
+            try fetch(index, waitMs: max(1, Self.timeoutMs / Int32(open.count)))
         }
         try output.flush()
     }

@@ -14,11 +14,11 @@ import Text
 final class MirrorLeaders {
     private let target: KafkaClient
     private let source: ClusterAccess
-    private let board: MirrorBoard
+    private let board: MirrorOverview
     /// Bytes per second for all brokers together.
     private let rate: Int?
     /// How long a trouble may last while nothing is copied; nil for ever.
-    private let patienceMs: Int64?
+    private let timeoutMs: Int64?
     /// When records were copied last, or nothing went wrong.
     private var lastSuccess = Instant.now()
     private var order = DescribeProducersRequest.Mirror()
@@ -32,14 +32,14 @@ final class MirrorLeaders {
     private static let busyMs: Int64 = 3000
 
     init(
-        of target: KafkaClient, from source: ClusterAccess, board: MirrorBoard, connections: Int,
+        of target: KafkaClient, from source: ClusterAccess, board: MirrorOverview, connections: Int,
         rate: Int?, givesUp: Bool
     ) {
         self.target = target
         self.source = source
         self.board = board
         self.rate = rate
-        patienceMs = givesUp ? Int64(source.timeoutMs) : nil
+        timeoutMs = givesUp ? Int64(source.timeoutMs) : nil
         var random = SystemRandomNumberGenerator()
         order.id = .random(using: &random)
         order.connections = Int32(connections)
@@ -57,7 +57,7 @@ final class MirrorLeaders {
     }
 
     private func round() {
-        var (reports, found) = ([MirrorBoard.Report](), [String]())
+        var (reports, found) = ([MirrorOverview.Report](), [String]())
         do throws(ClientError) {
             brokers = try target.metadata(of: []).brokers.map(\.nodeId)
             order.source = try source.forBrokers()
@@ -80,7 +80,7 @@ final class MirrorLeaders {
             Notice.print("\(trouble); trying again")
         }
         troubles = found
-        guard let patienceMs, Instant.now().milliseconds(since: lastSuccess) > patienceMs,
+        guard let timeoutMs, Instant.now().milliseconds(since: lastSuccess) > timeoutMs,
             let first = found.min() ?? idle
         else { return }
         board.fail(Failure(first, advice: "--timeout SECONDS waits longer."))
@@ -93,7 +93,7 @@ final class MirrorLeaders {
         return max(1, lastBusy.values.count { now.milliseconds(since: $0) < Self.busyMs })
     }
 
-    private func report(of broker: Int32, noting troubles: inout [String]) -> MirrorBoard.Report? {
+    private func report(of broker: Int32, noting troubles: inout [String]) -> MirrorOverview.Report? {
         do throws(ClientError) {
             let report = try target.mirror(order, at: broker)
             let isBehind = report.partitions.contains { $0.copiedOffset < $0.sourceEndOffset }

@@ -54,7 +54,7 @@ struct MirrorRun: ParsableCommand {
             try options.access()
         )
         let signals = try Signals()
-        let board = MirrorBoard()
+        let board = MirrorOverview()
         let follower = MirroredCluster(
             mirror, from: try source.connected(), to: try options.client(), board: board)
         try follower.update()
@@ -79,7 +79,7 @@ struct MirrorRun: ParsableCommand {
 
     /// Reports the progress until a signal comes, everything is copied, or the copying has failed.
     private func watch(
-        _ follower: MirroredCluster, _ board: MirrorBoard, _ signals: borrowing Signals
+        _ follower: MirroredCluster, _ board: MirrorOverview, _ signals: borrowing Signals
     ) throws -> Int32? {
         var lastReport = Instant.now()
         while true {

@@ -6,16 +6,16 @@ final class MirroredCluster {
     private let options: MirrorOptions
     private let source: KafkaClient
     private let target: KafkaClient
-    private let board: MirrorBoard
+    private let board: MirrorOverview
     private var topics: MirroredTopics
     private let protections: MirroredProtections
     private var isFirstUpdate = true
     /// What was said once, and is not said again.
-    private var notices: Set<String> = []
+    private var brokerLog: Set<String> = []
 
     init(
         _ options: MirrorOptions, from source: KafkaClient, to target: KafkaClient,
-        board: MirrorBoard
+        board: MirrorOverview
     ) {
         self.options = options
         self.source = source
@@ -77,6 +77,6 @@ final class MirroredCluster {
     }
 
     private func tell(_ sentence: String) {
-        if notices.insert(sentence).inserted { Notice.print(sentence) }
+        if brokerLog.insert(sentence).inserted { Notice.print(sentence) }
     }
 }

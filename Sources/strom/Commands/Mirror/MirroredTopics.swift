@@ -23,7 +23,7 @@ struct MirroredTopics {
     /// - Returns: the topics to copy.
     mutating func update(
         _ options: MirrorOptions, _ tell: (String) -> Void
-    ) throws(ClientError) -> [MirrorBoard.Topic] {
+    ) throws(ClientError) -> [MirrorOverview.Topic] {
         let present = try target.topicsByName()
         let originals = try source.topicsByName()
         var leftOut = options.topics.filter { originals[$0] == nil && options.includes($0) }
@@ -31,11 +31,11 @@ struct MirroredTopics {
             try MirrorSide.old.checkMissing(name, in: source)
             tell("the other cluster has no topic \(name)")
         }
-        var copies: [MirrorBoard.Topic] = []
+        var copies: [MirrorOverview.Topic] = []
         for (name, topic) in originals.sorted(by: { $0.key < $1.key })
         where topic.errorCode == 0 && !topic.isInternal && options.includes(name) {
             let count = Int32(topic.partitions.count)
-            var entry = MirrorBoard.Topic()
+            var entry = MirrorOverview.Topic()
             (entry.name, entry.originalId, entry.partitionCount) = (name, topic.topicId, count)
             if let copy = present[name] {
                 guard let mark = try MirrorMark(of: name, in: target) else {

@@ -41,13 +41,13 @@ struct MoveThrottle {
         let moving = moves.flatMap { topic in
             topic.partitions.map { PartitionName(topic.name, $0.partitionIndex) }
         }
-        let resting = Set(partitions).subtracting(moving)
+        let idle = Set(partitions).subtracting(moving)
         var brokers = limited
-        for topic in Set(resting.map(\.topic)) {
+        for topic in Set(idle.map(\.topic)) {
             try changeLists(of: topic) { entries in
                 entries.filter { entry in
                     let numbers = entry.split(separator: ":").compactMap { Int32($0) }
-                    guard numbers.count == 2, resting.contains(PartitionName(topic, numbers[0]))
+                    guard numbers.count == 2, idle.contains(PartitionName(topic, numbers[0]))
                     else { return true }
                     brokers.insert(numbers[1])
                     return false

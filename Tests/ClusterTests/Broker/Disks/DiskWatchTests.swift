@@ -21,8 +21,8 @@ import Testing
         return world
     }
 
-    private func troubles(_ world: World) -> [DiskTrouble?] {
-        world.broker.broker.diskTroubles.map(\.trouble)
+    private func troubles(_ world: World) -> [DiskFault?] {
+        world.broker.broker.diskFaults.map(\.trouble)
     }
 
     @Test func `a directory that hangs is reported alone, and returns by itself`() throws {
@@ -46,7 +46,7 @@ import Testing
         let world = try world()
         world.broker.disk.hang()
         world.tick(7)
-        let report = world.broker.broker.hosting.disks.report(
+        let report = world.broker.broker.reconciler.disks.report(
             at: .init(nanoseconds: 0), isCutOff: false)
         #expect(report.troubled.count == 2 && report.isMetadataDoubtful)
     }
@@ -75,7 +75,7 @@ import Testing
         try world.broker.append(["b"], to: replica)
         world.broker.settle()
         world.tick(2)
-        let report = world.broker.broker.hosting.disks.report(
+        let report = world.broker.broker.reconciler.disks.report(
             at: .init(nanoseconds: 0), isCutOff: false)
         #expect(report == DiskReport(failedReplicas: [PartitionKey(replica)]))
         #expect(troubles(world) == [.failed, nil])

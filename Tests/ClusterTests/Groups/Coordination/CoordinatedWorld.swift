@@ -11,7 +11,7 @@ import Syscalls
 final class CoordinatedWorld {
     let broker: BrokerWorld
     private(set) var clock = Instant(nanoseconds: 1_000_000_000)
-    private let mailbox: Mailbox<LoopLetter>
+    private let mailbox: Mailbox<LoopEvent>
 
     /// `configs` are those of the offsets' topic, if they are not the usual ones.
     init(

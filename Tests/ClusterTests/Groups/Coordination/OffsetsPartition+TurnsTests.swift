@@ -8,15 +8,15 @@ import Testing
     private final class Request {}
 
     /// The requests that a loop was told of since the last call.
-    private func told(_ mailbox: Mailbox<LoopLetter>) -> [ObjectIdentifier] {
-        mailbox.drain().compactMap { letter in
-            if case .advanced(let object) = letter { object } else { nil }
+    private func told(_ mailbox: Mailbox<LoopEvent>) -> [ObjectIdentifier] {
+        mailbox.drain().compactMap { event in
+            if case .advanced(let object) = event { object } else { nil }
         }
     }
 
     @Test func `a request is told of its own answer, and of nothing else`() throws {
         let world = try CoordinatedWorld(initialDelayMs: 1000)
-        let (mailbox, requests) = (try Mailbox<LoopLetter>(), [Request(), Request()])
+        let (mailbox, requests) = (try Mailbox<LoopEvent>(), [Request(), Request()])
         var tickets: [GroupTicket] = []
         for (group, request) in zip(["g", "another"], requests) {
             let reply = try world.partition.join(
@@ -53,7 +53,7 @@ import Testing
 
     @Test func `whoever waits is told when the partition is closed`() throws {
         let world = try CoordinatedWorld(initialDelayMs: 1000)
-        let (mailbox, request) = (try Mailbox<LoopLetter>(), Request())
+        let (mailbox, request) = (try Mailbox<LoopEvent>(), Request())
         let ticket = try world.wait("a")
         let partition = try world.partition
         _ = partition.takeJoined(ticket, tell: .init(mailbox, for: request))

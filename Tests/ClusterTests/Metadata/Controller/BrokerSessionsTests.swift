@@ -24,7 +24,7 @@ import Testing
         #expect(!isAlive(sessions, at: 13_001), "a session begins once")
     }
 
-    @Test func `an earlier life renews nothing, and a later one begins anew`() {
+    @Test func `an earlier incarnation renews nothing, and a later one begins anew`() {
         var sessions = BrokerSessions()
         sessions.begin(1, epoch: 5, at: at(0))
         sessions.renew(1, epoch: 4, at: at(8000))

@@ -62,7 +62,7 @@ import Testing
         #expect(world.leaders("t") == [2])
     }
 
-    @Test func `only replicas of the broker's present life are assigned`() throws {
+    @Test func `only replicas of the broker's present incarnation are assigned`() throws {
         let world = try world()
         try world.create("t", on: [[3]])
         #expect(

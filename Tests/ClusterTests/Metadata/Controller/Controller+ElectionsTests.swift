@@ -10,7 +10,7 @@ import Testing
 private struct SeveralBrokers {
     let world: BrokerWorld
     private var epochs: [Int32: Int64] = [:]
-    /// How often a broker was started: each life has an incarnation of its own.
+    /// How often a broker was started: each start has an incarnation of its own.
     private var lives: UInt64 = 0
 
     init() throws {

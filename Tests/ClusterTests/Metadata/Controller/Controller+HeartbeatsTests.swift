@@ -20,7 +20,7 @@ import Testing
         #expect(world.recordCount == count, "a heartbeat that changes nothing writes nothing")
     }
 
-    @Test func `an earlier life and an unknown broker are told so`() throws {
+    @Test func `an earlier incarnation and an unknown broker are told so`() throws {
         let world = try MemberWorld(brokers: 1...2)
         let stale = (world.epochs[2] ?? 0) - 1
         #expect(throws: ClusterError.staleBrokerEpoch) { try world.beat(2, epoch: stale) }

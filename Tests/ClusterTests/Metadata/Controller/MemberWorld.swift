@@ -44,7 +44,7 @@ final class MemberWorld {
     /// How many records there are.
     var recordCount: Int { quorum.records.withLock { $0.count } }
 
-    /// A registration of a new life.
+    /// A registration of a new incarnation.
     func registration(
         _ id: Int32, directories: [Uuid]? = nil,
         features: [SupportedFeature] = SupportedFeature.ofThisBuild

@@ -20,7 +20,7 @@ import Testing
             image, .none, end: Offset(rawValue: 100), on: disk, now: Timestamp(rawValue: 1))
         var isDamaged = false
         let snapshot = try MetadataSnapshot.load(
-            clusterID: "", from: disk, notices: Notices(to: Logs.silent),
+            clusterID: "", from: disk, brokerLog: BrokerLog(to: Logs.silent),
             noting: &isDamaged)
         return try #require(snapshot).image
     }

@@ -9,8 +9,8 @@ import Testing
 @Suite struct QuorumRecoveryTests {
     private static let directory = Uuid(high: 7, low: 7)
 
-    private func premises(on disk: SimulatedDisk) -> Premises {
-        Premises(
+    private func environment(on disk: SimulatedDisk) -> BrokerEnvironment {
+        BrokerEnvironment(
             disk: disk, clusterID: "4L6g3nShT-eMCtK--X86sw", directoryID: Self.directory,
             wasStoppedClean: false,
             endpoints: [Endpoint(name: "PLAINTEXT", host: "a", port: 9092, securityProtocol: 0)])
@@ -27,14 +27,14 @@ import Testing
         }
         func start() throws -> LocalBroker {
             try LocalBroker.start(
-                premises(on: world.disk), configuration: configuration,
+                environment(on: world.disk), configuration: configuration,
                 random: SeededGenerator(seed: 9), now: world.now, threads: false)
         }
         let waiting = try start()
         #expect(!waiting.isServing)
         _ = waiting.stop()
 
-        let recovery = try QuorumRecovery(premises(on: world.disk), configuration, now: world.now)
+        let recovery = try QuorumRecovery(environment(on: world.disk), configuration, now: world.now)
         #expect(recovery.topicCount == 2)
         #expect(recovery.lastChange != nil)
         #expect(recovery.partitionsElsewhere == [] && recovery.partitionsBehind == [])

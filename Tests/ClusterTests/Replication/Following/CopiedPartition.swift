@@ -47,7 +47,7 @@ final class CopiedPartition {
     /// Tells a broker what the controller has decided.
     func tell(_ id: Int32) {
         let copy = self[id]
-        copy.replica.assume(image, on: id, configuration)
+        copy.replica.applyPartitionChange(image, on: id, configuration)
         copy.fetchers.follow(copy.replica, image)
         copy.fetchers.begin()
     }
@@ -162,7 +162,7 @@ extension CopiedPartition {
                     network.whenTimeIsUp(timer)
                     return network
                 }, clock: { network.now },
-                notices: Notices(to: Logs.silent))
+                brokerLog: BrokerLog(to: Logs.silent))
             fetchers.follow(.ofThreeBrokers)
             replica = Self.open(disk, syncs, configuration, .none)
         }
@@ -197,7 +197,7 @@ extension CopiedPartition {
         }
 
         fileprivate func truncate() {
-            for each in fetchers.surroundings.takeTruncations() {
+            for each in fetchers.context.takeTruncations() {
                 each.replica.prepareTruncation(at: each.divergence, from: each.position)
                 lowered = each.replica.checkpointRow
                 beforeTruncation?()
@@ -264,7 +264,7 @@ final class FetchNetwork: PeerNetwork {
     }
 
     func send<Request: RequestMessage>(
-        _ request: Request, over line: PeerLine, to addresses: [PeerAddress], timeoutMs: Int64,
+        _ request: Request, over line: ConnectionKey, to addresses: [PeerAddress], timeoutMs: Int64,
         minimumVersion: Int16,
         _ completion: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
     ) {

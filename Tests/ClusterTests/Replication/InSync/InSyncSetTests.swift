@@ -12,7 +12,7 @@ import Testing
     /// A partition on brokers 1 to 3 that 1 leads.
     private func set(members: [Int32]) -> InSyncSet {
         var set = InSyncSet()
-        set.assume(members, partitionEpoch: 1, replicas: [1, 2, 3], leader: 1, isNewEpoch: true)
+        set.applyPartitionChange(members, partitionEpoch: 1, replicas: [1, 2, 3], leader: 1, isNewEpoch: true)
         return set
     }
 
@@ -41,7 +41,7 @@ import Testing
         let isKnown = set.note(4, brokerEpoch: 14, end: end, leaderEnd: end, at: instant(0))
         #expect(!isKnown)
         #expect(!set.canJoin(4, highWatermark: end, epochStart: .zero))
-        set.assume(
+        set.applyPartitionChange(
             [1, 2, 3], partitionEpoch: 2, replicas: [1, 2, 3, 4], leader: 1, isNewEpoch: false)
         #expect(set.canJoin(4, highWatermark: end, epochStart: .zero))
     }

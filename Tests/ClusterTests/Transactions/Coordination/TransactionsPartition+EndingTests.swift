@@ -78,7 +78,7 @@ import Testing
 
     @Test func `a topic that was made while markers go out gets its own`() throws {
         let world = try TransactedWorld()
-        let courier = world.broker.broker.courier
+        let markerSender = world.broker.broker.markerSender
         try world.broker.create("late")
         let producer = try world.begin()
         _ = try world.partition.add(
@@ -86,7 +86,7 @@ import Testing
             clientVersion: 2, now: world.clock, wallTime: world.broker.now)
         try world.end(by: producer, commits: true)
         world.broker.settle()
-        _ = world.broker.broker.transactions.drive(with: courier, now: world.broker.now)
+        _ = world.broker.broker.transactions.drive(with: markerSender, now: world.broker.now)
         #expect(try world.story(0, of: "late") == ["commit 1"])
     }
 
@@ -146,12 +146,12 @@ import Testing
     @Test func `markers may come late, twice and in any order`() throws {
         for seed: UInt64 in 1...20 {
             let world = try TransactedWorld(seed: seed)
-            let courier = CarelessCourier(world.broker.broker.courier, seed: seed)
+            let markerSender = CarelessSender(world.broker.broker.markerSender, seed: seed)
             let ids = ["x", "y", "z"]
             for id in ids { _ = try world.transact(id, commits: id != "y") }
             for _ in 0..<60 {
                 world.broker.settle()
-                world.broker.broker.transactions.drive(with: courier, now: world.broker.now)
+                world.broker.broker.transactions.drive(with: markerSender, now: world.broker.now)
             }
             #expect(
                 try ids.map { try world.state(of: $0).name } == [
@@ -176,7 +176,7 @@ import Testing
         world.broker.settle()
 
         let refusals = try world.partition.drive(
-            with: world.broker.broker.courier, now: world.broker.now)
+            with: world.broker.broker.markerSender, now: world.broker.now)
         let epoch = try world.partition.epoch.rawValue
         #expect(refusals.map(\.transactionalID) == [TransactedWorld.id])
         #expect(refusals.map(\.order.partition) == [TransactedWorld.place(0)])
@@ -197,7 +197,7 @@ import Testing
         try world.end(by: producer, commits: true)
         world.broker.settle()
         let refusals = try world.partition.drive(
-            with: world.broker.broker.courier, now: world.broker.now)
+            with: world.broker.broker.markerSender, now: world.broker.now)
         #expect(
             refusals.map(\.reason) == [
                 .staleEpoch(
@@ -223,12 +223,12 @@ import Testing
 }
 
 /// Loses orders, and brings others twice.
-private final class CarelessCourier: MarkerCourier {
-    private let courier: LocalCourier
+private final class CarelessSender: MarkerSender {
+    private let markerSender: LocalMarkerSender
     private var random: SeededGenerator
 
-    init(_ courier: LocalCourier, seed: UInt64) {
-        self.courier = courier
+    init(_ markerSender: LocalMarkerSender, seed: UInt64) {
+        self.markerSender = markerSender
         random = SeededGenerator(seed: seed)
     }
 
@@ -237,12 +237,12 @@ private final class CarelessCourier: MarkerCourier {
         case 0: return .later
         case 1:
             // It arrives, and who sent it hears nothing.
-            _ = courier.deliver(order, now: now)
+            _ = markerSender.deliver(order, now: now)
             return .later
         case 2:
-            _ = courier.deliver(order, now: now)
-            return courier.deliver(order, now: now)
-        default: return courier.deliver(order, now: now)
+            _ = markerSender.deliver(order, now: now)
+            return markerSender.deliver(order, now: now)
+        default: return markerSender.deliver(order, now: now)
         }
     }
 }

@@ -6,7 +6,7 @@ import Testing
 @testable import KafkaGateway
 
 @Suite struct AllocateProducerIdsTests {
-    @Test func `each block follows the one before, and an earlier life gets none`() throws {
+    @Test func `each block follows the one before, and an earlier incarnation gets none`() throws {
         let world = try ApiWorld()
         let epoch = try world.register().brokerEpoch
         func allocate(_ epoch: Int64) throws -> AllocateProducerIds.Request.Response {

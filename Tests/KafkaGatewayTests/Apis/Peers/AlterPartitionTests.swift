@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct AlterPartitionTests {
     @Test(arguments: 2...3 as ClosedRange<Int16>)
-    func `a leader is told the state of its partition, and an earlier life of it nothing`(
+    func `a leader is told the state of its partition, and an earlier incarnation of it nothing`(
         version: Int16
     ) throws {
         let world = try ApiWorld()

@@ -22,7 +22,7 @@ import Testing
         #expect(world.context.image.liveBrokers.map(\.id) == [1])
     }
 
-    @Test func `an earlier life is told so`() throws {
+    @Test func `an earlier incarnation is told so`() throws {
         let world = try ApiWorld()
         let epoch = try world.register().brokerEpoch
         let response = try world.beat(epoch: epoch - 1)

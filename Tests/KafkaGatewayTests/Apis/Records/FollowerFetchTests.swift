@@ -113,7 +113,7 @@ import Testing
         var confirmed = try #require(broker.image.topics["t"]?.partition(0))
         confirmed.formerMembers = []
         confirmed.partitionEpoch += 1
-        replica.assume(confirmed, on: 1, replica.configuration)
+        replica.applyPartitionChange(confirmed, on: 1, replica.configuration)
         #expect(!isProposed())
         try world.api.proceed(held)
         #expect(world.told(held) != nil, "the follower need not wait to fetch again")

@@ -19,7 +19,7 @@ import Testing
         while !world.broker.reusedNames.hasWaitingLogs {
             try #require(world.broker.syncs.runRound())
         }
-        world.readLetters()
+        world.readEvents()
         let records = world.batch(["new"])
         let held = try world.begin(Produce.self, version: 12) { request in
             request.acks = 1

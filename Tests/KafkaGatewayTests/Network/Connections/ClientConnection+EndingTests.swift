@@ -58,7 +58,7 @@ import Testing
             client = nil
         }
         world.memory.enter(-moment.taken(of: world.memory), in: .replies)
-        Gate.named(gate).open(tell: moment == .disk ? [world.loop.door.letters] : [])
+        Gate.named(gate).open(tell: moment == .disk ? [world.loop.door.events] : [])
         let isOver = world.turn {
             client?.discard()
             return world.held.isEmpty
@@ -95,7 +95,7 @@ import Testing
         connection.endWaits()
         #expect(connection.waits.count == 1)
         connection.endedAt = connection.endedAt?
-            .advanced(byMilliseconds: -ClientConnection.patienceMs)
+            .advanced(byMilliseconds: -ClientConnection.timeoutMs)
         connection.endWaits()
         connection.proceed()
         #expect(world.turn { world.held.isEmpty })

@@ -291,7 +291,7 @@ import Testing
         let client = try gateway.client()
         let frame = client.frame(.heartbeat, generation: 1)
         let many = Array(repeatElement(frame, count: 1000).joined())
-        // The client's writes block when the broker reads no more: 10 s are the socket's patience.
+        // The client's writes block when the broker reads no more: 10 s are the socket's timeout.
         var sent = 0
         while sent < 20_000, try client.socket.descriptor.waitUntilWritable(milliseconds: 300) {
             try client.send(many)

@@ -11,7 +11,7 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
     private let disks: [SimulatedDisk]
     private let stage: ClusterStage
     private let timer: @Sendable () -> Void
-    private var lines: [PeerLine: ConnectionSlot] = [:]
+    private var lines: [ConnectionKey: ConnectionSlot] = [:]
     private var wakeTime: Instant?
     private var isStopped = false
 
@@ -27,7 +27,7 @@ final class SimulatedPeers: PeerNetwork, @unchecked Sendable {
     }
 
     func send<Request: RequestMessage>(
-        _ request: Request, over line: PeerLine, to addresses: [PeerAddress], timeoutMs: Int64,
+        _ request: Request, over line: ConnectionKey, to addresses: [PeerAddress], timeoutMs: Int64,
         minimumVersion: Int16,
         _ completion: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
     ) {

@@ -14,19 +14,19 @@ final class Admission: Sendable {
     private let incarnation: Uuid
 
     init(
-        _ member: ClusterMember, _ log: MetadataLog, _ premises: Premises,
-        _ configuration: BrokerConfiguration, notices: Notices
+        _ member: ClusterMember, _ log: MetadataLog, _ environment: BrokerEnvironment,
+        _ configuration: BrokerConfiguration, brokerLog: BrokerLog
     ) throws(ClusterError) {
         node = configuration.nodeID
         incarnation = member.registration.incarnation
         // A directory that has lost its metadata log counts as new, and has its former id.
-        let isNew = premises.isNew && premises.formerIDs.isEmpty
+        let isNew = environment.isNew && environment.formerIDs.isEmpty
         history = try RaftQuorum.reading { () throws(Errno) in
             try StoredHistory(of: log, isNew: isNew)
         }
-        refusals = NodeRefusals(notices: notices, clock: premises.clock)
+        refusals = NodeRefusals(brokerLog: brokerLog, clock: environment.clock)
         incarnations = Lock(Incarnations(silenceMs: configuration.quorum.fetchTimeoutMs))
-        founding = Lock(FoundingDoubt(foundedAt: isNew ? premises.clock() : nil))
+        founding = Lock(FoundingDoubt(foundedAt: isNew ? environment.clock() : nil))
     }
 
     /// What this node says about itself.

@@ -12,7 +12,7 @@ final class NodeRefusals: Sendable {
         /// A node that this one refuses; nil if its requests do not name it.
         case sender(Int32?)
         /// A node that refuses this one.
-        case receiver(PeerLine.End)
+        case receiver(ConnectionKey.End)
 
         var name: String {
             switch self {
@@ -39,7 +39,7 @@ final class NodeRefusals: Sendable {
     }
 
     private let state = Lock(State())
-    private let notices: Notices
+    private let brokerLog: BrokerLog
     private let clock: @Sendable () -> Instant
 
     static let reportedAfterMs: Int64 = 1_000
@@ -47,8 +47,8 @@ final class NodeRefusals: Sendable {
     /// Senders choose their ids, so the table needs a limit.
     private static let mostSenders = 16
 
-    init(notices: Notices, clock: @escaping @Sendable () -> Instant) {
-        self.notices = notices
+    init(brokerLog: BrokerLog, clock: @escaping @Sendable () -> Instant) {
+        self.brokerLog = brokerLog
         self.clock = clock
     }
 
@@ -56,7 +56,7 @@ final class NodeRefusals: Sendable {
     func noteRefusal(of sender: Int32?, _ refusal: NodeRefusal) { note(refusal, .sender(sender)) }
 
     /// Notes how another node has answered a request of the quorum; `code` is the error of the whole response.
-    func noteAnswer(of receiver: PeerLine.End, to request: RaftRequest, _ code: ErrorCode) {
+    func noteAnswer(of receiver: ConnectionKey.End, to request: RaftRequest, _ code: ErrorCode) {
         let subject = Subject.receiver(receiver)
         guard let refusal = NodeRefusal(code) else {
             guard code == .none else { return }
@@ -64,7 +64,7 @@ final class NodeRefusals: Sendable {
                 state.duplicate = nil
                 return state.entries.removeValue(forKey: subject) != nil
             }
-            if wasRefused { notices.alerts.clear(.refusedNode, subject: subject.key) }
+            if wasRefused { brokerLog.alerts.clear(.refusedNode, subject: subject.key) }
             return
         }
         note(refusal, subject)
@@ -114,7 +114,7 @@ final class NodeRefusals: Sendable {
             for subject in ended { state.entries[subject] = nil }
             return ended
         }
-        for subject in ended { notices.alerts.clear(.refusedNode, subject: subject.key) }
+        for subject in ended { brokerLog.alerts.clear(.refusedNode, subject: subject.key) }
     }
 
     private func note(_ refusal: NodeRefusal, _ subject: Subject) {
@@ -141,7 +141,7 @@ final class NodeRefusals: Sendable {
     }
 
     private func raise(_ alert: NodeAlert) {
-        guard notices.alerts.raise(alert) else { return }
-        notices.log.error(alert.problem, ["advice": alert.advice])
+        guard brokerLog.alerts.raise(alert) else { return }
+        brokerLog.log.error(alert.problem, ["advice": alert.advice])
     }
 }

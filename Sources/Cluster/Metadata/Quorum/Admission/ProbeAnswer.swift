@@ -17,11 +17,11 @@ enum ProbeAnswer: Equatable, Sendable {
 extension PeerNetwork {
     /// Asks who is at the addresses of a node; `done` is called once, on any thread, within a second.
     func probe(
-        _ node: Int32, at addresses: [PeerAddress], for purpose: PeerLine.Purpose,
+        _ node: Int32, at addresses: [PeerAddress], for purpose: ConnectionKey.Purpose,
         _ done: @escaping @Sendable (ProbeAnswer) -> Void
     ) {
         send(
-            ApiVersionsRequest.ofStrom, over: PeerLine(to: .node(node), for: purpose),
+            ApiVersionsRequest.ofStrom, over: ConnectionKey(to: .node(node), for: purpose),
             to: addresses, timeoutMs: 1_000, minimumVersion: 0
         ) { result in
             switch result {

@@ -16,14 +16,14 @@ import Testing
     }
 
     private let clock = Clock()
-    private let notices = Notices(to: Logs.silent)
+    private let brokerLog = BrokerLog(to: Logs.silent)
     private let refusals: NodeRefusals
 
     init() {
-        refusals = NodeRefusals(notices: notices) { [clock] in clock.now }
+        refusals = NodeRefusals(brokerLog: brokerLog) { [clock] in clock.now }
     }
 
-    private var subjects: [String] { notices.alerts.all(of: .refusedNode).map(\.subject) }
+    private var subjects: [String] { brokerLog.alerts.all(of: .refusedNode).map(\.subject) }
 
     @Test func `a refusal is an alert from its second second until it ends`() {
         refusals.noteRefusal(of: 3, .duplicate)

@@ -1,0 +1,126 @@
+import KafkaProtocol
+import Syscalls
+
+/// The life cycle of this broker in a cluster (KIP-631).
+///
+/// It registers with the active controller, sends heartbeats, and takes leave before it ends. One
+/// request is under way at a time.
+struct BrokerLifecycle: Sendable, Equatable {
+    enum Stage: Equatable {
+        /// Nothing is sent: the broker is alone, or does not take part yet.
+        case idle
+        case registering
+        /// Registered, and not used by clients yet.
+        case fenced
+        case active
+        /// Waits until others lead its partitions.
+        case leaving
+        case ended
+    }
+
+    enum Request: Equatable {
+        case registration
+        case heartbeat(epoch: Int64, wantsShutdown: Bool)
+    }
+
+    private(set) var stage = Stage.idle
+    /// What the controller calls this incarnation; -1 before it is registered.
+    private(set) var epoch: Int64 = -1
+    /// When the next request is due; nil while one is under way, or none is needed.
+    private(set) var deadline: Instant?
+    private let heartbeatMs: Int64
+    /// Failures of the same kind are told once.
+    private(set) var lastError: ErrorCode?
+
+    /// Whether another broker has this one's id.
+    var isDuplicate: Bool { lastError == .duplicateBrokerRegistration }
+
+    /// After a failure the next request comes so soon.
+    private static let retryMs: Int64 = 100
+
+    init(heartbeatMs: Int64) {
+        self.heartbeatMs = heartbeatMs
+    }
+
+    // MARK: Orders
+
+    /// Begins to take part.
+    mutating func begin(at now: Instant) {
+        guard stage == .idle else { return }
+        stage = .registering
+        deadline = now
+    }
+
+    /// Notes that the broker was registered without a request, because it is alone.
+    mutating func resume(epoch: Int64) { self.epoch = epoch }
+
+    /// Begins to send heartbeats for a broker that was registered already.
+    mutating func accompany(at now: Instant) {
+        guard stage == .idle, epoch >= 0 else { return }
+        stage = .active
+        deadline = now
+    }
+
+    /// Takes leave.
+    mutating func leave(at now: Instant) {
+        guard stage == .fenced || stage == .active else {
+            stage = .ended
+            deadline = nil
+            return
+        }
+        stage = .leaving
+        deadline = now
+    }
+
+    /// Has the next heartbeat sent at once: something has changed that the controller should know.
+    mutating func hurry(at now: Instant) {
+        if let deadline { self.deadline = min(deadline, now) }
+    }
+
+    // MARK: Requests
+
+    /// Takes the request that is due.
+    mutating func takeRequest(at now: Instant) -> Request? {
+        guard let deadline, deadline <= now else { return nil }
+        self.deadline = nil
+        switch stage {
+        case .idle, .ended: return nil
+        case .registering: return .registration
+        case .fenced, .active, .leaving:
+            return .heartbeat(epoch: epoch, wantsShutdown: stage == .leaving)
+        }
+    }
+
+    mutating func registered(epoch: Int64, at now: Instant) {
+        self.epoch = epoch
+        lastError = nil
+        if stage == .registering { stage = .fenced }
+        deadline = now
+    }
+
+    mutating func answered(isFenced: Bool, mayEnd: Bool, at now: Instant) {
+        lastError = nil
+        switch stage {
+        case .fenced, .active:
+            stage = isFenced ? .fenced : .active
+            deadline = now.advanced(byMilliseconds: isFenced ? Self.retryMs : heartbeatMs)
+        case .leaving:
+            if mayEnd { stage = .ended }
+            deadline = mayEnd ? nil : now.advanced(byMilliseconds: Self.retryMs)
+        case .idle, .registering, .ended: break
+        }
+    }
+
+    /// Notes that the request failed; nil if the controller did not answer.
+    ///
+    /// - Returns: whether this is news.
+    mutating func failed(_ error: ErrorCode?, at now: Instant) -> Bool {
+        defer { lastError = error }
+        deadline = stage == .ended ? nil : now.advanced(byMilliseconds: Self.retryMs)
+        if error == .staleBrokerEpoch || error == .brokerIdNotRegistered, stage != .leaving {
+            // The controller has forgotten this incarnation, or another one came after it.
+            stage = .registering
+        }
+        return error != nil && error != lastError
+    }
+}

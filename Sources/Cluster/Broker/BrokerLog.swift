@@ -1,0 +1,225 @@
+import KafkaProtocol
+import LogEngine
+import Syscalls
+import Telemetry
+
+/// What the broker's log tells the operator about topics and partitions.
+struct BrokerLog: Sendable {
+    let log: Log
+    let alerts = NodeAlerts()
+    private let reported = Lock(ReportedFaults())
+    /// Why changed settings could not be used, as it was reported last.
+    private let reportedSettings = Lock("")
+
+    init(to log: Log) {
+        self.log = log
+    }
+
+    /// Makes these the only alerts of their kind, and logs the new ones.
+    func keepAlerts(_ found: [NodeAlert], of kind: NodeAlert.Kind) {
+        let known = alerts.all(of: kind)
+        for alert in known where !found.contains(where: { $0.subject == alert.subject }) {
+            alerts.clear(kind, subject: alert.subject)
+        }
+        for alert in found where !known.contains(alert) {
+            alerts.raise(alert)
+            log.warning("\(alert.problem). \(alert.advice)")
+        }
+    }
+
+    /// Reports once that a log failed or cannot grow, and that it can be used again.
+    func logFault(of replica: Replica) {
+        guard let trouble = replica.takeFault(),
+            reported.withLock({ $0.note(trouble, of: replica.partition) })
+        else { return }
+        let fields: KeyValuePairs = ["partition": "\(replica.partition)"]
+        if trouble == .recovered {
+            log.info(trouble.sentence, fields)
+        } else {
+            log.error(trouble.sentence, fields)
+        }
+    }
+
+    /// Reports replicas that are in no data directory.
+    ///
+    /// A directory that cannot be used was reported as a whole.
+    func offline(_ partitions: [TopicPartition], because reason: ReplicaLocation.Reason) {
+        guard !partitions.isEmpty else { return }
+        let some = partitions.prefix(Self.mostLines).map(\.description).joined(separator: ",")
+        let fields: KeyValuePairs = ["partitions": "\(partitions.count)", "first": some]
+        switch reason {
+        case .unusableDirectory: return
+        case .lostRecords:
+            log.error(
+                "the data directory of partitions is missing, and their records with it; other brokers "
+                    + "copy them to this one; without another copy, strom topic elect --unclean lets "
+                    + "a partition begin anew",
+                fields)
+        case .severalLogs:
+            log.error(
+                "partitions are offline because several data directories have them; move all but one "
+                    + "copy away, and start the broker again",
+                fields)
+        }
+    }
+
+    /// Reports that the groups or transactions of a partition cannot be loaded, or were loaded after all.
+    func tell(_ news: LoadResult) {
+        let partition = "\(news.replica.partition)"
+        if let failure = news.failure {
+            log.error(
+                "cannot load the groups or transactions of a partition: \(failure)",
+                ["partition": partition])
+        } else {
+            log.info(
+                "loaded the groups or transactions of a partition after a failure",
+                ["partition": partition])
+        }
+    }
+
+    /// Reports that a partition does not let a coordinator end a transaction there.
+    ///
+    /// A newer producer has ended what was before it; after a newer coordinator the transaction may stay open
+    /// for ever, and hold up readers of committed records.
+    func tell(_ refusal: MarkerRefusal) {
+        let fields: KeyValuePairs = [
+            "partition": "\(refusal.order.partition)",
+            "transactionalId": refusal.transactionalID,
+            "producer": "\(refusal.order.producer.id.rawValue)",
+        ]
+        if case .staleCoordinator(let current, let found) = refusal.reason {
+            // Another broker does not tell the epoch.
+            let known = current < 0 ? "a later one" : "epoch \(current)"
+            log.warning(
+                "cannot end a transaction in a partition: this coordinator has epoch \(found), and the "
+                    + "partition knows \(known); run strom txn producers to see whether the "
+                    + "transaction is still open",
+                fields)
+        } else {
+            log.info(
+                "a partition did not need the end of a transaction: its producer has a newer epoch there",
+                fields)
+        }
+    }
+
+    /// Reports that the clock has jumped ahead from the trusted time, or, without one, that it is trusted.
+    ///
+    /// A jump of some days is what a machine does that was switched off.
+    func clockJumped(to wallTime: Timestamp, from trustedTime: Timestamp?) {
+        guard let trustedTime else {
+            return log.info("the system clock is trusted again", ["clock": wallTime.iso8601])
+        }
+        let message = "the system clock jumped ahead; expiry follows it only after a day"
+        let fields: KeyValuePairs = [
+            "clock": wallTime.iso8601, "trusted": trustedTime.iso8601,
+        ]
+        if wallTime.rawValue - trustedTime.rawValue > RetentionClock.longestRest {
+            log.warning(message, fields)
+        } else {
+            log.info(message, fields)
+        }
+    }
+
+    /// Reports that a snapshot of the metadata is damaged, and how it is called now.
+    func damagedSnapshot(_ path: String, renamedTo name: String) {
+        log.error(
+            "a metadata snapshot is damaged; the broker starts from the one before it",
+            ["file": path, "now": name])
+    }
+
+    /// Reports partitions whose oldest records have a timestamp in the future; each once, and of many the
+    /// first ones.
+    func keptByTimestamps(_ timestamps: [TopicPartition: Timestamp]) {
+        let new = reported.withLock { $0.note(kept: Set(timestamps.keys)) }
+        for partition in new.prefix(Self.mostLines) {
+            log.warning(
+                "a timestamp in the future keeps retention from deleting records by age",
+                ["partition": "\(partition)", "timestamp": timestamps[partition]?.iso8601 ?? ""])
+        }
+        if new.count > Self.mostLines {
+            log.warning(
+                "more partitions have timestamps in the future",
+                ["partitions": "\(new.count - Self.mostLines)"])
+        }
+    }
+
+    private static let mostLines = 10
+
+    // MARK: The cluster
+
+    /// Reports that the controller does not let this broker take part.
+    func refusedByController(_ error: ErrorCode) {
+        guard error != .clusterAuthorizationFailed else {
+            return log.error(
+                "the controller does not take this node for a broker; add the principal with which it connects "
+                    + "to super.users on all nodes (User:ANONYMOUS if the listener has no login)")
+        }
+        log.error(
+            "the controller rejects this broker; it tries again", ["error": "\(error)"])
+    }
+
+    /// Reports that a topic which a client wants to use cannot be created.
+    func cannotCreate(_ topic: String, because error: ErrorCode, _ reason: String?) {
+        log.warning(
+            "auto topic creation failed",
+            ["topic": topic, "error": "\(error)", "reason": reason ?? ""])
+    }
+
+    /// Reports once that the settings which were changed by requests do not fit those of the start.
+    func cannotUseChangedSettings(because reason: String) {
+        let isNews = reportedSettings.withLock { reported in
+            defer { reported = reason }
+            return reported != reason
+        }
+        guard isNews else { return }
+        log.error(
+            "the settings that were changed with strom config set are not in force; correct or delete them",
+            ["reason": reason])
+    }
+
+    /// Reports that the files of the metadata cannot be used, and where they are now.
+    func damagedMetadata(keptIn directory: String) {
+        log.error(
+            "the metadata log is damaged or incomplete; this node fetches it from the other voters. "
+                + "Delete the old files when it has caught up",
+            ["directory": directory])
+    }
+
+    /// Reports that a snapshot has taken the place of records that cannot be read.
+    func replacedMetadata(from offset: Offset) {
+        log.error(
+            "the metadata log is damaged; a new snapshot takes its place. Check the disk",
+            ["from": "\(offset)"])
+    }
+
+    /// Reports that a node asks to be fenced, because its disk takes no metadata.
+    func cannotFollowMetadata() {
+        log.error(
+            "the disk refuses the metadata log; this broker serves no clients until it can be written"
+        )
+    }
+
+    /// Reports that a node has lost metadata, and does not vote any more.
+    func lostMetadata(of node: Int32) {
+        log.warning(
+            "the metadata log or the file quorum-state was lost; this node fetches the metadata again "
+                + "and does not vote. strom cluster status says what to do",
+            ["node": "\(node)"])
+    }
+
+    // MARK: Directories
+
+    /// Reports that the directory of a partition belongs to no topic and was renamed.
+    func setAside(_ partition: TopicPartition, as name: String) {
+        log.warning(
+            "renamed a directory that belongs to no topic",
+            ["directory": "\(partition)", "now": name])
+    }
+
+    /// Reports that the directory of a deleted topic could not be renamed.
+    func cannotMove(_ partition: TopicPartition, because error: Errno) {
+        log.error(
+            "cannot rename the directory of a deleted topic",
+            ["directory": "\(partition)", "reason": "\(error)"])
+    }
+}

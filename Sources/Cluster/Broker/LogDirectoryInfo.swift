@@ -1,0 +1,84 @@
+package import Bytes
+package import LogEngine
+import Syscalls
+
+/// What a broker finds of one of its data directories when it starts.
+package struct LogDirectoryInfo: Sendable {
+    /// The path as the settings have it.
+    package var path: String
+    package var disk: any Disk
+    /// The id in `meta.properties`, and those that the directory had before.
+    package var id: Uuid
+    package var formerIDs: [Uuid]
+    /// Whether the broker before was stopped in order.
+    package var wasStoppedClean: Bool
+    /// Files of the start that are written and not in their places.
+    package var replacements: Replacements
+
+    package init(
+        path: String, disk: any Disk, id: Uuid, formerIDs: [Uuid] = [], wasStoppedClean: Bool,
+        replacements: Replacements? = nil
+    ) {
+        self.path = path
+        self.disk = disk
+        self.id = id
+        self.formerIDs = formerIDs
+        self.wasStoppedClean = wasStoppedClean
+        self.replacements = replacements ?? Replacements(on: disk)
+    }
+}
+
+extension BrokerEnvironment {
+    /// The directory with the metadata log.
+    private var firstDirectory: LogDirectoryInfo {
+        LogDirectoryInfo(
+            path: path, disk: disk, id: directoryID, formerIDs: formerIDs,
+            wasStoppedClean: wasStoppedClean)
+    }
+
+    /// The directories that can have partitions.
+    var partitionDirectories: [LogDirectoryInfo] {
+        (holdsPartitions ? [firstDirectory] : []) + otherDirectories
+    }
+
+    /// The ids of the directories that can have partitions, which the broker registers.
+    var registeredDirectories: [Uuid] { partitionDirectories.map(\.id) }
+
+    /// All directories that can be used, that with the metadata log first.
+    func directories(brokerLog: BrokerLog) throws(Errno) -> [HostedDirectory] {
+        let all = [firstDirectory] + otherDirectories
+        var directories: [HostedDirectory] = []
+        for directory in all {
+            directories.append(
+                try HostedDirectory(
+                    directory, takesPartitions: holdsPartitions || !directories.isEmpty,
+                    openFiles: max(openFiles / all.count, 16), smallTail: smallTail,
+                    brokerLog: brokerLog))
+        }
+        return directories
+    }
+
+    /// The same environment on disks whose changes stay in memory.
+    package func onScratchDisks() throws(ClusterError) -> BrokerEnvironment {
+        var copy = self
+        do throws(Errno) {
+            copy.disk = try ScratchDisk(over: disk)
+            copy.replacements = Replacements(on: copy.disk)
+            for (index, other) in otherDirectories.enumerated() {
+                let disk = try ScratchDisk(over: other.disk)
+                copy.otherDirectories[index].disk = disk
+                copy.otherDirectories[index].replacements = Replacements(on: disk)
+            }
+        } catch {
+            throw .storage("The data directory cannot be read: \(error)")
+        }
+        return copy
+    }
+
+    /// Puts the files of the other directories in their places.
+    ///
+    /// That of the metadata log goes first: it has the name of the cluster.
+    mutating func placeOthers() throws(Errno) {
+        for index in otherDirectories.indices { try otherDirectories[index].replacements.place() }
+    }
+}

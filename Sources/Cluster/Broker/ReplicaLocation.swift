@@ -1,0 +1,49 @@
+import Bytes
+
+/// In which of several data directories a broker opens a replica.
+enum ReplicaLocation: Equatable {
+    /// In the directory with this number.
+    case directory(Int)
+    /// In the directory with the fewest replicas.
+    case anywhere
+    /// In none.
+    case nowhere(Reason)
+
+    enum Reason {
+        /// The replica may be in a directory that cannot be used now.
+        case unusableDirectory
+        /// The directory is gone with the records. The controller must know it before the replica begins anew.
+        case lostRecords
+        /// Several directories have a log of the partition, and the metadata names none of them.
+        case severalLogs
+    }
+
+    /// What is known of a replica.
+    struct Clues {
+        /// The directories with a log of the partition.
+        var found: [Int] = []
+        /// The id of the directory that the metadata names.
+        var assigned: Uuid
+        /// The directory with that id, if it can be used.
+        var known: Int?
+        /// Whether the settings name a directory that cannot be used.
+        var hasUnusable = false
+        /// Whether the broker gets the replica while it runs.
+        var isNew = false
+    }
+
+    init(_ clues: Clues) {
+        switch (clues.found.count, clues.known) {
+        case (1, _): self = .directory(clues.found[0])
+        case (0, let known?): self = .directory(known)
+        case (0, nil) where clues.assigned == .lostDirectory: self = .anywhere
+        case (0, nil) where clues.hasUnusable && !clues.isNew: self = .nowhere(.unusableDirectory)
+        case (0, nil):
+            self = clues.assigned.isReservedForDirectories ? .anywhere : .nowhere(.lostRecords)
+        case (_, let known?) where clues.found.contains(known): self = .directory(known)
+        // The replica began anew before its directory came back. Nobody counts on the records of either log.
+        case _ where clues.assigned == .lostDirectory: self = .directory(clues.found[0])
+        default: self = .nowhere(.severalLogs)
+        }
+    }
+}

@@ -1,0 +1,35 @@
+import LogEngine
+import Syscalls
+
+/// What the operator was told already: what concerns many partitions is reported once.
+struct ReportedFaults {
+    /// Partitions that found no room on the disk, and have not found any since.
+    private var full: Set<TopicPartition> = []
+    private var isDiskFull = false
+    /// Partitions that retention cannot shorten.
+    private var kept: Set<TopicPartition> = []
+
+    /// Notes a trouble of a partition's log.
+    ///
+    /// - Returns: whether it is to be reported. Of a full disk only the first partition is, and the first one
+    ///   that finds room again.
+    mutating func note(_ trouble: Replica.Fault, of partition: TopicPartition) -> Bool {
+        if trouble == .full {
+            full.insert(partition)
+            defer { isDiskFull = true }
+            return !isDiskFull
+        }
+        let hasRoom = full.remove(partition) != nil && trouble == .recovered
+        // Another trouble may be told of in the place of the room that there is.
+        defer { if hasRoom || full.isEmpty { isDiskFull = false } }
+        return !hasRoom || isDiskFull
+    }
+
+    /// Notes which partitions retention cannot shorten now.
+    ///
+    /// - Returns: those that are new, in ascending order.
+    mutating func note(kept partitions: Set<TopicPartition>) -> [TopicPartition] {
+        defer { kept = partitions }
+        return partitions.subtracting(kept).sorted()
+    }
+}

@@ -1,0 +1,69 @@
+/// Where a node can be reached: `host:port`.
+package struct PeerAddress: Hashable, Sendable, CustomStringConvertible {
+    /// A name or an IP address.
+    package let host: String
+    package let port: UInt16
+
+    package init(host: String, port: UInt16) {
+        self.host = host
+        self.port = port
+    }
+
+    package var description: String {
+        host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    }
+}
+
+/// Names a connection to another node.
+///
+/// Each purpose has a connection of its own, so that neither waits for the other's replies.
+package struct ConnectionKey: Hashable, Sendable {
+    /// The other end of a connection.
+    package enum End: Hashable, Sendable {
+        case node(Int32)
+        /// A server whose node id is not known.
+        case server(PeerAddress)
+    }
+
+    /// What a connection is for.
+    package enum Purpose: Hashable, Sendable {
+        /// Requests of Raft: one at a time.
+        ///
+        /// A new request cancels the previous one. If that was sent and has no reply yet, the new
+        /// one gets a new connection.
+        case quorum
+        /// Requests for the controller: any number at a time. Replies come in their order.
+        case controller
+        /// Requests of clients for the controller. Heartbeats do not wait behind them.
+        case forwarding
+        /// Markers for partitions that the node leads.
+        case markers
+        /// Questions about transactions that the node coordinates. They do not wait for markers.
+        case verification
+        /// Asks whether the process runs.
+        case heartbeats
+        /// Asks which process runs at the address that the quorum knows.
+        case incarnation
+        /// Copies of damaged batches.
+        case copies
+        /// Fetches of partitions that this broker follows: one at a time, as for ``quorum``.
+        case replication(Int)
+
+        /// Whether a new request cancels the previous one.
+        package var isExclusive: Bool {
+            switch self {
+            case .quorum, .replication: true
+            case .controller, .forwarding, .markers, .verification, .heartbeats, .incarnation, .copies:
+                false
+            }
+        }
+    }
+
+    package let end: End
+    package let purpose: Purpose
+
+    package init(to end: End, for purpose: Purpose) {
+        self.end = end
+        self.purpose = purpose
+    }
+}

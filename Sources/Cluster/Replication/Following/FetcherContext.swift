@@ -1,0 +1,112 @@
+import Configuration
+import EventLoop
+import KafkaProtocol
+import Syscalls
+
+/// What all fetchers of a broker share.
+final class FetcherContext: Sendable {
+    let node: Int32
+    let settings: ReplicationConfiguration
+    let network: any PeerNetwork
+    let clock: @Sendable () -> Instant
+    let brokerLog: BrokerLog
+    /// What comes to throttled replicas of this broker.
+    let throttle = ReplicationThrottle()
+    private let state = Lock(State())
+
+    private struct State {
+        var addresses: [Int32: PeerAddress] = [:]
+        var brokerEpoch: Int64 = -1
+        var throttledRate = Int64.max
+        var fetcherCount: Int?
+        var wallTime = Timestamp(rawValue: 0)
+        /// The newest one of each partition.
+        var truncations: [PartitionKey: Truncation] = [:]
+        var whenTruncating: @Sendable () -> Void = {}
+    }
+
+    init(
+        node: Int32, _ settings: ReplicationConfiguration, network: any PeerNetwork,
+        clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog
+    ) {
+        self.node = node
+        self.settings = settings
+        self.network = network
+        self.clock = clock
+        self.brokerLog = brokerLog
+    }
+
+    // MARK: The cluster
+
+    /// Which of this broker's incarnations the controller has registered.
+    var brokerEpoch: Int64 { state.withLock { $0.brokerEpoch } }
+
+    /// How many connections lead to each leader.
+    var fetcherCount: Int { state.withLock { $0.fetcherCount } ?? settings.fetchers }
+
+    /// Where to reach a broker; nil if it is not known.
+    func address(of broker: Int32) -> PeerAddress? { state.withLock { $0.addresses[broker] } }
+
+    /// Takes over where brokers can be reached, this broker's epoch, and changed settings.
+    func follow(_ image: MetadataImage, listener: String?) {
+        var addresses: [Int32: PeerAddress] = [:]
+        for broker in image.brokers.values {
+            let endpoint = listener.map(broker.endpoint(named:)) ?? broker.endpoints.first
+            addresses[broker.id] = endpoint.map { PeerAddress(host: $0.host, port: $0.port) }
+        }
+        let (known, epoch) = (addresses, image.brokers[node]?.epoch ?? -1)
+        func changed(_ name: String) -> Int64? {
+            (image.overrides(of: .broker(node))[name] ?? image.overrides(of: .allBrokers)[name])
+                .flatMap { Int64($0) }
+        }
+        let rate = changed("follower.replication.throttled.rate") ?? settings.followerThrottledRate
+        let count = changed("num.replica.fetchers").map { Int($0) }
+        state.withLock { state in
+            state.fetcherCount = count
+            state.throttledRate = rate
+            state.addresses = known
+            state.brokerEpoch = epoch
+        }
+    }
+
+    /// What the wall clock said last.
+    var wallTime: Timestamp { state.withLock { $0.wallTime } }
+
+    func tell(_ wallTime: Timestamp) { state.withLock { $0.wallTime = wallTime } }
+
+    /// Whether more may come to throttled replicas now.
+    func allowsThrottled(at now: Instant) -> Bool {
+        throttle.allows(rate: state.withLock { $0.throttledRate }, at: now)
+    }
+
+    // MARK: Work for others
+
+    /// Has `body` called when there is something to truncate.
+    func whenTruncating(_ body: @escaping @Sendable () -> Void) {
+        state.withLock { $0.whenTruncating = body }
+    }
+
+    /// Has records removed soon, on a thread that may wait.
+    func truncate(_ truncation: Truncation) {
+        postpone(truncation)
+        state.withLock { $0.whenTruncating }()
+    }
+
+    /// Leaves a truncation to the next round of upkeep, unless one of a later epoch waits.
+    func postpone(_ truncation: Truncation) {
+        let (key, epoch) = (PartitionKey(truncation.replica), truncation.position.leaderEpoch)
+        state.withLock { state in
+            guard state.truncations[key]?.position.leaderEpoch ?? epoch <= epoch else { return }
+            state.truncations[key] = truncation
+        }
+    }
+
+    /// Takes the truncations that are to be done.
+    func takeTruncations() -> [Truncation] {
+        state.withLock { state in
+            guard !state.truncations.isEmpty else { return [] }
+            defer { state.truncations = [:] }
+            return state.truncations.sorted { $0.key < $1.key }.map(\.value)
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import Cluster
+import KafkaProtocol
+import Syscalls
+
+/// A member that waits for others: for the rebalance to end, or for the leader's assignment.
+///
+/// It holds a ticket, under which its answer is filed when it is there.
+struct DelayedJoin<Answer: Sendable>: Waiting {
+    /// What the loop is told of when the answer has been filed.
+    private final class Filing {}
+
+    let groupID: String
+    let partition: OffsetsPartition
+    let ticket: GroupTicket
+    /// Takes the answer that is filed under the ticket.
+    let take: (OffsetsPartition, GroupTicket, TurnWatch) -> GroupTurn<Answer>
+    /// Makes the reply of it.
+    let reply: (Result<Answer, GroupError>) -> Reply
+    private let filing = Filing()
+    private var isFiled = false
+    /// When the first rebalance of the group ends, if it waits for that.
+    private(set) var deadline = Instant.distantFuture
+
+    init(
+        for groupID: String, in partition: OffsetsPartition, ticket: GroupTicket,
+        take: @escaping (OffsetsPartition, GroupTicket, TurnWatch) -> GroupTurn<Answer>,
+        reply: @escaping (Result<Answer, GroupError>) -> Reply
+    ) {
+        self.groupID = groupID
+        self.partition = partition
+        self.ticket = ticket
+        self.take = take
+        self.reply = reply
+    }
+
+    /// Once there is an answer, only the commit of the records that it rests on is waited for: until then nothing that
+    /// happens to other groups wakes it.
+    var watched: [ObjectIdentifier] {
+        [isFiled ? ObjectIdentifier(partition.replica) : ObjectIdentifier(filing)]
+    }
+
+    /// The outcome of a request that waits: its reply, if the answer is there already.
+    func outcome(in loop: LoopContext) -> Outcome {
+        var waiting = self
+        return waiting.finish(in: loop).map(Outcome.reply) ?? .wait(waiting)
+    }
+
+    mutating func finish(in loop: LoopContext) -> Reply? {
+        if let answer = takeAnswer(in: loop) { return reply(answer) }
+        guard !loop.endsWaits else {
+            // The broker stops, or the member has gone: one that is there looks for the coordinator again.
+            abandon()
+            return reply(.failure(.notAvailable))
+        }
+        guard !isFiled else { return nil }
+        if loop.now >= deadline {
+            partition.endInitialRebalance(of: groupID, now: loop.now, wallTime: loop.wallTime)
+            if let answer = takeAnswer(in: loop) { return reply(answer) }
+        }
+        // What is overdue could not be written; upkeep tries it again.
+        let next = partition.initialRebalanceDeadline(of: groupID)
+        deadline = next > loop.now ? next : .distantFuture
+        return nil
+    }
+
+    private mutating func takeAnswer(in loop: LoopContext) -> Result<Answer, GroupError>? {
+        switch take(partition, ticket, TurnWatch(loop.mailbox, for: filing)) {
+        case .waits: return nil
+        case .isFiled:
+            isFiled = true
+            deadline = .distantFuture
+            return nil
+        case .answered(let answer): return answer
+        }
+    }
+
+    func abandon() {
+        partition.abandon(ticket)
+    }
+}

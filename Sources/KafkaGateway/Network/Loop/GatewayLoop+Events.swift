@@ -1,0 +1,65 @@
+internal import Cluster
+internal import EventLoop
+internal import KafkaGateway
+internal import Syscalls
+
+/// Events: read before the sockets are served.
+extension GatewayLoop {
+    func readEvents() {
+        context.beginTurn(at: events.now, .now())
+        for event in door.events.drain() {
+            read(event)
+        }
+        for event in door.arrivals.drain() {
+            switch event {
+            case .connection(let client): open(client)
+            case .shed(let network, let hops): shed(network, hops: hops)
+            case .stalled(let search): join(search)
+            case .report(let inbox): tell(inbox)
+            }
+        }
+        askWoken()
+    }
+
+    private func read(_ event: LoopEvent) {
+        switch event {
+        case .advanced(let object): waits.wake(object)
+        case .image(let image):
+            let atStart = context.isServing ? nil : context.configuration
+            if context.take(image) {
+                takeSettings()
+                if let atStart { closeConnections(securedBy: atStart) }
+            }
+            followMemory()
+            waits.wake(ObjectIdentifier(context.imageWatch))
+        case .stop: stop()
+        }
+    }
+
+    /// Takes the limits of connections into force that were changed while the broker ran.
+    ///
+    /// The loop that takes the connections does it for all.
+    func takeSettings() {
+        guard index == 0 else { return }
+        let limits = ConnectionLimits(
+            context.configuration, openFiles: Machine.raiseOpenFiles(), memory: Machine.memory)
+        shared.connections.limit(to: limits)
+        rate = CreationRate(limits.creationRate, now: events.now)
+        context.takeSecuritySettings()
+    }
+
+    /// Asks the requests for which something has moved; then each connection sends at once what
+    /// that gave.
+    private func askWoken() {
+        let woken = waits.takeWoken()
+        guard !woken.isEmpty else { return }
+        for key in woken {
+            connections[key.connection]?.finish(key.ticket, isTimeUp: false)
+        }
+        var last: ChannelToken?
+        for key in woken where key.connection != last {
+            last = key.connection
+            connections[key.connection]?.proceed()
+        }
+    }
+}

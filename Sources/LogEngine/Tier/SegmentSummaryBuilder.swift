@@ -1,0 +1,59 @@
+import Bytes
+import KafkaProtocol
+import Syscalls
+
+/// Collects what an object tells about its batches.
+struct SegmentSummaryBuilder {
+    let start: Offset
+    /// What is known of the producers behind the last batch.
+    var producers: ProducerStates
+    /// The size of the batches.
+    private(set) var byteCount = 0
+    private var details = SegmentDetails()
+    private var epochs = EpochHistory()
+    private var firstTimestamp: Int64?
+    /// It counts batches without records too, which keep their timestamps.
+    private var latestTimestamp: Int64 = -1
+    private let now: Timestamp
+
+    init(from start: Offset, producers: ProducerStates? = nil, now: Timestamp) {
+        self.start = start
+        self.producers = producers ?? ProducerStates(from: start)
+        self.now = now
+    }
+
+    /// Adds the next batch.
+    mutating func note(_ batch: RawSpan, _ header: RecordBatchHeader) {
+        details.note(header, at: byteCount)
+        byteCount += header.byteCount
+        epochs.assign(header.leaderEpoch, at: header.baseOffset)
+        firstTimestamp = firstTimestamp ?? header.maxTimestamp
+        latestTimestamp = max(latestTimestamp, header.maxTimestamp)
+        _ = producers.takeIn(
+            header, header.isControl ? TransactionMarker(of: batch) : nil, now: now)
+    }
+
+    /// The object for the batches; the age of records without timestamps counts from `modified`.
+    func copy(
+        of batches: FileSlice, as id: Uuid, endingAt end: Offset, modified: Timestamp,
+        aborted: [AbortedTransaction]
+    ) -> SegmentCopy {
+        var (details, producers) = (details, producers)
+        producers.end = end
+        // All are decided, and the details name the aborted ones. A marker that is lost later must not keep one open.
+        for open in producers.open { producers.producers[open.producerID]?.transactionStart = nil }
+        producers.open = []
+        producers.advanced(highWatermark: end)
+        details.aborted = aborted
+        details.producers = producers.snapshot
+        let bytes = details.bytes
+        let latest = latestTimestamp >= 0 ? Timestamp(rawValue: latestTimestamp) : modified
+        return SegmentCopy(
+            segment: TieredSegment(
+                id: id, baseOffset: start, endOffset: end, byteCount: byteCount,
+                detailsByteCount: bytes.count, firstTimestamp: firstTimestamp ?? -1,
+                largestTimestamp: details.chunks.map(\.largestTimestamp).max() ?? -1,
+                latestTime: latest),
+            epochs: epochs.entries, producers: producers, batches: batches, details: bytes)
+    }
+}

@@ -1,0 +1,30 @@
+import Syscalls
+import Testing
+
+@testable import Cluster
+
+@Suite struct PauseDetectorTests {
+    private func instant(_ milliseconds: Int64) -> Instant {
+        Instant(nanoseconds: milliseconds * 1_000_000)
+    }
+
+    @Test func `after a long pause a broker waits for the controller`() {
+        let pauseDetector = PauseDetector(limitMs: 9000)
+        #expect(pauseDetector.check(at: instant(0)))
+        #expect(pauseDetector.check(at: instant(9000)))
+        #expect(!pauseDetector.check(at: instant(18_001)))
+        #expect(!pauseDetector.check(at: instant(18_002)))
+        // This heartbeat was sent before the pause, and its answer lay in the socket.
+        pauseDetector.confirm(heartbeatSentAt: instant(8000))
+        #expect(!pauseDetector.check(at: instant(18_003)))
+        pauseDetector.confirm(heartbeatSentAt: instant(18_002))
+        #expect(pauseDetector.check(at: instant(18_004)))
+    }
+
+    @Test func `a loop with an older time does not end the pause for the others`() {
+        let pauseDetector = PauseDetector(limitMs: 100)
+        #expect(pauseDetector.check(at: instant(1000)))
+        #expect(pauseDetector.check(at: instant(950)))
+        #expect(pauseDetector.check(at: instant(1100)))
+    }
+}
