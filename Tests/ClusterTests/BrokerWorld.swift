@@ -77,7 +77,8 @@ final class BrokerWorld {
         _ configuration: BrokerConfiguration, _ seed: UInt64, _ wall: Int64, _ smallTail: Int,
         _ store: SimulatedStore?, _ hasNetwork: Bool, clean: Bool
     ) throws -> LocalBroker {
-        var environment = BrokerEnvironment.alone(on: disk, wasStoppedClean: clean, smallTail: smallTail)
+        var environment = BrokerEnvironment.alone(
+            on: disk, wasStoppedClean: clean, smallTail: smallTail)
         if hasNetwork { environment.connect(with: PeerSecurity()) }
         environment.otherDirectories = others
         environment.unusableDirectories = unusable

@@ -5,7 +5,8 @@ import Testing
 @testable import Server
 
 struct QuorumDiscoveryTests {
-    private func place(_ servers: String, _ given: [String: String] = [:]) throws -> QuorumDiscovery {
+    private func place(_ servers: String, _ given: [String: String] = [:]) throws -> QuorumDiscovery
+    {
         var settings = ["listeners": "PLAINTEXT://127.0.0.1:7"].merging(given) { _, later in later }
         settings["controller.quorum.bootstrap.servers"] = servers
         return QuorumDiscovery(try BrokerConfiguration(BrokerLayers(given: settings)))

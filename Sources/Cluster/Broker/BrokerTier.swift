@@ -43,11 +43,13 @@ final class BrokerTier: Sendable {
         guard let store = environment.store else { return nil }
         return try BrokerTier(
             store, environment, TieringConfiguration(configuration.layers), files: files,
-            memoryBytes: memory.ceiling / 16, random: random, threads: threads, brokerLog: brokerLog)
+            memoryBytes: memory.ceiling / 16, random: random, threads: threads, brokerLog: brokerLog
+        )
     }
 
     private init(
-        _ store: any ObjectStore, _ environment: BrokerEnvironment, _ configuration: TieringConfiguration,
+        _ store: any ObjectStore, _ environment: BrokerEnvironment,
+        _ configuration: TieringConfiguration,
         files: OpenFiles, memoryBytes: Int, random: any RandomNumberGenerator & Sendable,
         threads: Bool, brokerLog: BrokerLog
     ) throws(Errno) {
@@ -68,7 +70,8 @@ final class BrokerTier: Sendable {
         (copiers, copy) = pool("strom-tier-copy", configuration.copyThreads)
         (workers, work) = pool("strom-tier", Job.allCases.count)
         let turns = Lock(ColdReadPace(beside: ProducerActivity(environment.produced)))
-        let pace: @Sendable (Int) -> Bool = { [settings, downloads, clock = environment.clock] count in
+        let pace: @Sendable (Int) -> Bool = {
+            [settings, downloads, clock = environment.clock] count in
             let rate =
                 settings.withLock { $0.busyFetchBytesPerSecond }
                 ?? ColdReadPace.bytesPerProcessor * Int64(Machine.processors)

@@ -245,7 +245,9 @@ final class ClusterMember: Sendable {
             // The first heartbeat may unfence the broker.
             quorum.decisions.add(mayWait: false) { [weak self] in
                 self?.directoryEpochs.store(response.brokerEpoch)
-                self?.change { lifecycle, now in lifecycle.registered(epoch: response.brokerEpoch, at: now) }
+                self?.change { lifecycle, now in
+                    lifecycle.registered(epoch: response.brokerEpoch, at: now)
+                }
             }
         }
     }

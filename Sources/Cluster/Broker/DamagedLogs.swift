@@ -26,7 +26,11 @@ final class DamagedLogs: Sendable {
 
     /// It runs on the thread that writes checkpoints and opens logs again.
     static var tasks: [PeriodicTask] {
-        [PeriodicTask(everyMs: 1000) { broker, _ in broker.reconciler.damagedLogs.check(in: broker) }]
+        [
+            PeriodicTask(everyMs: 1000) { broker, _ in
+                broker.reconciler.damagedLogs.check(in: broker)
+            }
+        ]
     }
 
     private func check(in broker: LocalBroker) {

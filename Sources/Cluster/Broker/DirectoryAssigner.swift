@@ -86,7 +86,9 @@ final class DirectoryAssigner {
 
     /// Tells the operator which replicas are offline.
     func report() {
-        for (reason, partitions) in offline { reconciler.brokerLog.offline(partitions, because: reason) }
+        for (reason, partitions) in offline {
+            reconciler.brokerLog.offline(partitions, because: reason)
+        }
     }
 
     /// Whether there is only one directory, and the metadata is from before directories had names.

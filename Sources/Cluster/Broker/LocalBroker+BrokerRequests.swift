@@ -7,7 +7,8 @@ extension LocalBroker {
     ///
     /// `done` is called once, on any thread, and must not wait. It gets nil if there is no response.
     func askBroker<Request: RequestMessage>(
-        _ id: Int32, _ request: Request, over purpose: ConnectionKey.Purpose, minimumVersion: Int16 = 0,
+        _ id: Int32, _ request: Request, over purpose: ConnectionKey.Purpose,
+        minimumVersion: Int16 = 0,
         _ done: @escaping @Sendable (Request.Response?) -> Void
     ) {
         guard let endpoint = image.brokers[id].flatMap(nodeEndpoint) else { return done(nil) }

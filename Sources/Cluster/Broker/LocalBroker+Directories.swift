@@ -46,7 +46,8 @@ extension LocalBroker {
 
     /// Open files take writes after their directory was removed, and no log would notice.
     private func findRemovedDirectories(now: Instant) {
-        for directory in reconciler.directories where directory.isOnline && directory.findRemoval() {
+        for directory in reconciler.directories where directory.isOnline && directory.findRemoval()
+        {
             if directory === reconciler.directories[0] {
                 let reason = "The data directory \(directory.path) was removed"
                 reconciler.failure.withLock { $0 = $0 ?? .storage(reason) }

@@ -59,7 +59,8 @@ extension LocalBroker {
     /// Looks for followers that have fallen behind, twice in the time that they may take.
     static func inSyncTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         [
-            PeriodicTask(everyMs: max(1, configuration.replication.longestLagMs / 2)) { broker, round in
+            PeriodicTask(everyMs: max(1, configuration.replication.longestLagMs / 2)) {
+                broker, round in
                 guard !round.hasPaused, broker.image.brokers.count > 1 else { return }
                 broker.requestInSync(broker.replicas.all.filter(\.mayChangeInSync))
             }

@@ -6,7 +6,8 @@ import Telemetry
 extension LocalBroker {
     static func leaderTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         let replication = configuration.replication
-        let unclean = PeriodicTask(everyMs: replication.uncleanElectionIntervalMs) { broker, round in
+        let unclean = PeriodicTask(everyMs: replication.uncleanElectionIntervalMs) {
+            broker, round in
             guard broker.controller.isActive else { return }
             // What cannot be written now is tried again the next time; so it is below.
             try? broker.controller.electMissingLeaders(now: round.wallTime)

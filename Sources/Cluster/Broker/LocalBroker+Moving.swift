@@ -143,7 +143,8 @@ extension LocalBroker {
         // Records that were deleted during the move are in the copy.
         guard
             storeStarts(
-                of: reconciler.share(of: move.target, in: replicas.inUse) + [replica], in: move.target)
+                of: reconciler.share(of: move.target, in: replicas.inUse) + [replica],
+                in: move.target)
         else { return end(move, because: .full, now: now) }
         do throws(LogError) {
             // Nothing is acknowledged while one disk may have what the other lacks.

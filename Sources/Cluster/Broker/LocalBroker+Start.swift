@@ -134,9 +134,12 @@ extension LocalBroker {
         let files = try MetadataFiles.open(
             configuration, clusterID: environment.clusterID, reconciler,
             replacesDamage: !environment.isNew && !environment.isOfKafka, now: now)
-        if files.isIncomplete, !files.isOnlyVoter(environment.key(configuration), environment.clusterID) {
+        if files.isIncomplete,
+            !files.isOnlyVoter(environment.key(configuration), environment.clusterID)
+        {
             try environment.replaceReplica(
-                &configuration, brokerLog: reconciler.brokerLog, random: &random, adding: &replacements)
+                &configuration, brokerLog: reconciler.brokerLog, random: &random,
+                adding: &replacements)
             reconciler.directories[0].rename(to: environment.directoryID)
         }
         try environment.recallOthers(&configuration, after: files.election)
@@ -254,7 +257,8 @@ extension LocalBroker {
     ///
     /// The files of the start are synced first, and then, with their new names, the metadata log.
     private func takePart(
-        placing replacements: inout Replacements, _ environment: inout BrokerEnvironment, now: Timestamp
+        placing replacements: inout Replacements, _ environment: inout BrokerEnvironment,
+        now: Timestamp
     ) throws(ClusterError) {
         let decision: Controller.Decision<Void>
         if configuration.roles.isBroker {

@@ -36,7 +36,8 @@ extension LocalBroker {
     static func transactionTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
         [
             PeriodicTask { broker, round in broker.tickTransactions(now: round.now) },
-            PeriodicTask(everyMs: configuration.transactions.abortCheckIntervalMs) { broker, round in
+            PeriodicTask(everyMs: configuration.transactions.abortCheckIntervalMs) {
+                broker, round in
                 broker.abortOverdueTransactions(now: round.now, wallTime: round.wallTime)
             },
             PeriodicTask(everyMs: configuration.transactions.idExpirationCheckIntervalMs) {

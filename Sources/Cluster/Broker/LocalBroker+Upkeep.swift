@@ -45,7 +45,9 @@ extension LocalBroker {
             + directoryEpochTasks + FullFollowers.tasks + AbandonedHistory.tasks
     }
 
-    fileprivate static func coordinationTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
+    fileprivate static func coordinationTasks(_ configuration: BrokerConfiguration)
+        -> [PeriodicTask]
+    {
         diskTasks + groupTasks(configuration) + transactionTasks(configuration)
             + sessionTasks(configuration) + tokenTasks(configuration) + growthTasks
             + inSyncTasks(configuration) + leaderTasks(configuration) + assignmentTasks

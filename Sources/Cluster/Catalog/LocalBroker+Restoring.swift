@@ -70,7 +70,9 @@ extension LocalBroker {
     private func record(
         of partition: StoredCluster.Partition, in old: StoredCluster, as name: String
     ) throws(ClusterError) -> PartitionRecord {
-        guard let tier = reconciler.tier?.tier else { preconditionFailure("there is an object store") }
+        guard let tier = reconciler.tier?.tier else {
+            preconditionFailure("there is an object store")
+        }
         let (topic, index) = (partition.objects.folder.topicID, partition.name.partition)
         let epoch = max(
             old.image.topics[topic]?.partition(index.rawValue)?.leaderEpoch ?? .none,

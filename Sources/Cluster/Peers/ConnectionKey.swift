@@ -53,7 +53,8 @@ package struct ConnectionKey: Hashable, Sendable {
         package var isExclusive: Bool {
             switch self {
             case .quorum, .replication: true
-            case .controller, .forwarding, .markers, .verification, .heartbeats, .incarnation, .copies:
+            case .controller, .forwarding, .markers, .verification, .heartbeats, .incarnation,
+                .copies:
                 false
             }
         }

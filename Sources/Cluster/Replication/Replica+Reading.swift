@@ -86,7 +86,8 @@ extension Replica {
                 result = ReadResult(readSnapshot)
                 guard readSnapshot.divergingEpoch == nil else { return result }
                 if let tiered = readSnapshot.tiered {
-                    try result.take(from: tiered, readSnapshot, at: offset, request, for: tierReader)
+                    try result.take(
+                        from: tiered, readSnapshot, at: offset, request, for: tierReader)
                     return result
                 }
                 do throws(LogError) {
@@ -213,8 +214,11 @@ extension ReadRequest {
 
     /// Whether a consumer at `offset` will see records as soon as the sync that is under way is done.
     fileprivate func awaitsSync(at offset: Offset, _ readSnapshot: Replica.ReadSnapshot) -> Bool {
-        guard replicaID == -1, let end = readSnapshot.endAfterSync, offset < end else { return false }
-        return isolation == .readUncommitted || readSnapshot.lastStableOffset == readSnapshot.highWatermark
+        guard replicaID == -1, let end = readSnapshot.endAfterSync, offset < end else {
+            return false
+        }
+        return isolation == .readUncommitted
+            || readSnapshot.lastStableOffset == readSnapshot.highWatermark
     }
 
     /// The offset before which the asker may see records.

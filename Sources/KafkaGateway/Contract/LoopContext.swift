@@ -98,7 +98,8 @@ package final class LoopContext {
         self.now = now
         self.wallTime = wallTime
         isStale =
-            !broker.pauseDetector.check(at: now) && (image.brokers.count > 1 || broker.pauseDetector.isWithdrawn)
+            !broker.pauseDetector.check(at: now)
+            && (image.brokers.count > 1 || broker.pauseDetector.isWithdrawn)
     }
 
     /// Whether a request that waits until then must be answered now, with what there is.

@@ -131,7 +131,8 @@ extension TieredLog {
             + manifest.segments.map { Candidate(.segment($0), $0.span) }
     }
 
-    private func parts(of whole: Candidate, for reader: TierReader) throws(ReadPending) -> [Candidate]
+    private func parts(of whole: Candidate, for reader: TierReader) throws(ReadPending)
+        -> [Candidate]
     {
         switch whole.part {
         case .page(let page):

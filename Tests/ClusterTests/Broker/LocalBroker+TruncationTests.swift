@@ -35,7 +35,8 @@ import Testing
         try restart(world, at: 1, in: 5, unclean: replica.leaderEpoch) {}
         world.broker.truncateFollowers()
         #expect(replica.status.endOffset.rawValue == 3)
-        #expect(world.broker.reconciler.undecided.withLock { $0.refusals.values.map(\.leader) } == [2])
+        #expect(
+            world.broker.reconciler.undecided.withLock { $0.refusals.values.map(\.leader) } == [2])
         try restart(world, at: 1, in: 7, unclean: LeaderEpoch(rawValue: 6)) {}
         world.broker.truncateFollowers()
         #expect(replica.status.endOffset.rawValue == 1)

@@ -49,7 +49,8 @@ import Testing
         #expect(other?.members.map(\.id) == [1, 3])
     }
 
-    @Test func `a proposal that is repeated does not speak for the next incarnation of a follower`() {
+    @Test func `a proposal that is repeated does not speak for the next incarnation of a follower`()
+    {
         let (_, leader, now) = caughtUp()
         _ = leader.proposeInSync(longestLagMs: 1, now: now) { _ in true }
         _ = leader.note(fetchBy: 2, brokerEpoch: 50, at: .zero, ReadRequest(), now: now)

@@ -66,7 +66,8 @@ struct TierManifest_BytesTests {
                 #expect(TierManifest(Array(whole[..<index]), of: folder) == nil)
             }
             for count in [44, 60] {
-                var writer = ChecksummedFrame.writer(.manifest, version: UInt16(whole[3]), capacity: 0)
+                var writer = ChecksummedFrame.writer(
+                    .manifest, version: UInt16(whole[3]), capacity: 0)
                 writer.write(Array(whole[8..<count] + [0x7F] + whole[(count + 1)...]))
                 #expect(TierManifest(ChecksummedFrame.seal(writer), of: folder) == nil)
             }

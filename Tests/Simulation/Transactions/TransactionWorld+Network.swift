@@ -95,7 +95,8 @@ extension TransactionWorld {
         if random.happens(0.2), !oldOrders.isEmpty {
             let order = random.pick(oldOrders)
             note(
-                "old marker \(order.sentence): \(broker.markerSender.deliver(order, now: now).sentence)")
+                "old marker \(order.sentence): \(broker.markerSender.deliver(order, now: now).sentence)"
+            )
         }
         broker.transactions.drive(with: Sender(world: self), now: now)
     }

@@ -38,7 +38,9 @@ final class FullFollowers: Sendable {
 
     private func ask(from broker: LocalBroker) {
         let reconciler = broker.reconciler
-        let full = reconciler.directories.filter { reconciler.disks.health(of: $0).trouble == .full }
+        let full = reconciler.directories.filter {
+            reconciler.disks.health(of: $0).trouble == .full
+        }
         guard !full.isEmpty, awaited.withLock({ $0 == 0 }) else { return }
         let topics = broker.image.topics
         var questions = LeaderStarts()

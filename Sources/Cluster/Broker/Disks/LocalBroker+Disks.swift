@@ -19,7 +19,11 @@ extension LocalBroker {
 
     /// For the half that does.
     static var probeTasks: [PeriodicTask] {
-        [PeriodicTask(everyMs: 500) { broker, round in broker.reconciler.disks.probe(at: round.now) }]
+        [
+            PeriodicTask(everyMs: 500) { broker, round in
+                broker.reconciler.disks.probe(at: round.now)
+            }
+        ]
     }
 
     /// The path of each data directory that the start could use, and what keeps it from storing records.

@@ -111,7 +111,9 @@ extension OffsetsPartition {
                 case .later(let ticket): .later(ticket)
                 }
             }
-            return (reply, watches, RebalanceEvent(of: groupID, from: draft.before, to: draft.group))
+            return (
+                reply, watches, RebalanceEvent(of: groupID, from: draft.before, to: draft.group)
+            )
         }
         tell(watches)
         news?.write(to: log)

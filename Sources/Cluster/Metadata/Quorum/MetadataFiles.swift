@@ -59,7 +59,8 @@ struct MetadataFiles {
         do throws(Errno) {
             try MetadataSnapshot.removeUnfinished(from: disk)
             snapshot = try MetadataSnapshot.load(
-                clusterID: clusterID, from: disk, brokerLog: reconciler.brokerLog, noting: &isDamaged)
+                clusterID: clusterID, from: disk, brokerLog: reconciler.brokerLog,
+                noting: &isDamaged)
             election = try QuorumState.load(on: disk)
         } catch {
             throw .disk(error)

@@ -61,7 +61,9 @@ struct QuorumRoutes: Sendable {
     var addresses: [PeerAddress] { routes.values.flatMap(\.recorded) }
 
     /// Begins a request; it cancels the previous one to the same end.
-    mutating func begin(to end: ConnectionKey.End, at recorded: [PeerAddress], now: Instant) -> Attempt {
+    mutating func begin(to end: ConnectionKey.End, at recorded: [PeerAddress], now: Instant)
+        -> Attempt
+    {
         // Elections can cancel each request before it times out.
         if let open = routes[end]?.open, now.milliseconds(since: open.since) >= timeoutMs {
             finish(open.attempt, .failed(.timedOut), now: now)

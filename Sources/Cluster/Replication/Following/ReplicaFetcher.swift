@@ -145,7 +145,8 @@ final class ReplicaFetcher: Sendable {
         }
         guard let (request, id) = next else { return }
         context.network.send(
-            request, over: ConnectionKey(to: .node(leader), for: .replication(number)), to: [address],
+            request, over: ConnectionKey(to: .node(leader), for: .replication(number)),
+            to: [address],
             timeoutMs: Int64(context.settings.fetchWaitMs)
                 + context.settings.socketTimeoutMs,
             minimumVersion: 15

@@ -93,7 +93,8 @@ final class MirrorLeaders {
         return max(1, lastBusy.values.count { now.milliseconds(since: $0) < Self.busyMs })
     }
 
-    private func report(of broker: Int32, noting troubles: inout [String]) -> MirrorOverview.Report? {
+    private func report(of broker: Int32, noting troubles: inout [String]) -> MirrorOverview.Report?
+    {
         do throws(ClientError) {
             let report = try target.mirror(order, at: broker)
             let isBehind = report.partitions.contains { $0.copiedOffset < $0.sourceEndOffset }

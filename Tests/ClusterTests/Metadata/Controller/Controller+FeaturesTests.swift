@@ -94,7 +94,8 @@ import Testing
             ])
     }
 
-    @Test func `a broker alone takes on what its last incarnation could not do, with others it waits`()
+    @Test
+    func `a broker alone takes on what its last incarnation could not do, with others it waits`()
         throws
     {
         #expect(

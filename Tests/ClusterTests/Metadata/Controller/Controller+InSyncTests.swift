@@ -103,7 +103,9 @@ import Testing
         #expect(code(try alter(world, inSync: inSync)) == .invalidRequest)
     }
 
-    @Test func `a broker that takes no part, or is another incarnation of itself, does not join`() throws {
+    @Test func `a broker that takes no part, or is another incarnation of itself, does not join`()
+        throws
+    {
         let world = try MemberWorld(brokers: 1...3)
         try world.create("t", on: [[1, 2, 3]])
         try world.create("other", on: [[2]])

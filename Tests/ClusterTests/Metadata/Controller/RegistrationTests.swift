@@ -45,7 +45,9 @@ import Testing
         #expect(throws: ClusterError.duplicateBroker) { try world.register(world.registration(3)) }
     }
 
-    @Test func `an incarnation that is heard of keeps others from its id, until it is silent or has ended`()
+    @Test
+    func
+        `an incarnation that is heard of keeps others from its id, until it is silent or has ended`()
         throws
     {
         let world = try MemberWorld(brokers: 1...2)
@@ -111,7 +113,9 @@ import Testing
             world.registration(2, features: [metadata, groups, transactions, eligible, own]))
     }
 
-    @Test func `a new incarnation takes no lead, and is eligible only where nobody is in sync`() throws {
+    @Test func `a new incarnation takes no lead, and is eligible only where nobody is in sync`()
+        throws
+    {
         let world = try MemberWorld(brokers: 1...3)
         try world.create("t", on: [[2, 3], [3, 2]])
         try world.create("alone", on: [[2]])

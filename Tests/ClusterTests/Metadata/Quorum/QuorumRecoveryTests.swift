@@ -34,7 +34,8 @@ import Testing
         #expect(!waiting.isServing)
         _ = waiting.stop()
 
-        let recovery = try QuorumRecovery(environment(on: world.disk), configuration, now: world.now)
+        let recovery = try QuorumRecovery(
+            environment(on: world.disk), configuration, now: world.now)
         #expect(recovery.topicCount == 2)
         #expect(recovery.lastChange != nil)
         #expect(recovery.partitionsElsewhere == [] && recovery.partitionsBehind == [])

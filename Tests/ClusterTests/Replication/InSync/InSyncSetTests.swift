@@ -12,7 +12,8 @@ import Testing
     /// A partition on brokers 1 to 3 that 1 leads.
     private func set(members: [Int32]) -> InSyncSet {
         var set = InSyncSet()
-        set.applyPartitionChange(members, partitionEpoch: 1, replicas: [1, 2, 3], leader: 1, isNewEpoch: true)
+        set.applyPartitionChange(
+            members, partitionEpoch: 1, replicas: [1, 2, 3], leader: 1, isNewEpoch: true)
         return set
     }
 

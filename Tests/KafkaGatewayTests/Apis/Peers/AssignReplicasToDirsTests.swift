@@ -7,7 +7,9 @@ import Testing
 @testable import KafkaGateway
 
 @Suite struct AssignReplicasToDirsTests {
-    @Test func `a broker says where its replicas are; an earlier incarnation of it is refused`() throws {
+    @Test func `a broker says where its replicas are; an earlier incarnation of it is refused`()
+        throws
+    {
         let world = try ApiWorld()
         try world.create("t")
         let topic = try #require(world.context.image.topics["t"])
