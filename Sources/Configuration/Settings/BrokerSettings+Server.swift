@@ -54,7 +54,7 @@ extension BrokerSettings {
         ),
         Setting(
             "controlled.shutdown.enable", .boolean, "true",
-            "No effect yet. If true, the broker moves leadership to other brokers before it stops."),
+            "No effect. The broker always moves leadership to other brokers before it stops."),
         Setting(
             "delete.topic.enable", .boolean, "true",
             "If false, the broker rejects requests to delete topics."),

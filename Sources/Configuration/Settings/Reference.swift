@@ -49,7 +49,7 @@ package enum Reference {
         - `KAFKA_ADVERTISED_LISTENERS` also sets `listeners` if nothing else does: the broker listens on the
           advertised ports of all interfaces. With one advertised listener it also listens on port 9092 if
           that is free.
-        - `STROM_PUBLISHED_PORT` is for containers: see [operations](operations.md).
+        - `STROM_PUBLISHED_PORT` is for containers: see [containers](containers.md#clients).
 
         The broker warns about unknown names and ignores them. It does not start with a value that is not
         allowed; the error names the file and line, the variable or the flag. If a meaning begins with "No
