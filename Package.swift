@@ -5,31 +5,46 @@ import PackageDescription
 ///
 /// An arrow only ever points up this list. ArchitectureTests reads it and holds every file to it.
 let layers: [(target: String, imports: [String])] = [
-    ("Bytes", ["CShims"]),
+    ("Encoding", []),
+    ("Bytes", ["CShims", "Encoding"]),
     ("Text", []),
     ("Syscalls", ["CShims"]),
-    ("Telemetry", ["Syscalls"]),
-    ("Security", ["Text", "Telemetry", "CRE2"]),
+    ("Scheduling", ["Syscalls"]),
+    ("Telemetry", ["Syscalls", "Encoding"]),
+    ("Security", ["Text", "Encoding", "CRE2"]),
     ("Configuration", ["Text", "Security"]),
-    ("TLS", ["Text", "Syscalls", "Configuration", "Security", "COpenSSL"]),
+    ("TLS", ["Text", "Syscalls", "Configuration", "Security", "COpenSSL", "Encoding"]),
     ("Web", ["Syscalls", "TLS", "COpenSSL", "CCurl"]),
-    ("OAuth", ["Syscalls", "Telemetry", "Configuration", "Security", "TLS", "Web"]),
-    ("Raft", []),
+    (
+        "OAuth",
+        [
+            "Syscalls", "Telemetry", "Configuration", "Security", "TLS", "Web", "Encoding",
+            "Scheduling",
+        ]
+    ),
+    ("Raft", ["Scheduling"]),
     ("KafkaProtocol", ["Bytes", "CShims", "CZlib", "CSnappy", "CLZ4", "CZstd"]),
     ("KafkaMessages", ["Bytes", "KafkaProtocol"]),
     ("EventLoop", ["Bytes", "Syscalls", "Telemetry", "CShims"]),
     (
         "ObjectStorage",
-        ["Text", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "COpenSSL", "Web"]
+        [
+            "Text", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "COpenSSL",
+            "Web", "Encoding", "Scheduling",
+        ]
     ),
     (
         "LogEngine",
-        ["Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "ObjectStorage"]
+        [
+            "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "ObjectStorage",
+            "Encoding", "Scheduling",
+        ]
     ),
     (
         "KafkaClient",
         [
             "Bytes", "Syscalls", "Security", "KafkaProtocol", "KafkaMessages", "EventLoop", "TLS",
+            "Scheduling",
         ]
     ),
     (
@@ -37,22 +52,24 @@ let layers: [(target: String, imports: [String])] = [
         [
             "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages",
             "EventLoop", "ObjectStorage", "LogEngine", "KafkaClient", "Raft", "Security", "TLS",
-            "CRE2",
+            "CRE2", "Encoding", "Scheduling",
         ]
     ),
+    ("Authorization", ["Syscalls", "Telemetry", "Security", "Configuration", "Cluster"]),
     (
         "KafkaGateway",
         [
             "Text", "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol",
             "KafkaMessages",
-            "EventLoop", "LogEngine", "Security", "Cluster", "OAuth",
+            "EventLoop", "LogEngine", "Security", "Cluster", "OAuth", "Encoding", "Scheduling",
+            "Authorization",
         ]
     ),
     (
         "GatewayNetwork",
         [
             "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop",
-            "LogEngine", "Security", "Cluster", "TLS", "KafkaGateway",
+            "LogEngine", "Security", "Cluster", "TLS", "KafkaGateway", "Scheduling",
         ]
     ),
     (
@@ -69,7 +86,8 @@ let layers: [(target: String, imports: [String])] = [
         [
             "Text", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "TLS", "OAuth",
             "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine",
-            "KafkaClient", "Cluster", "GatewayNetwork", "KafkaGateway", "Admin",
+            "KafkaClient", "Cluster", "GatewayNetwork", "KafkaGateway", "Admin", "Scheduling",
+            "Authorization",
         ]
     ),
 ]
@@ -105,7 +123,9 @@ func dependencies(_ names: String...) -> [Target.Dependency] {
 /// Targets whose release builds do not check that accesses to a variable do not overlap.
 ///
 /// Debug builds do, and the tests run them. The checks took an eighth of a request's instructions.
-let uncheckedTargets = ["EventLoop", "LogEngine", "Cluster", "KafkaGateway", "GatewayNetwork"]
+let uncheckedTargets = [
+    "Authorization", "EventLoop", "LogEngine", "Cluster", "KafkaGateway", "GatewayNetwork",
+]
 let unchecked = SwiftSetting.unsafeFlags(
     ["-enforce-exclusivity=unchecked"], .when(configuration: .release))
 
@@ -168,7 +188,7 @@ let programs: [Target] = [
             "Admin", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage",
             "KafkaClient",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
-            "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes")
+            "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes", "Encoding")
             + [.product(name: "ArgumentParser", package: "swift-argument-parser")],
         swiftSettings: strict + [small, withoutRegex],
         linkerSettings: [
@@ -220,6 +240,15 @@ let simulation: [Target] = [
 /// Each test target, and what it may import beside Swift Testing and Foundation.
 let testTargets: [(target: String, imports: [String], exclude: [String])] = [
     ("ArchitectureTests", [], []),
+    (
+        "AuthorizationTests",
+        [
+            "Authorization", "Cluster", "Configuration", "Security", "Telemetry", "Syscalls",
+            "Bytes",
+        ], []
+    ),
+    ("EncodingTests", ["Encoding"], []),
+    ("SchedulingTests", ["Scheduling", "Syscalls"], []),
     ("BytesTests", ["Bytes"], []),
     ("ConfigurationTests", ["Configuration", "Security"], []),
     (
@@ -238,22 +267,26 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
     ),
     ("RaftTests", ["Raft", "Simulation"], ["Node/Transcripts"]),
     ("RaftPaperTests", ["Raft", "Simulation"], []),
-    ("SecurityTests", ["Security", "Telemetry"], []),
-    ("OAuthTests", ["OAuth", "TLS", "Configuration", "Security", "Telemetry", "Syscalls"], []),
+    ("SecurityTests", ["Security", "Encoding"], []),
+    (
+        "OAuthTests",
+        ["OAuth", "TLS", "Configuration", "Security", "Telemetry", "Syscalls", "Encoding"], []
+    ),
     (
         "ObjectStorageTests",
-        ["ObjectStorage", "Web", "Configuration", "Security", "Telemetry", "Syscalls"], []
+        ["ObjectStorage", "Web", "Configuration", "Security", "Telemetry", "Syscalls", "Encoding"],
+        []
     ),
     ("WebTests", ["Web"], []),
     ("TextTests", ["Text"], []),
     ("SyscallsTests", ["Syscalls"], []),
     ("TLSTests", ["TLS", "Configuration", "Syscalls"], []),
-    ("TelemetryTests", ["Telemetry", "Syscalls"], []),
+    ("TelemetryTests", ["Telemetry", "Syscalls", "Encoding"], []),
     (
         "stromTests",
         [
             "strom", "KafkaClient", "KafkaMessages", "KafkaProtocol", "LogEngine", "Configuration",
-            "Security", "TLS", "Telemetry", "Server", "Syscalls", "Bytes",
+            "Security", "TLS", "Telemetry", "Server", "Syscalls", "Bytes", "Encoding",
         ], []
     ),
     (
@@ -275,7 +308,7 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
             "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "Simulation", "Configuration",
             "EventLoop",
             "KafkaClient", "KafkaMessages", "KafkaProtocol", "Security", "TLS", "Telemetry",
-            "Syscalls", "Bytes",
+            "Syscalls", "Bytes", "Encoding",
         ], []
     ),
     (

@@ -1,5 +1,6 @@
 import KafkaMessages
 import KafkaProtocol
+import Scheduling
 import Syscalls
 
 extension KafkaClient {
@@ -24,15 +25,17 @@ extension KafkaClient {
         let wait = Wait(limitMs: Int64(timeoutMs), tell: whileWaiting)
         operation = Operation(wait: wait)
         defer { operation = nil }
-        var restMs = 20
+        let backoff = Backoff(firstMs: 20, longestMs: 500)
+        var failures = 0
         while true {
             do throws(ClientError) {
                 return try body()
             } catch {
                 guard canPass(error), wait.restMs > 0 else { throw error }
                 wait.note("\(error.message); trying again")
-                Thread.sleep(milliseconds: min(restMs, Int(wait.restMs)))
-                restMs = min(restMs * 2, 500)
+                failures += 1
+                let delayMs = backoff.delayMs(afterFailures: failures)
+                Thread.sleep(milliseconds: Int(min(delayMs, wait.restMs)))
             }
         }
     }

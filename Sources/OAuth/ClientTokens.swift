@@ -1,7 +1,7 @@
 package import Configuration
+import Encoding
 import Security
 package import Syscalls
-import Telemetry
 
 /// The tokens with which this program logs in by OAUTHBEARER.
 package final class ClientTokens: Sendable {

@@ -1,4 +1,5 @@
 import Configuration
+import Scheduling
 import Security
 import Syscalls
 import TLS
@@ -174,8 +175,8 @@ final class ProviderKeys: Sendable {
                 log.debug("read the keys that verify tokens", ["keys": "\(keys.count)"])
             } catch {
                 state.withLock { $0.problem = error }
-                pauseMs = source.access.retryMs(after: failures)
                 failures += 1
+                pauseMs = source.access.backoff.delayMs(afterFailures: failures)
                 if Instant.now() >= nextWarning {
                     nextWarning = Instant.now().advanced(byMilliseconds: 60_000)
                     log.warning(
@@ -192,8 +193,6 @@ final class ProviderKeys: Sendable {
 }
 
 extension WebAccess {
-    /// The pause after so many failures one after the other, and one more.
-    func retryMs(after failures: Int) -> Int64 {
-        min(retryMs << Int64(min(failures, 20)), mostRetryMs)
-    }
+    /// The pauses between attempts.
+    var backoff: Backoff { Backoff(firstMs: retryMs, longestMs: mostRetryMs) }
 }

@@ -1,7 +1,8 @@
 import Configuration
+import Encoding
+import Scheduling
 import Security
 import Syscalls
-import Telemetry
 
 extension TokenSource {
     /// Gets a new token; the calling thread waits for it.
@@ -32,13 +33,13 @@ extension TokenSource {
                     credentials.form, authorization: credentials.authorization)
                 return try Self.token(in: answer)
             } catch {
-                let pauseMs = access.retryMs(after: failures)
+                failures += 1
+                let pauseMs = access.backoff.delayMs(afterFailures: failures)
                 guard !error.isFinal, Instant.now().advanced(byMilliseconds: pauseMs) < deadline
                 else {
                     throw WebError(
                         "\(client.address) gave no token: \(error.reason)", isFinal: true)
                 }
-                failures += 1
                 Thread.sleep(milliseconds: Int(pauseMs))
             }
         }

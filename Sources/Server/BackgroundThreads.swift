@@ -1,111 +1,99 @@
 import Cluster
 import Configuration
+import Scheduling
 import Syscalls
 import Telemetry
 
 /// What a broker does beside serving, each on a thread of its own, until it stops.
 struct BackgroundThreads {
-    private var threads: [Thread] = []
+    private let threads = ThreadGroup()
 
     /// Begins them, one after the other.
     ///
     /// Where the system refuses a thread, those before it are at work all the same.
-    mutating func begin(for broker: LocalBroker, _ log: Log) throws(Failure) {
-        threads.append(try Self.upkeep(of: broker, log))
-        threads.append(try Self.upkeepOfFiles(of: broker))
-        threads.append(try Self.driver(of: broker))
-        if broker.hasSeveralDirectories { threads.append(try Self.mover(of: broker)) }
-        let settings = broker.cleaner
-        guard settings.isEnabled else { return }
-        for number in 0..<settings.threads {
-            threads.append(try Self.cleaner(number, of: broker))
+    func begin(for broker: LocalBroker, _ log: Log) throws(Failure) {
+        try starting { () throws(Errno) in
+            try threads.start(name: "strom-upkeep") { Self.coordinate(broker, log) }
+            try threads.start(name: "strom-files") { Self.maintainFiles(of: broker) }
+            try threads.start(name: "strom-txn") { Self.endTransactions(of: broker) }
+            if broker.hasSeveralDirectories {
+                try threads.start(name: "strom-move") { Self.moveReplicas(of: broker) }
+            }
+            let settings = broker.cleaner
+            guard settings.isEnabled else { return }
+            for number in 0..<settings.threads {
+                try threads.start(name: "strom-clean-\(number)") { Self.compactLogs(of: broker) }
+            }
         }
     }
 
     /// Returns when all threads have ended; the broker was told before.
-    func join() {
-        for thread in threads { thread.join() }
-    }
+    func join() { threads.join() }
 
     /// Does what is due now and then for groups and transactions.
-    private static func upkeep(of broker: LocalBroker, _ log: Log) throws(Failure) -> Thread {
-        try starting { () throws(Errno) in
-            try Thread.start(name: "strom-upkeep") {
-                var hasForgottenCode = false
-                while broker.waitForUpkeep(of: .coordination, now: .now()) {
-                    broker.tick(
-                        .coordination, now: .now(), wallTime: .now(),
-                        asleepMs: Instant.millisecondsAsleep())
-                    // The first round belongs to the start: much of its code runs only once.
-                    if !hasForgottenCode { Machine.forgetCode() }
-                    hasForgottenCode = true
-                    guard let failure = broker.failure else { continue }
-                    // Nothing that was acknowledged is lost, and nothing more can be decided.
-                    log.error(
-                        "the broker stops because it cannot continue", ["reason": failure.message])
-                    Process.end(1)
-                }
-            }
+    private static func coordinate(_ broker: LocalBroker, _ log: Log) {
+        var hasForgottenCode = false
+        while broker.waitForUpkeep(of: .coordination, now: .now()) {
+            broker.tick(
+                .coordination, now: .now(), wallTime: .now(),
+                asleepMs: Instant.millisecondsAsleep())
+            // The first round belongs to the start: much of its code runs only once.
+            if !hasForgottenCode { Machine.forgetCode() }
+            hasForgottenCode = true
+            guard let failure = broker.failure else { continue }
+            // Nothing that was acknowledged is lost, and nothing more can be decided.
+            log.error("the broker stops because it cannot continue", ["reason": failure.message])
+            Process.end(1)
         }
     }
 
     /// Does what is due now and then for the files, however slow the disk is.
-    private static func upkeepOfFiles(of broker: LocalBroker) throws(Failure) -> Thread {
-        try starting { () throws(Errno) in
-            try Thread.start(name: "strom-files") {
-                broker.reserveRoom()
-                while broker.waitForUpkeep(of: .files, now: .now()) {
-                    broker.tick(
-                        .files, now: .now(), wallTime: .now(),
-                        asleepMs: Instant.millisecondsAsleep())
-                }
-            }
+    private static func maintainFiles(of broker: LocalBroker) {
+        broker.reserveRoom()
+        while broker.waitForUpkeep(of: .files, now: .now()) {
+            broker.tick(
+                .files, now: .now(), wallTime: .now(), asleepMs: Instant.millisecondsAsleep())
         }
     }
 
     /// Ends transactions that are decided.
-    private static func driver(of broker: LocalBroker) throws(Failure) -> Thread {
-        try starting { () throws(Errno) in
-            try Thread.start(name: "strom-txn") {
-                while broker.waitForTransactions() { broker.driveTransactions(now: .now()) }
-            }
-        }
+    private static func endTransactions(of broker: LocalBroker) {
+        while broker.waitForTransactions() { broker.driveTransactions(now: .now()) }
     }
 
     /// Moves replicas between data directories.
-    private static func mover(of broker: LocalBroker) throws(Failure) -> Thread {
-        try starting { () throws(Errno) in
-            try Thread.start(name: "strom-move") {
-                var rate = broker.moveBytesPerSecond
-                var pace = Pace(bytesPerSecond: Double(rate))
-                while broker.waitForMoves() {
-                    if broker.moveBytesPerSecond != rate {
-                        rate = broker.moveBytesPerSecond
-                        pace = Pace(bytesPerSecond: Double(rate))
-                    }
-                    if !broker.copyMoving(now: .now(), progress: pace.count(_:)) {
-                        Thread.sleep(milliseconds: 20)
-                    }
-                }
+    private static func moveReplicas(of broker: LocalBroker) {
+        let throttler = Throttler(burstMs: 0)
+        while broker.waitForMoves() {
+            let rate = broker.moveBytesPerSecond
+            let hasMore = broker.copyMoving(now: .now()) {
+                slowDown(after: $0, throttler, rate: rate)
             }
+            if !hasMore { Thread.sleep(milliseconds: 20) }
         }
     }
 
     /// Compacts logs; all but the number of threads may change meanwhile.
-    private static func cleaner(
-        _ number: Int, of broker: LocalBroker
-    ) throws(Failure) -> Thread {
-        try starting { () throws(Errno) in
-            try Thread.start(name: "strom-clean-\(number)") {
-                repeat {
-                    let pace = Pace(bytesPerSecond: broker.cleaner.bytesPerSecond)
-                    while broker.compact(
-                        now: .now(), wallTime: .now(), asleepMs: Instant.millisecondsAsleep(),
-                        progress: pace.count(_:))
-                    {}
-                } while broker.waitForCompaction(milliseconds: broker.cleaner.backoffMs)
-            }
-        }
+    private static func compactLogs(of broker: LocalBroker) {
+        let throttler = Throttler(burstMs: 0)
+        repeat {
+            let rate = Int64(exactly: broker.cleaner.bytesPerSecond.rounded()) ?? .max
+            while broker.compact(
+                now: .now(), wallTime: .now(), asleepMs: Instant.millisecondsAsleep(),
+                progress: { slowDown(after: $0, throttler, rate: rate) })
+            {}
+        } while broker.waitForCompaction(milliseconds: broker.cleaner.backoffMs)
+    }
+
+    /// Counts bytes, and sleeps if they came too fast.
+    ///
+    /// It sleeps for a second at most, however low the rate is, because a stop waits for the thread.
+    private static func slowDown(after byteCount: Int, _ throttler: Throttler, rate: Int64) {
+        throttler.take(byteCount)
+        let delayMs = throttler.delayMs(rate: max(rate, 1), at: .now())
+        guard delayMs >= 100 else { return }
+        Thread.sleep(milliseconds: Int(min(delayMs, 1000)))
+        if delayMs > 1000 { throttler.reset(at: .now()) }
     }
 }
 

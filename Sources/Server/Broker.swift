@@ -99,7 +99,7 @@ package struct Broker {
     package func serve(
         until signals: consuming Signals, reload: (Log) -> Void
     ) throws(Failure) {
-        var tasks = BackgroundThreads()
+        let tasks = BackgroundThreads()
         do throws(Failure) {
             try tasks.begin(for: broker, log)
         } catch {

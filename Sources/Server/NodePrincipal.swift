@@ -1,6 +1,6 @@
+import Authorization
 import Configuration
 import GatewayNetwork
-import KafkaGateway
 import Security
 import TLS
 import Telemetry

@@ -1,3 +1,4 @@
+import Encoding
 package import Syscalls
 
 /// A line of the log.

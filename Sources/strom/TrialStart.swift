@@ -1,5 +1,6 @@
 import Cluster
 import Configuration
+import Encoding
 import KafkaProtocol
 import LogEngine
 import Server

@@ -1,8 +1,8 @@
 import Configuration
+import Encoding
 import OAuth
 import Security
 import Syscalls
-import Telemetry
 import Testing
 
 /// Tokens for logins of this program's own.

@@ -1,3 +1,4 @@
+import Encoding
 import Syscalls
 import Telemetry
 import Testing

@@ -1,3 +1,4 @@
+import Authorization
 import Cluster
 import KafkaProtocol
 import Security
@@ -33,10 +34,11 @@ package struct Access {
         _ right: Right, _ name: String = ResourceType.clusterName, isAudited: Bool = true
     ) -> Bool {
         assert(rights.contains(right), "the row of \(api) lacks \(right)")
-        let isAllowed = authorizer.allows(right, name, to: client, by: loop.image.acls)
+        let isAllowed = authorizer.allows(right, name, to: &client.requester, by: loop.image.acls)
         guard isAudited else { return isAllowed }
         if !isAllowed {
-            authorizer.audit.refused(right, name, client, api, now: loop.now)
+            authorizer.audit.refused(
+                right, name, client.requester, request: "\(api)", now: loop.now)
         } else {
             noteUse(of: right, name)
         }
@@ -46,13 +48,13 @@ package struct Access {
     /// Logs a change to a resource that another right allows.
     func noteUse(of right: Right, _ name: String) {
         guard right.isAdministrative else { return }
-        authorizer.audit.allowed(right, name, client, api, now: loop.now)
+        authorizer.audit.allowed(right, name, client.requester, request: "\(api)", now: loop.now)
     }
 
     /// Whether the client may do something with any resource of a type.
     func allowsAny(_ right: Right) -> Bool {
         assert(rights.contains(right), "the row of \(api) lacks \(right)")
-        return authorizer.allowsAny(right, to: client, by: loop.image.acls)
+        return authorizer.allowsAny(right, to: &client.requester, by: loop.image.acls)
     }
 
     /// The error code if the client lacks the first right that the API requires for the type; nil if it has it.
@@ -96,12 +98,5 @@ extension ResourceType {
         case .transactionalID: .transactionalIdAuthorizationFailed
         case .delegationToken, .user: .delegationTokenAuthorizationFailed
         }
-    }
-}
-
-extension Right {
-    /// Whether its use is logged, and not only refusals.
-    fileprivate var isAdministrative: Bool {
-        [.create, .delete, .alter, .alterConfigs, .createTokens].contains(operation)
     }
 }

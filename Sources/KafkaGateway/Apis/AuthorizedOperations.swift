@@ -1,3 +1,4 @@
+import Authorization
 import KafkaProtocol
 import Security
 

@@ -1,3 +1,4 @@
+import Authorization
 package import Security
 package import Syscalls
 
@@ -16,9 +17,12 @@ package final class ConnectionInfo {
     /// How far the client has logged in; nil if the listener requires no login.
     package let login: SaslLogin?
     /// Who makes the requests of this connection.
-    package var principal = Principal.anonymous { didSet { identity = nil } }
-    /// Whom the authorizer takes that for; nil before it was asked.
-    var identity: Authorizer.Identity?
+    package var principal: Principal {
+        get { requester.principal }
+        set { requester.principal = newValue }
+    }
+    /// The principal and its address, as the authorizer is asked about them.
+    var requester: Requester
     /// The broker that sends its heartbeats here, and its epoch.
     package var heartbeats: (broker: Int32, epoch: Int64)?
     /// Whether the client has logged in with a delegation token.
@@ -41,6 +45,7 @@ package final class ConnectionInfo {
         self.listener = listener
         self.localAddress = localAddress
         self.peerAddress = peerAddress
+        requester = Requester(at: peerAddress.ip)
         self.publishedPort = publishedPort
         self.isForControllers = isForControllers
         self.login = login

@@ -1,3 +1,4 @@
+import Authorization
 package import Cluster
 package import Configuration
 package import EventLoop

@@ -1,3 +1,4 @@
+internal import Scheduling
 package import Syscalls
 
 internal import KafkaProtocol
@@ -49,7 +50,6 @@ package final class SyncQueue: Sendable {
         var standings: [ObjectIdentifier: Standing] = [:]
         /// Threads that wait until no other thread has a log.
         var pausingThreads = 0
-        var threads: [Thread] = []
         var isStopping = false
     }
 
@@ -59,6 +59,7 @@ package final class SyncQueue: Sendable {
     private let wakings: [Monitor<Int>]
     /// Counts the logs that were given back while somebody waited for one; see ``pausing(_:_:)``.
     private let finished = Monitor(0)
+    private let threads = ThreadGroup()
 
     package init(disk: any Disk, others: [any Disk] = []) {
         disks = [disk] + others
@@ -71,10 +72,9 @@ package final class SyncQueue: Sendable {
     /// Lets so many threads work for each disk until ``stop()``.
     package func start(threads count: Int) throws(Errno) {
         for number in 0..<count * disks.count {
-            let thread = try Thread.start(name: "strom-sync-\(number)") { [self] in
+            try threads.start(name: "strom-sync-\(number)") { [self] in
                 while run(waitForShare(in: number / count)) {}
             }
-            state.withLock { $0.threads.append(thread) }
         }
     }
 
@@ -194,13 +194,9 @@ package final class SyncQueue: Sendable {
     /// Syncs all that waits or rests, then ends the threads; returns when they have ended.
     package func stop() {
         tick(now: .distantFuture)
-        let threads = state.withLock { state in
-            state.isStopping = true
-            defer { state.threads = [] }
-            return state.threads
-        }
+        state.withLock { $0.isStopping = true }
         wakeAll()
-        for thread in threads { thread.join() }
+        threads.join()
         while runRound() {}
     }
 

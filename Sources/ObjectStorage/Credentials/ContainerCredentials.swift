@@ -1,6 +1,6 @@
 import Configuration
+import Encoding
 import Syscalls
-import Telemetry
 import Web
 
 /// The agent from which a container gets the keys of its role: in ECS, Fargate and EKS Pod Identity.

@@ -1,5 +1,5 @@
+import Encoding
 import Syscalls
-import Telemetry
 
 /// A program that prints keys: the `credential_process` of a profile.
 ///

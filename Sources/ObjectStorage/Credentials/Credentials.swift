@@ -1,5 +1,5 @@
+import Encoding
 import Syscalls
-import Telemetry
 
 /// Keys for an object store.
 ///

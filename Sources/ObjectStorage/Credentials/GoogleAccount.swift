@@ -1,7 +1,7 @@
 import COpenSSL
+import Encoding
 import Security
 import Syscalls
-import Telemetry
 import Web
 
 /// A JSON file of Google's, with the key of a service account (AIP-4112) or the settings of workload identity

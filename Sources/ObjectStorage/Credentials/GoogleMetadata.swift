@@ -1,5 +1,5 @@
+import Encoding
 import Syscalls
-import Telemetry
 import Web
 
 /// The server from which a machine in Google's cloud, or a pod with workload identity, gets access tokens.

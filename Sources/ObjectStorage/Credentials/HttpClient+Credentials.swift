@@ -1,6 +1,6 @@
 import Configuration
+import Encoding
 import Syscalls
-import Telemetry
 import Web
 
 extension HttpClient {

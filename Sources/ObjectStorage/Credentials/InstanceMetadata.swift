@@ -1,4 +1,4 @@
-import Telemetry
+import Encoding
 import Web
 
 /// The service from which a machine in Amazon's cloud gets the keys of its role (IMDSv2).

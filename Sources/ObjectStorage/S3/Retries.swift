@@ -1,3 +1,5 @@
+import Scheduling
+
 /// When a request is repeated: after a random time that grows, and only while most requests succeed.
 ///
 /// The budget belongs to a store, so that a server in trouble is not asked more often than before (the token bucket of
@@ -25,8 +27,8 @@ struct RetryBudget: Sendable {
 /// The attempts of one request.
 struct Attempts {
     static let most = 5
-    private static let firstPause: Int64 = 200
     private static let longestPause: Int64 = 10_000
+    private static let backoff = Backoff(firstMs: 400, longestMs: longestPause)
     private var count = 1
 
     /// How many milliseconds to wait before the next attempt; nil if there should be none.
@@ -36,7 +38,7 @@ struct Attempts {
         requested: Int64?, random: inout some RandomNumberGenerator
     ) -> Int64? {
         guard count < Self.most else { return nil }
-        let longest = min(Self.firstPause << count, Self.longestPause)
+        let longest = Self.backoff.delayMs(afterFailures: count)
         count += 1
         let least = min(max(requested ?? 0, 0), Self.longestPause / 1000) * 1000
         return least + Int64.random(in: 0...longest, using: &random)

@@ -1,3 +1,5 @@
+import Scheduling
+
 /// The outgoing requests without a reply, at most one for each receiver.
 struct PendingRequests: Equatable, Sendable {
     struct Request: Equatable {
@@ -10,14 +12,14 @@ struct PendingRequests: Equatable, Sendable {
     }
 
     /// The wait after failed requests to a receiver.
-    struct Backoff: Equatable {
+    struct Pause: Equatable {
         let receiver: Receiver
-        let failures: Int64
+        let failures: Int
         let end: Moment
     }
 
     private(set) var requests: [Request] = []
-    private var backoffs: [Backoff] = []
+    private var backoffs: [Pause] = []
     private var lastID: UInt64 = 0
 
     /// Whether a request can be sent to the receiver now.
@@ -64,8 +66,10 @@ struct PendingRequests: Equatable, Sendable {
     ) {
         let index = backoffs.firstIndex { $0.receiver == receiver }
         let failures = index.map { backoffs.remove(at: $0).failures } ?? 0
-        let wait = isDisconnection && failures == 0 ? 0 : min(first << min(failures, 10), 1_000)
-        backoffs.append(Backoff(receiver: receiver, failures: failures + 1, end: now + wait))
+        let backoff = Backoff(firstMs: first, longestMs: 1_000)
+        let wait =
+            isDisconnection && failures == 0 ? 0 : backoff.delayMs(afterFailures: failures + 1)
+        backoffs.append(Pause(receiver: receiver, failures: failures + 1, end: now + wait))
     }
 
     /// Ends the wait, because the receiver has answered or sent a request.

@@ -1,3 +1,5 @@
+import Scheduling
+
 /// The candidate's side of an election (§5.2, KIP-996).
 extension RaftNode {
     /// Whether the node can be elected.
@@ -108,9 +110,9 @@ extension RaftNode {
     /// Its range doubles with each loss.
     private mutating func electionBackoff() -> Int64 {
         let limit = settings.electionBackoffMaxMs
-        let range = min(limit, (limit >> 4) << min(lostElections, 10))
+        let backoff = Backoff(firstMs: limit >> 4, longestMs: limit)
         lostElections += 1
-        return 1 + random.next(below: range)
+        return 1 + random.next(below: backoff.delayMs(afterFailures: lostElections))
     }
 
     /// The wait before an election when all voters notice at the same time that the leader is gone.

@@ -1,3 +1,5 @@
+import Scheduling
+
 /// The handover to a new leader (KIP-595, EndQuorumEpoch).
 extension RaftNode {
     /// Stops accepting records, and resigns when the successor has all of them.
@@ -101,6 +103,8 @@ extension RaftNode {
             return successors.isEmpty ? 0 : limit
         }
         guard place > 0 else { return 0 }
-        return min(limit, (limit >> Int64(successors.count - 1)) << Int64(place - 1))
+        // A successor is needed once those before it have failed.
+        return Backoff(firstMs: limit >> Int64(successors.count - 1), longestMs: limit)
+            .delayMs(afterFailures: place)
     }
 }

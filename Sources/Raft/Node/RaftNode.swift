@@ -61,7 +61,7 @@ package struct RaftNode: Sendable {
     /// Replies that are sent when ``election`` is saved.
     var heldReplies: [OutgoingReply] = []
     /// The number of elections that the node has lost since it last had a leader.
-    var lostElections: Int64 = 0
+    var lostElections = 0
     /// Rotates the servers that are asked for the leader.
     var nextServer = 0
     var random: RandomNumbers

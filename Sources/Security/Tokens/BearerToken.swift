@@ -1,4 +1,4 @@
-package import Telemetry
+package import Encoding
 
 /// A token of an identity provider: claims about a user, and a signature (JSON Web Token, RFC 7519).
 ///

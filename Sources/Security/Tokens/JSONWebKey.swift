@@ -1,4 +1,4 @@
-import Telemetry
+import Encoding
 
 /// A public key of an identity provider (JSON Web Key, RFC 7517).
 ///

@@ -1,4 +1,4 @@
-import Telemetry
+import Encoding
 
 /// The public keys of an identity provider, as it publishes them (RFC 7517, section 5).
 package struct JSONWebKeySet: Sendable {

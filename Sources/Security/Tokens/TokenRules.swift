@@ -1,4 +1,4 @@
-package import Telemetry
+package import Encoding
 
 /// What a broker requires of the claims of a token.
 package struct TokenRules: Equatable, Sendable {

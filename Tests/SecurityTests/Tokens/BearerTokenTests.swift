@@ -1,5 +1,5 @@
+import Encoding
 import Security
-import Telemetry
 import Testing
 
 struct BearerTokenTests {

@@ -1,5 +1,5 @@
 @testable import Security
-import Telemetry
+import Encoding
 import Testing
 
 struct TokenRulesTests {

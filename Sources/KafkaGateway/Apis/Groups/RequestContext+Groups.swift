@@ -1,3 +1,4 @@
+import Authorization
 import Bytes
 import Cluster
 import Configuration

@@ -3,6 +3,7 @@ package import Configuration
 package import EventLoop
 package import KafkaGateway
 internal import KafkaProtocol
+internal import Scheduling
 package import Syscalls
 package import Telemetry
 
@@ -12,7 +13,7 @@ package final class Gateway: Sendable {
     let doors: [LoopDoor]
     /// The memory of requests, replies and what else clients make the broker take.
     package let memory: MemoryLedger
-    private let threads = Lock<[Thread]>([])
+    private let threads = ThreadGroup()
 
     /// The mailbox of each loop; the broker tells them of images and advances.
     package var mailboxes: [Mailbox<LoopEvent>] {
@@ -72,15 +73,11 @@ package final class Gateway: Sendable {
     /// Begins to serve; every loop has begun on return.
     package func start() throws(Errno) {
         let beginnings = Monitor<[Errno?]>([])
-        var started: [Thread] = []
         for plan in loops {
-            started.append(
-                try Thread.start(name: "loop-\(plan.index)") { Self.serve(plan, beginnings) })
+            try threads.start(name: "loop-\(plan.index)") { Self.serve(plan, beginnings) }
         }
-        let all = started
-        threads.withLock { $0 = all }
-        let failures = beginnings.wait { begun in
-            begun.count == all.count ? begun.compactMap { $0 } : nil
+        let failures = beginnings.wait { [count = loops.count] begun in
+            begun.count == count ? begun.compactMap { $0 } : nil
         }
         if let failure = failures.first { throw failure }
     }
@@ -106,15 +103,7 @@ package final class Gateway: Sendable {
     }
 
     /// Waits until all loops have ended.
-    package func join() {
-        let all = threads.withLock { threads in
-            defer { threads = [] }
-            return threads
-        }
-        for thread in all {
-            thread.join()
-        }
-    }
+    package func join() { threads.join() }
 }
 
 /// How a loop is reached: both mailboxes have the same waker.

@@ -1,7 +1,7 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import Security
-import Telemetry
 
 /// `strom acl list`.
 struct AclList: ParsableCommand {

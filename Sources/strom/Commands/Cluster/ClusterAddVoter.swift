@@ -1,9 +1,9 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Server
-import Telemetry
 
 /// `strom cluster add-voter`.
 struct ClusterAddVoter: ParsableCommand {

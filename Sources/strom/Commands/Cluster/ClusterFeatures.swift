@@ -1,6 +1,6 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
-import Telemetry
 
 /// `strom cluster features`.
 struct ClusterFeatures: ParsableCommand {

@@ -1,7 +1,7 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaMessages
-import Telemetry
 
 /// `strom cluster info`.
 struct ClusterInfo: ParsableCommand {

@@ -1,5 +1,5 @@
+import Encoding
 import KafkaClient
-import Telemetry
 
 /// A node of a cluster as `strom cluster status` shows it.
 struct ClusterNode: Equatable {

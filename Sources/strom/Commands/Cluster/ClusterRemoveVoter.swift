@@ -1,9 +1,9 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Server
-import Telemetry
 
 /// `strom cluster remove-voter`.
 struct ClusterRemoveVoter: ParsableCommand {

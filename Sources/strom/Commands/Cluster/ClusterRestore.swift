@@ -1,12 +1,12 @@
 internal import ArgumentParser
 import Cluster
 import Configuration
+internal import Encoding
 import KafkaProtocol
 import LogEngine
 import ObjectStorage
 import Server
 import Syscalls
-import Telemetry
 
 /// `strom cluster restore`.
 struct ClusterRestore: ParsableCommand {

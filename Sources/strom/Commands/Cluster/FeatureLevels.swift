@@ -1,6 +1,6 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
-import Telemetry
 
 /// A feature and its level, as `name=level`.
 struct FeatureLevel: ExpressibleByArgument, Equatable {

@@ -1,4 +1,5 @@
 import Cluster
+import Encoding
 import KafkaProtocol
 import LogEngine
 import Syscalls

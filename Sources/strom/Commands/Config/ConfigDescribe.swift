@@ -1,8 +1,8 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaMessages
 import Server
-import Telemetry
 
 /// `strom config describe`.
 struct ConfigDescribe: ParsableCommand {

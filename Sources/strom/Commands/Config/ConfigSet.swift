@@ -1,8 +1,8 @@
 internal import ArgumentParser
 import Configuration
+internal import Encoding
 import KafkaClient
 import Server
-import Telemetry
 
 /// `strom config set`.
 struct ConfigSet: ParsableCommand {

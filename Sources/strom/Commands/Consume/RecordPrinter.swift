@@ -1,5 +1,5 @@
+import Encoding
 import KafkaProtocol
-import Telemetry
 
 /// How records become bytes on standard output.
 enum RecordPrinter {

@@ -1,3 +1,4 @@
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
@@ -5,7 +6,6 @@ import Security
 import Server
 import Syscalls
 import TLS
-import Telemetry
 
 /// The checks of `strom doctor`, each of which needs those before it.
 struct Examination {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
-import Telemetry
 
 /// `strom group describe`.
 struct GroupDescribe: ParsableCommand {

@@ -1,7 +1,7 @@
+import Encoding
 import KafkaClient
 import KafkaProtocol
 import Syscalls
-import Telemetry
 
 /// How far a group has read a partition.
 struct PartitionLag: Equatable {

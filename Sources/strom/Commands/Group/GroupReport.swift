@@ -1,5 +1,5 @@
+import Encoding
 import KafkaClient
-import Telemetry
 
 /// What `strom group describe` shows of a group.
 struct GroupReport {

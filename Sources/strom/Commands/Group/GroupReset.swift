@@ -1,9 +1,9 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaProtocol
 import Server
 import Syscalls
-import Telemetry
 
 /// `strom group reset`.
 struct GroupReset: ParsableCommand {

@@ -1,5 +1,5 @@
+import Encoding
 import KafkaClient
-import Telemetry
 
 /// Shows the new offsets of groups: as a table, as CSV or as JSON.
 struct ResetReport {

@@ -1,6 +1,6 @@
+import Encoding
 import KafkaClient
 import KafkaProtocol
-import Telemetry
 
 /// The place that a group's offsets are reset to.
 enum ResetTarget: Equatable {

@@ -1,10 +1,10 @@
 internal import ArgumentParser
 import Configuration
+internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Server
-import Telemetry
 
 /// `strom mirror finish`.
 struct MirrorFinish: ParsableCommand {

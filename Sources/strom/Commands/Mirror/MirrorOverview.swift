@@ -1,10 +1,10 @@
 import Bytes
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Server
 import Syscalls
-import Telemetry
 
 /// What the threads of `strom mirror` tell each other.
 final class MirrorOverview: Sendable {

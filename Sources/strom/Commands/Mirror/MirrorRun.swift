@@ -1,8 +1,8 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import Server
 import Syscalls
-import Telemetry
 
 /// `strom mirror --from`.
 struct MirrorRun: ParsableCommand {

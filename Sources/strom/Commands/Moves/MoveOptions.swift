@@ -1,8 +1,8 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Telemetry
 
 /// How planned moves are carried out.
 struct MoveOptions: ParsableArguments {

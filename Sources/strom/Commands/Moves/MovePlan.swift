@@ -1,10 +1,10 @@
 import Cluster
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import Server
-import Telemetry
 
 /// The brokers that partitions are to have, to be shown before anything moves.
 struct MovePlan {

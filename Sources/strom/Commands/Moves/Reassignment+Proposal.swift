@@ -1,10 +1,10 @@
 import Cluster
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import Server
-import Telemetry
 
 extension Reassignment {
     /// What `--generate` prints: the present replicas of topics, and a plan that spreads them over brokers.

@@ -1,8 +1,8 @@
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Server
-import Telemetry
 
 /// The plan in a file of kafka-reassign-partitions, and the steps of that tool.
 ///

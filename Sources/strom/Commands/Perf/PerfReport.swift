@@ -1,4 +1,4 @@
-import Telemetry
+import Encoding
 
 /// How many records and bytes were transferred, in how long.
 struct PerfReport: Equatable {

@@ -1,9 +1,9 @@
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Server
 import Syscalls
-import Telemetry
 
 /// Turns lines into records.
 struct LineSender {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import Cluster
+internal import Encoding
 import KafkaProtocol
 import LogEngine
 import ObjectStorage

@@ -1,7 +1,7 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaProtocol
-import Telemetry
 
 /// `strom tier status`.
 struct TierStatus: ParsableCommand {

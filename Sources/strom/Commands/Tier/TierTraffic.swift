@@ -1,10 +1,10 @@
 import Configuration
+import Encoding
 import KafkaClient
 import OAuth
 import Security
 import Server
 import Syscalls
-import Telemetry
 
 /// A broker's requests and bytes in the object store, from its metrics: Kafka's protocol has no place for them.
 struct TierTraffic {

@@ -1,10 +1,10 @@
 internal import ArgumentParser
 import Cluster
+internal import Encoding
 import KafkaProtocol
 import LogEngine
 import ObjectStorage
 import Server
-import Telemetry
 
 /// `strom tier verify`.
 struct TierVerify: ParsableCommand {

@@ -1,8 +1,8 @@
 import Bytes
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Telemetry
 
 /// What `strom topic describe` shows of a topic.
 struct TopicDescription {

@@ -1,7 +1,7 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaMessages
-import Telemetry
 
 /// `strom topic list`.
 struct TopicList: ParsableCommand {

@@ -1,8 +1,8 @@
 internal import ArgumentParser
 import Cluster
+internal import Encoding
 import KafkaClient
 import KafkaProtocol
-import Telemetry
 
 /// `strom topic reassign`.
 struct TopicReassign: ParsableCommand {

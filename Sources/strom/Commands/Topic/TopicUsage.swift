@@ -1,7 +1,7 @@
+import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Telemetry
 
 /// How much a topic holds, and who reads it.
 struct TopicUsage: Equatable {

@@ -1,8 +1,8 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaProtocol
 import Server
-import Telemetry
 
 /// `strom txn abort`.
 struct TxnAbort: ParsableCommand {

@@ -1,8 +1,8 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaProtocol
 import Syscalls
-import Telemetry
 
 /// `strom txn describe`.
 struct TxnDescribe: ParsableCommand {

@@ -1,9 +1,9 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Syscalls
-import Telemetry
 
 /// `strom txn find-hanging`.
 struct TxnFindHanging: ParsableCommand {

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import KafkaProtocol
 import Syscalls

@@ -1,7 +1,7 @@
 internal import ArgumentParser
+internal import Encoding
 import KafkaClient
 import Server
-import Telemetry
 
 /// `strom user delete`.
 struct UserDelete: ParsableCommand {

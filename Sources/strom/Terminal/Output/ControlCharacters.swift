@@ -1,4 +1,4 @@
-import Telemetry
+import Encoding
 
 extension String {
     /// The text with control characters written out, such as `\x1b`, so that a name or a value cannot change

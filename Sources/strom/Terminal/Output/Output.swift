@@ -1,3 +1,4 @@
+import Encoding
 import Server
 import Syscalls
 import Telemetry

@@ -1,8 +1,8 @@
 import Bytes
+import Encoding
 import KafkaClient
 import KafkaProtocol
 import LogEngine
-import Telemetry
 
 /// A record as it is printed.
 struct PrintedRecord {

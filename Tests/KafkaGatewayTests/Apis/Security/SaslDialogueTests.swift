@@ -1,10 +1,10 @@
 import Bytes
 import Configuration
+import Encoding
 import KafkaMessages
 import KafkaProtocol
 import Security
 import Syscalls
-import Telemetry
 import Testing
 
 @testable import KafkaGateway

@@ -1,9 +1,9 @@
 import Cluster
+import Encoding
 import KafkaClient
 import KafkaProtocol
 import LogEngine
 import Server
-import Telemetry
 import Testing
 
 @testable import strom

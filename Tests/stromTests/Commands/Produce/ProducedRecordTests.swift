@@ -1,6 +1,6 @@
+import Encoding
 import KafkaClient
 import KafkaProtocol
-import Telemetry
 import Testing
 
 @testable import strom

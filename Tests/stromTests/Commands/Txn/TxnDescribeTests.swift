@@ -1,7 +1,7 @@
+import Encoding
 import KafkaClient
 import KafkaProtocol
 import Syscalls
-import Telemetry
 import Testing
 
 @testable import strom

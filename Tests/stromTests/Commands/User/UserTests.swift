@@ -1,6 +1,6 @@
+import Encoding
 import KafkaClient
 import Security
-import Telemetry
 import Testing
 
 @testable import strom

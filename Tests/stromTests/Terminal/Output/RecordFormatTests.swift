@@ -1,5 +1,5 @@
+import Encoding
 import KafkaClient
-import Telemetry
 import KafkaProtocol
 import Testing
 

@@ -1,8 +1,7 @@
+import Authorization
 import Configuration
 import Security
 import Testing
-
-@testable import KafkaGateway
 
 struct EarlyAccessTests {
     private func admitted(

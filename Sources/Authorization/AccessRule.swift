@@ -1,17 +1,18 @@
 import Cluster
-import Security
+package import Security
 
 /// What the ACLs of one image let a client do.
 ///
 /// It keeps no decisions, and any thread can use it. It is for long lists of names, which would push
 /// the decisions out of the ``Authorizer``.
-struct AccessRule: Sendable {
+package struct AccessRule: Sendable {
     let acls: AclTable
     let subject: AclSubject
     /// Whether the client may use a resource to which no ACL applies.
     let isOpenWithoutAcl: Bool
 
-    func allows(_ right: Right, _ name: String) -> Bool {
+    /// Whether the client may do something with a resource.
+    package func allows(_ right: Right, _ name: String) -> Bool {
         switch acls.ruling(on: right.operation, right.type, name, for: subject) {
         case .allowed: true
         case .denied: false
@@ -20,20 +21,7 @@ struct AccessRule: Sendable {
     }
 
     /// Whether the client may do something with any resource of the type.
-    func allowsAny(_ right: Right) -> Bool {
+    package func allowsAny(_ right: Right) -> Bool {
         isOpenWithoutAcl || acls.allowsAny(right.operation, right.type, for: subject)
-    }
-}
-
-extension RequestContext {
-    /// What the client may do; nil where it may do everything.
-    var accessRule: AccessRule? {
-        loop.authorizer?.rule(for: connection, by: image.acls)
-    }
-
-    /// The names of the topics that the client may describe, ascending.
-    var visibleTopics: [String] {
-        guard let rule = accessRule else { return image.topics.sortedNames }
-        return image.topics.sortedNames.filter { rule.allows(.describe(.topic), $0) }
     }
 }

@@ -21,7 +21,7 @@ package struct EarlyAccess: Sendable {
     /// Whether the authorizer can be asked about a client.
     ///
     /// `hasOldMetadata` is false on a new disk, where no ACL can be told from one that has not been read.
-    func admits(_ client: Principal, onQuorumListener: Bool, hasOldMetadata: Bool) -> Bool {
+    package func admits(_ client: Principal, onQuorumListener: Bool, hasOldMetadata: Bool) -> Bool {
         if isSuperUser(client) { return true }
         guard onQuorumListener, !coversNodes else { return false }
         return hasOldMetadata || client == own ?? client

@@ -1,4 +1,4 @@
-import Telemetry
+import Encoding
 import Testing
 
 struct JSONTests {
@@ -14,5 +14,11 @@ struct JSONTests {
     ])
     func `a value is written on one line`(value: JSON, text: String) {
         #expect(value.text == text)
+    }
+
+    @Test func `minimal escaping leaves all but the characters below the blank`() {
+        let json = JSON.object([("\u{8}", .array(["\u{c}\u{1}\"\u{7f}\u{2028}"]))])
+        #expect(json.text(escaping: .minimal) == #"{"\b":["\f\u0001\""# + "\u{7f}\u{2028}\"]}")
+        #expect(json.text == #"{"\u0008":["\u000c\u0001\"\u007f\u2028"]}"#)
     }
 }

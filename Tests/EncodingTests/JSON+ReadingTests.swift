@@ -1,4 +1,4 @@
-import Telemetry
+import Encoding
 import Testing
 
 struct JSONReadingTests {

@@ -1,13 +1,12 @@
-import KafkaProtocol
-import Security
-import Syscalls
-import Telemetry
+package import Security
+package import Syscalls
+package import Telemetry
 
 /// Logs refused requests and changes.
 ///
 /// Clients can repeat both at any rate. The same refusal is logged once a minute, and each kind is logged up to
 /// a maximum per second.
-final class AuditLog {
+package final class AuditLog {
     private let log: Log
     private var refusals = Ration()
     private var changes = Ration()
@@ -42,15 +41,15 @@ final class AuditLog {
     }
 
     /// Writes to a part of this log.
-    init(_ log: Log) {
+    package init(_ log: Log) {
         self.log = log.part("authorizer")
     }
 
-    /// Logs a refusal.
-    func refused(
-        _ right: Right, _ name: String, _ client: ConnectionInfo, _ api: ApiKey, now: Instant
+    /// Logs a refusal; `request` names the API or the route.
+    package func refused(
+        _ right: Right, _ name: String, _ client: Requester, request: String, now: Instant
     ) {
-        let fields = fields(right, name, client, api)
+        let fields = fields(right, name, client, request: request)
         let subject = fields.dropLast().map { $0.value }.joined(separator: " ")
         if let end = rests[subject], now < end { return }
         guard refusals.take(for: "refusals", now: now, log) else { return }
@@ -63,25 +62,32 @@ final class AuditLog {
     }
 
     /// Logs that a client may make a change; other lines say whether it was made.
-    func allowed(
-        _ right: Right, _ name: String, _ client: ConnectionInfo, _ api: ApiKey, now: Instant
+    package func allowed(
+        _ right: Right, _ name: String, _ client: Requester, request: String, now: Instant
     ) {
         guard changes.take(for: "changes", now: now, log) else { return }
-        log.info("change requested", fields(right, name, client, api))
+        log.info("change requested", fields(right, name, client, request: request))
     }
 
     private func fields(
-        _ right: Right, _ name: String, _ client: ConnectionInfo, _ api: ApiKey
+        _ right: Right, _ name: String, _ client: Requester, request: String
     ) -> KeyValuePairs<String, String> {
         [
-            "principal": cut("\(client.principal)"), "address": "\(client.peerAddress.ip)",
+            "principal": cut("\(client.principal)"), "address": "\(client.address)",
             "operation": "\(right.operation)", "resource": cut("\(right.type) \(name)"),
-            "request": "\(api)",
+            "request": request,
         ]
     }
 
     /// Clients can send names of any length.
     private func cut(_ text: String) -> String {
         text.utf8.count > 300 ? "\(text.prefix(100))…" : text
+    }
+}
+
+extension Right {
+    /// Whether its use is logged, and not only refusals.
+    package var isAdministrative: Bool {
+        [.create, .delete, .alter, .alterConfigs, .createTokens].contains(operation)
     }
 }

@@ -13,41 +13,52 @@ package enum JSON: Equatable, Sendable {
         left.text == right.text
     }
 
+    /// Which characters of strings are escaped, beside quotation marks and backslashes.
+    package enum Escaping: Sendable {
+        /// All that a terminal or a viewer of logs would obey.
+        case controls
+        /// Only those below U+0020, each in its shortest form (RFC 8785, section 3.2.2.2).
+        case minimal
+    }
+
+    /// On one line, without blanks, and safe to print.
+    package var text: String { text(escaping: .controls) }
+
     /// On one line, without blanks.
-    package var text: String {
+    package func text(escaping: Escaping) -> String {
         var text = ""
-        write(to: &text)
+        write(to: &text, escaping)
         return text
     }
 
-    private func write(to text: inout String) {
+    private func write(to text: inout String, _ escaping: Escaping) {
         switch self {
         case .null: text += "null"
         case .bool(let value): text += value ? "true" : "false"
         case .int(let value): text += String(value)
         case .double(let value): text += value.isFinite ? String(value) : "null"
-        case .string(let value): Self.quote(value, to: &text)
+        case .string(let value): Self.quote(value, to: &text, escaping)
         case .array(let items):
             text += "["
             for (index, item) in items.enumerated() {
                 if index > 0 { text += "," }
-                item.write(to: &text)
+                item.write(to: &text, escaping)
             }
             text += "]"
         case .object(let members):
             text += "{"
             for (index, member) in members.enumerated() {
                 if index > 0 { text += "," }
-                Self.quote(member.0, to: &text)
+                Self.quote(member.0, to: &text, escaping)
                 text += ":"
-                member.1.write(to: &text)
+                member.1.write(to: &text, escaping)
             }
             text += "}"
         }
     }
 
     /// The text in quotation marks, with control characters escaped.
-    private static func quote(_ value: String, to text: inout String) {
+    private static func quote(_ value: String, to text: inout String, _ escaping: Escaping) {
         text += "\""
         for scalar in value.unicodeScalars {
             switch scalar {
@@ -56,7 +67,9 @@ package enum JSON: Equatable, Sendable {
             case "\n": text += "\\n"
             case "\r": text += "\\r"
             case "\t": text += "\\t"
-            case _ where scalar.isControl:
+            case "\u{8}" where escaping == .minimal: text += "\\b"
+            case "\u{c}" where escaping == .minimal: text += "\\f"
+            case _ where escaping == .minimal ? scalar.value < 0x20 : scalar.isControl:
                 let digits = String(scalar.value, radix: 16)
                 text += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
             default: text.unicodeScalars.append(scalar)

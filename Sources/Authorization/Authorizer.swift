@@ -1,17 +1,15 @@
-import Cluster
-import Configuration
-import KafkaProtocol
-import Security
-import Syscalls
-import Telemetry
+package import Cluster
+package import Configuration
+package import Security
+package import Telemetry
 
-/// Decides for one loop what clients may do, and keeps the decisions until an ACL changes.
+/// Decides for one thread what clients may do, and keeps the decisions until an ACL changes.
 ///
 /// A producer causes the same decision thousands of times a second.
-final class Authorizer {
+package final class Authorizer {
     private let configuration: AuthorizationConfiguration
     /// Where refusals and changes are logged.
-    let audit: AuditLog
+    package let audit: AuditLog
     /// The state of the ACLs for which the decisions hold.
     private var edition: AclTable.Edition?
     private var decisions: [Question: Bool] = [:]
@@ -26,7 +24,7 @@ final class Authorizer {
         let name: String?
     }
 
-    /// The client of a connection, as the authorizer knows it.
+    /// A requester, as the authorizer knows it.
     struct Identity {
         let subject: AclSubject
         let number: Int64
@@ -38,26 +36,26 @@ final class Authorizer {
     /// Bytes of the longest name of which a decision is remembered.
     private static let longestName = 255
 
-    init(_ configuration: AuthorizationConfiguration, _ log: Log) {
+    package init(_ configuration: AuthorizationConfiguration, _ log: Log) {
         self.configuration = configuration
         audit = AuditLog(log)
     }
 
     /// Whether a client may do something with a resource.
-    func allows(
-        _ right: Right, _ name: String, to client: ConnectionInfo, by acls: AclTable
+    package func allows(
+        _ right: Right, _ name: String, to client: inout Requester, by acls: AclTable
     ) -> Bool {
-        decide(right, name, client, acls) { $0.allows(right, name) }
+        decide(right, name, &client, acls) { $0.allows(right, name) }
     }
 
     /// Whether a client may do something with any resource of the type.
-    func allowsAny(_ right: Right, to client: ConnectionInfo, by acls: AclTable) -> Bool {
-        decide(right, nil, client, acls) { $0.allowsAny(right) }
+    package func allowsAny(_ right: Right, to client: inout Requester, by acls: AclTable) -> Bool {
+        decide(right, nil, &client, acls) { $0.allowsAny(right) }
     }
 
     /// What a client may do; nil for a super user.
-    func rule(for client: ConnectionInfo, by acls: AclTable) -> AccessRule? {
-        let identity = client.identity ?? identify(client)
+    package func rule(for client: inout Requester, by acls: AclTable) -> AccessRule? {
+        let identity = client.identity ?? identify(&client)
         return identity.isSuperUser ? nil : rule(for: identity.subject, by: acls)
     }
 
@@ -68,10 +66,10 @@ final class Authorizer {
     }
 
     private func decide(
-        _ right: Right, _ name: String?, _ client: ConnectionInfo, _ acls: AclTable,
+        _ right: Right, _ name: String?, _ client: inout Requester, _ acls: AclTable,
         _ ask: (AccessRule) -> Bool
     ) -> Bool {
-        let identity = client.identity ?? identify(client)
+        let identity = client.identity ?? identify(&client)
         guard !identity.isSuperUser else { return true }
         if edition !== acls.edition {
             edition = acls.edition
@@ -90,8 +88,8 @@ final class Authorizer {
     }
 
     /// Finds the client's number, which other connections of the same user from the same address share.
-    private func identify(_ client: ConnectionInfo) -> Identity {
-        let subject = AclSubject(client.principal, at: client.peerAddress.ip)
+    private func identify(_ client: inout Requester) -> Identity {
+        let subject = AclSubject(client.principal, at: client.address)
         var number = numbers[subject]
         if number == nil {
             if numbers.count >= Self.mostKept { numbers.removeAll(keepingCapacity: true) }

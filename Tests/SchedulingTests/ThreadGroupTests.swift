@@ -1,0 +1,27 @@
+import Scheduling
+import Syscalls
+import Testing
+
+@Suite struct ThreadGroupTests {
+    @Test(arguments: [0, 1, 3, 200])
+    func `each number is worked on once, whatever the number of threads`(_ threads: Int) {
+        let seen = Lock([Int]())
+        ThreadGroup.forEach(100, threads: threads, name: "share") { number in
+            seen.withLock { $0.append(number) }
+        }
+        #expect(seen.withLock { $0.sorted() } == Array(0..<100))
+    }
+
+    @Test func `nothing to do is done at once`() {
+        ThreadGroup.forEach(0, threads: 4, name: "share") { _ in Issue.record("there is no number")
+        }
+    }
+
+    @Test func `join waits for all threads, and may be called again`() throws {
+        let (group, ended) = (ThreadGroup(), Lock(0))
+        for _ in 0..<3 { try group.start(name: "test") { ended.withLock { $0 += 1 } } }
+        group.join()
+        #expect(ended.withLock { $0 } == 3)
+        group.join()
+    }
+}
