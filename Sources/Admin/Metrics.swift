@@ -150,7 +150,7 @@ package enum Metrics {
         "strom_tier_requests_total", .counter, help: "Requests to the object store of strom.tier.")
     static let tierErrors = Metric(
         "strom_tier_errors_total", .counter,
-        help: "Attempts that failed there and may succeed later.")
+        help: "Attempts that failed or were refused there.")
     static let tierUploadedBytes = Metric(
         "strom_tier_uploaded_bytes_total", .counter, help: "Bytes written to the object store.")
     static let tierDownloadedBytes = Metric(

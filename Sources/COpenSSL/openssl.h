@@ -151,6 +151,7 @@ typedef int PASSWORD(char *room, int size, int is_writing, void *context);
     F(int, PEM_write_bio_X509_CRL, (BIO *stream, const X509_CRL *list)) \
     F(int, X509_check_issued, (X509 *issuer, X509 *subject)) \
     F(int, EVP_PKEY_get_base_id, (const EVP_PKEY *key)) \
+    F(const EVP_MD *, EVP_md5, (void)) \
     F(const EVP_MD *, EVP_sha1, (void)) \
     F(int, BIO_new_bio_pair, (BIO **one, size_t one_size, BIO **other, size_t other_size)) \
     F(void, PKCS12_free, (PKCS12 *store)) \

@@ -144,12 +144,17 @@ package struct FolderStore: ObjectStore {
     ) throws(ObjectStoreError) -> Value {
         do throws(Errno) {
             return try body()
-        } catch .noSuchFile, .notDirectory, .isDirectory {
-            throw FileSystem.exists(incoming) ? .notFound : .unavailable("\(folder) is missing")
-        } catch .permissionDenied, .readOnlyFileSystem {
-            throw .refused("\(name) cannot be used: permission denied or read-only")
         } catch {
-            throw .unavailable("\(name): \(error)")
+            let failure: ObjectStoreError =
+                switch error {
+                case .noSuchFile, .notDirectory, .isDirectory:
+                    FileSystem.exists(incoming) ? .notFound : .unavailable("\(folder) is missing")
+                case .permissionDenied, .readOnlyFileSystem:
+                    .refused("\(name) cannot be used: permission denied or read-only")
+                default: .unavailable("\(name): \(error)")
+                }
+            if !failure.isLoss { counted.withLock { $0.errors += 1 } }
+            throw failure
         }
     }
 }

@@ -32,14 +32,17 @@ struct FolderWalk {
                 let mayMatch = key.hasPrefix(prefix) || prefix.hasPrefix(key)
                 if !isBefore, mayMatch, ObjectKey.isValid(String(key.dropLast())) { try visit(key) }
             } else if key.hasPrefix(prefix), precedes(after, key), ObjectKey.isValid(key) {
-                add(key)
+                try add(key)
             }
         }
     }
 
-    private mutating func add(_ key: String) {
-        guard let status = try? FileDescriptor.open("\(folder)/\(key)").status() else { return }
-        found.append(StoredObject(key: key, size: status.size, modified: status.modified))
+    /// Leaves out only a file that was deleted meanwhile: a restore takes the newest of what is listed.
+    private mutating func add(_ key: String) throws(Errno) {
+        do throws(Errno) {
+            let status = try FileSystem.status(of: "\(folder)/\(key)")
+            found.append(StoredObject(key: key, size: status.size, modified: status.modified))
+        } catch .noSuchFile {}
     }
 
     /// The order of S3: byte by byte.

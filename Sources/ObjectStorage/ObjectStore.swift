@@ -10,6 +10,9 @@ package protocol ObjectStore: Sendable {
     /// After an error the object may exist, not exist, or appear later: the caller never uses a key twice.
     func put(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError)
 
+    /// Stores an object, and asks the store for its size: an upload that is reported as done may have failed.
+    func putAndCheck(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError)
+
     /// Returns all bytes of the range.
     func read(_ key: String, in range: Range<Int>) throws(ObjectStoreError) -> [UInt8]
 
@@ -38,6 +41,16 @@ package protocol ObjectStore: Sendable {
 extension ObjectStore {
     package func deleteUploads(under _: String, before _: Timestamp) throws(ObjectStoreError) {}
     package var traffic: StoreTraffic { StoreTraffic() }
+
+    package func putAndCheck(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError) {
+        try put(key, body)
+        do throws(ObjectStoreError) {
+            if try size(of: key) == body.count { return }
+        } catch {
+            guard error.isLoss else { throw error }
+        }
+        throw .unavailable("the store has accepted \(key), but lacks all or a part of it")
+    }
 
     /// Returns all objects whose keys begin with `prefix`, in the order of their keys.
     package func listAll(_ prefix: String) throws(ObjectStoreError) -> [StoredObject] {

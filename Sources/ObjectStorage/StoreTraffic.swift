@@ -4,7 +4,7 @@ import Web
 package struct StoreTraffic: Equatable, Sendable {
     /// Requests with an answer that is final.
     package internal(set) var requests = 0
-    /// Attempts that failed, but may have succeeded later.
+    /// Attempts that failed or were refused; an object that does not exist is no error.
     package internal(set) var errors = 0
     package internal(set) var bytesUploaded = 0
     package internal(set) var bytesDownloaded = 0

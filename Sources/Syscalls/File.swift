@@ -52,11 +52,7 @@ extension FileDescriptor {
     package func status() throws(Errno) -> FileStatus {
         var status = stat()
         _ = try call { unsafe fstat(rawValue, &status) }
-        let modified = status.st_mtim
-        return FileStatus(
-            size: Int(status.st_size), allocated: Int(status.st_blocks) * 512,
-            modified: Timestamp(
-                rawValue: Int64(modified.tv_sec) * 1000 + Int64(modified.tv_nsec) / 1_000_000))
+        return FileStatus(status)
     }
 
     /// Changes the time of the last write that ``status()`` reports.
@@ -159,5 +155,24 @@ extension FileDescriptor {
         } catch .wouldBlock {
             return false
         }
+    }
+}
+
+extension FileSystem {
+    /// What the file system knows of a file, also of one that this process may not read.
+    package static func status(of path: String) throws(Errno) -> FileStatus {
+        var status = stat()
+        _ = try call { unsafe fstatat(AT_FDCWD, path, &status, 0) }
+        return FileStatus(status)
+    }
+}
+
+extension FileStatus {
+    fileprivate init(_ status: stat) {
+        let modified = status.st_mtim
+        self.init(
+            size: Int(status.st_size), allocated: Int(status.st_blocks) * 512,
+            modified: Timestamp(
+                rawValue: Int64(modified.tv_sec) * 1000 + Int64(modified.tv_nsec) / 1_000_000))
     }
 }

@@ -30,4 +30,16 @@ import Testing
         }
         #expect(try store.list("b/", after: "b/a/1").map(\.key) == ["b/a1"])
     }
+
+    @Test func `a file that cannot be examined is not left out in silence`() throws {
+        let path = "/tmp/strom-folder-walk-\(RandomBytes.integer())"
+        defer { try? FileSystem.removeTree(path) }
+        let store = try FolderStore(path)
+        try store.put("a/1", [1])
+        _ = try Shell.run("cd \(path)/a && ln -s gone 2", milliseconds: 60_000, limit: 100)
+        #expect(try store.list("a/", after: nil).map(\.key) == ["a/1"])
+        _ = try Shell.run("cd \(path)/a && ln -s 3 3", milliseconds: 60_000, limit: 100)
+        #expect(throws: ObjectStoreError.self) { try store.list("a/", after: nil) }
+        #expect(store.traffic.errors == 1)
+    }
 }

@@ -227,6 +227,9 @@ int tls_lend(tls_context *ours, void *theirs);
 /// Writes the SHA-256 of the bytes to a room of 32 bytes. Returns 0 if OpenSSL refuses.
 int tls_sha256(const void *bytes, size_t count, unsigned char *room);
 
+/// The same for MD5, which some buckets ask for, and a room of 16 bytes.
+int tls_md5(const void *bytes, size_t count, unsigned char *room);
+
 /// The same for SHA-1, which JKS uses, and a room of 20 bytes. The room is unchanged if OpenSSL refuses.
 void tls_sha1(const void *bytes, size_t count, unsigned char *room);
 

@@ -22,13 +22,15 @@ struct AwsProfiles: Sendable {
         for (path, prefix) in [(configFile, "profile "), (credentialsFile, "")] {
             guard let path, let bytes = try? FileSystem.contents(of: path) else { continue }
             for (section, values) in Self.sections(FileText.decode(bytes)) {
-                let name =
-                    section.hasPrefix(prefix) ? section.dropFirst(prefix.count) : section[...]
-                profiles[String(name.drop { $0 == " " }), default: AwsProfile()].values.merge(
-                    values
-                ) {
-                    $1
+                var name = section
+                if !prefix.isEmpty, section.hasPrefix(prefix) {
+                    name = trimmed(section.dropFirst(prefix.count))
+                    // A name with blanks stands in quotes.
+                    if name.count > 2, name.first == name.last, ["\"", "'"].contains(name.first) {
+                        name = String(name.dropFirst().dropLast())
+                    }
                 }
+                profiles[name, default: AwsProfile()].values.merge(values) { $1 }
             }
         }
         return profiles
@@ -37,13 +39,17 @@ struct AwsProfiles: Sendable {
     /// The lines `key = value` below each `[section]`.
     private static func sections(_ text: String) -> [(String, [String: String])] {
         var sections: [(String, [String: String])] = []
-        // Lines that begin with a blank belong to the value above them.
-        for line in text.split(whereSeparator: \.isNewline) where line.first?.isWhitespace == false
-        {
+        // Lines that are indented further than the last key belong to its value.
+        var keyIndent = Int.max
+        for indented in text.split(whereSeparator: \.isNewline) {
+            let line = indented.drop(while: \.isWhitespace)
+            let indent = indented.count - line.count
+            guard indent <= keyIndent, line.first != "#", line.first != ";" else { continue }
             if line.hasPrefix("["), let end = line.firstIndex(of: "]") {
                 sections.append((trimmed(line[..<end].dropFirst()), [:]))
-            } else if let equals = line.firstIndex(of: "="), !line.hasPrefix("#"), !sections.isEmpty
-            {
+                keyIndent = .max
+            } else if let equals = line.firstIndex(of: "="), !sections.isEmpty {
+                keyIndent = indent
                 let key = trimmed(line[..<equals]).lowercased()
                 let value = trimmed(line[line.index(after: equals)...])
                 sections[sections.count - 1].1[key] = value

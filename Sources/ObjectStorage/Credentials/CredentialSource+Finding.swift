@@ -66,7 +66,9 @@ extension CredentialSource {
                 .process(CredentialProcess(command: $0, profile: name))
             }
         if let role = profile["role_arn"] {
-            let service = try place.service(for: role, profile["role_session_name"])
+            var service = try place.service(for: role, profile["role_session_name"])
+            service.externalID = profile["external_id"]
+            service.duration = profile["duration_seconds"]
             if let path = profile["web_identity_token_file"] {
                 return .webIdentity(service, tokenFile: path)
             }

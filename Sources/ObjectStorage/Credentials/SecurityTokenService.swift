@@ -12,6 +12,10 @@ struct SecurityTokenService: Sendable {
     let role: String
     /// Names the user of the role in Amazon's logs.
     let session: String
+    /// What the role of another account asks for, beside the keys of its user.
+    var externalID: String?
+    /// For how many seconds the keys are to be valid.
+    var duration: String?
 
     /// Errors with the status 400 that are not the request's fault.
     private static let passing = ["Throttling", "IDPCommunicationError"]
@@ -31,7 +35,10 @@ struct SecurityTokenService: Sendable {
         for user: Credentials, at now: Timestamp
     ) throws(ObjectStoreError) -> Credentials {
         let signature = Signature(credentials: user, region: region, service: "sts")
-        return try ask([(name: "Action", value: "AssumeRole")]) { body in
+        var question = [(name: "Action", value: "AssumeRole")]
+        if let externalID { question.append((name: "ExternalId", value: externalID)) }
+        if let duration { question.append((name: "DurationSeconds", value: duration)) }
+        return try ask(question) { body in
             signature.headers(
                 "POST", host: endpoint.authority, path: endpoint.path, query: [],
                 payload: HashFunction.sha256.hash(body).hexadecimal, at: now)

@@ -17,6 +17,8 @@ final class S3Client: Sendable {
         var region: String
         /// How many milliseconds the server's clock is ahead of ours.
         var ahead: Int64 = 0
+        /// Whether uploads need the header `Content-MD5`, which costs as much time again as their signature.
+        var needsMD5 = false
         var budget = RetryBudget()
         var traffic = StoreTraffic()
     }
@@ -70,7 +72,10 @@ final class S3Client: Sendable {
                 }
                 return reply
             case .failed(let error):
-                state.withLock { $0.traffic.count(request, reply) }
+                state.withLock { state in
+                    state.traffic.count(request, reply)
+                    if !error.isLoss { state.traffic.errors += 1 }
+                }
                 throw error
             case .again(let text, let seconds): (problem, pause) = (text, seconds)
             case .otherRegion(let region):
@@ -86,6 +91,10 @@ final class S3Client: Sendable {
                 corrections += 1
                 problem = text
                 credentials.forget()
+            case .needsMD5(let text):
+                corrections += 1
+                problem = text
+                state.withLock { $0.needsMD5 = true }
             }
             state.withLock { $0.traffic.errors += 1 }
             // What was corrected is tried at once, but not for ever.
@@ -110,6 +119,9 @@ final class S3Client: Sendable {
             return (verdict, reply)
         } catch .unavailable(let problem) {
             return (.again(problem, pause: nil), none)
+        } catch {
+            state.withLock { $0.traffic.errors += 1 }
+            throw error
         }
     }
 
@@ -122,6 +134,9 @@ final class S3Client: Sendable {
         let path = base + (key ?? (base.isEmpty ? "/" : ""))
         let query = request.query.encoded
         var headers = request.headers
+        if request.method == "PUT", state.withLock({ $0.needsMD5 }), let md5 = md5(request.body) {
+            headers.append((name: "content-md5", value: md5))
+        }
         let keys = try credentials.current()
         if let token = keys.accessToken {
             headers.append((name: "authorization", value: "Bearer \(token)"))
@@ -163,6 +178,13 @@ final class S3Client: Sendable {
         var hash = [UInt8](repeating: 0, count: 32)
         if hasOpenSSL, unsafe tls_sha256(body, body.count, &hash) != 0 { return hash.hexadecimal }
         return HashFunction.sha256.hash(body).hexadecimal
+    }
+
+    /// Nil if OpenSSL has no MD5.
+    private func md5(_ body: [UInt8]) -> String? {
+        var hash = [UInt8](repeating: 0, count: 16)
+        guard hasOpenSSL, unsafe tls_md5(body, body.count, &hash) != 0 else { return nil }
+        return Base64.text(hash)
     }
 
     /// What Google compares with the body that it receives.

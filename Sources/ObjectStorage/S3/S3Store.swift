@@ -50,7 +50,11 @@ package struct S3Store: ObjectStore {
     }
 
     private func head(_ key: String) throws(ObjectStoreError) -> HttpReply {
-        try client.send(S3Client.Request(method: "HEAD", key: key, expected: .size))
+        let request = S3Client.Request(method: "HEAD", key: key, expected: .size)
+        do throws(ObjectStoreError) { return try client.send(request) } catch .refused {}
+        // The reply to HEAD has no body. Only a read shows the reason, and so renews credentials that have expired.
+        do throws(ObjectStoreError) { _ = try read(key, in: 0..<1) } catch .damaged {}
+        return try client.send(request)
     }
 
     package func delete(_ keys: [String]) throws(ObjectStoreError) {

@@ -14,6 +14,8 @@ enum S3Verdict: Equatable {
     case otherClock(Timestamp)
     /// The credentials have expired, or somebody has replaced them.
     case oldCredentials(String)
+    /// The bucket takes uploads only with their MD5, as one with Object Lock does.
+    case needsMD5(String)
     case failed(ObjectStoreError)
 
     /// Reads a reply to a request that was signed at `time` for `region`.
@@ -40,6 +42,10 @@ enum S3Verdict: Equatable {
             self = .otherClock(clock)
         } else if reply.status == 401 || Self.oldCredentials.contains(code) {
             self = .oldCredentials(problem)
+        } else if code == "MissingContentMD5"
+            || code == "InvalidRequest" && problem.contains("Content-MD5")
+        {
+            self = .needsMD5(problem)
         } else if isLateError || Self.mayPass(reply.status, code) {
             self = .again(problem, pause: reply.header("retry-after").flatMap { Int64($0) })
         } else {

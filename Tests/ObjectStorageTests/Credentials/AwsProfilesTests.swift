@@ -33,4 +33,22 @@ import Testing
         #expect(profiles["work"]?.credentials == nil)
         #expect(AwsProfiles([:]).read().isEmpty)
     }
+
+    @Test func `keys may be indented, and names may stand in quotes`() throws {
+        let path = "/tmp/strom-aws-\(RandomBytes.integer())"
+        defer { try? FileSystem.remove(path) }
+        let text = """
+            [profile "my work"]
+              s3 =
+                region = nested
+            ; region = comment
+              output = json
+            [default]
+                region = eu-west-1
+            """
+        try FileSystem.replace(path, with: Array(text.utf8))
+        let profiles = AwsProfiles(["AWS_CONFIG_FILE": path]).read()
+        #expect(profiles["my work"]?.values == ["s3": "", "output": "json"])
+        #expect(profiles["default"]?.values == ["region": "eu-west-1"])
+    }
 }

@@ -16,6 +16,33 @@ import Web
         #expect(store.traffic.errors == 2)
     }
 
+    @Test func `refusals count as errors`() throws {
+        let bucket = try ScriptedBucket { _, _ in .refused(.error(403, "AccessDenied")) }
+        let store = try bucket.store()
+        #expect(throws: ObjectStoreError.self) { try store.put("a", [1]) }
+        #expect(store.traffic.errors == 1 && bucket.server.requests.count == 1)
+    }
+
+    @Test func `a bucket that asks for the MD5 of uploads gets it from then on`() throws {
+        let bucket = try ScriptedBucket { request, _ in
+            request.headers["content-md5"] == "kAFQmDzST7DWlj99KOF/cg=="
+                ? .served : .refused(.error(400, "MissingContentMD5"))
+        }
+        let store = try bucket.store()
+        for key in ["a", "b"] { try store.put(key, Array("abc".utf8)) }
+        #expect(bucket.server.requests.count == 3)
+    }
+
+    @Test func `a refused question for the size names its reason`() throws {
+        let bucket = try ScriptedBucket { request, _ in
+            .refused(request.method == "HEAD" ? .text(403, "") : .error(403, "AccessDenied"))
+        }
+        #expect(throws: ObjectStoreError.refused("the server answers 403 AccessDenied: m")) {
+            try bucket.store().size(of: "a")
+        }
+        #expect(bucket.server.requests.count == 2)
+    }
+
     @Test func `a server that stays away makes the store unavailable`() throws {
         let bucket = try ScriptedBucket()
         let store = try bucket.store()
