@@ -1,8 +1,11 @@
 """The course of a run: the ceilings, the start, the cases, the ceilings again. After each step its figures are on the disk."""
-import os, subprocess, time
+import os, shlex, subprocess, time
 
 from . import ceilings, results, rounds, tools
 from .timetable import Timetable
+
+# Another broker may need seconds for each start.
+OTHER_STARTS = 5
 
 
 class Course:
@@ -56,7 +59,13 @@ class Course:
             tools.say(f"{self.pace.starts} starts: {name}")
             starts[name] = tools.figures("start-probe", "--runs", self.pace.starts, "--in", self.known.place, "--",
                                          path, "serve", "--data-dir", "{data}", "--port", "0")
-        judged = "strom" if "strom" in starts else list(starts)[-1]
+        for text in self.options.start or []:
+            name, _, rest = text.partition("=")
+            address, _, command = rest.partition("/")
+            tools.say(f"{OTHER_STARTS} starts: {name}")
+            starts[name] = tools.figures("start-probe", "--runs", OTHER_STARTS, "--address", address, "--in", self.known.place, "--",
+                                         *shlex.split(command))
+        judged = "strom" if "strom" in self.known.stroms else list(self.known.stroms)[-1]
         self.result["start"], path = starts[judged], self.known.stroms[judged]
         self.result["binary_mib"], self.result["stripped_mib"] = (size / 2**20 for size in (os.path.getsize(path), stripped_size(path)))
 

@@ -1,5 +1,7 @@
 """The goals, each with what was measured for it."""
-from .figures import least as cheapest, median
+import dataclasses
+
+from .figures import least as cheapest, median, number
 
 STRIPPED_MIB = 20
 # Echoed on one core where the goals were set: 100 bytes, one at a time on each of 256 connections.
@@ -52,66 +54,94 @@ def times(a, b):
     return None if a is None else a * b
 
 
-def least(value, limit, form):
-    return (form.format(value), value <= limit) if value is not None and limit is not None else None
+@dataclasses.dataclass(frozen=True)
+class Figure:
+    """A row of the table. `only` is what --only must name to measure it; the goal is an upper or a lower limit, or there is none."""
+    only: str
+    what: str
+    value: float | None
+    form: str
+    most: float | None = None
+    least: float | None = None
+
+    @property
+    def goal(self):
+        return "≤ " + self.form.format(self.most) if self.most else "≥ " + self.form.format(self.least) if self.least else "–"
+
+    @property
+    def verdict(self):
+        if self.value is None:
+            return UNKNOWN
+        if not self.most and not self.least:
+            return ""
+        return MET if (self.value <= self.most if self.most else self.value >= self.least) else MISSED
 
 
-def most(value, limit, form):
-    return (form.format(value), value >= limit) if value is not None and limit is not None else None
-
-
-def goals(r):
-    """(what, goal, what each of its parts measured: text and whether it is met, or None)."""
+def figures(r):
     fdatasync = r.ceiling("fdatasync after 4 KiB", "p50_us"), r.ceiling("fdatasync after 4 KiB", "p99_us")
-    writing = r.ceiling(WRITES, "megabytes_per_second")
     sendfile = r.ceiling("sendfile", "megabytes_per_second"), r.ceiling("sendfile", "cpu_seconds_per_gib")
-    syncs = part(r.case("w4-256-sync", "requests"), r.case("w4-256-sync", "cost.syncs"))
+    percent = lambda a, b: times(part(a, b), 100)
+    of = lambda key, what, path, *form, **goal: Figure(key, what, r.case(key, path), *form, **goal)
+    ms, us, mib, ratio, rate = "{:.1f} ms", "{:,.0f} µs", "{:.1f} MiB", "{:.2f} ×", "{:,.0f}/s"
     return [
-        ("exec → first acknowledged record, p99; listening", "≤ 15 ms; ≤ 5 ms",
-         [least(r.start("exec to first ack, ms", "p99"), 15, "{:.1f} ms"), least(r.start("exec to ready, ms", "median"), 5, "{:.1f} ms (median)")]),
-        ("RSS idle; at 100 MB/s mixed; more with 10,000 idle connections", "≤ 12; ≤ 40; ≤ 60 MiB",
-         [least(r.start("RSS idle, MiB", "median"), 12, "{:.1f}"), least(r.case("w3-100", "cost.peak_mib"), 40, "{:.1f} (at most)"),
-          least(r.case("w15", "more_mib"), 60, "{:.1f}")]),
-        ("stripped binary", f"≤ {STRIPPED_MIB} MiB", [least(r.result.get("stripped_mib"), STRIPPED_MIB, "{:.1f} MiB")]),
-        ("produce 100 B in 16 KiB, synced: CPU", "≤ 1.6 × twin", [least(r.twin("w2-small"), 1.6, "{:.2f} ×")]),
-        ("produce 1 KiB in 256 KiB, synced: CPU; rate", "≤ 1.4 × twin; ≥ 60 % of sequential writes that are synced",
-         [least(r.twin("w2-large"), 1.4, "{:.2f} ×"), most(times(part(r.case("w2-large", "megabytes_per_second"), writing), 100), 60, "{:.0f} %")]),
-        ("fetch from the page cache: rate; CPU", "≥ 80 % of sendfile; ≤ 1.4 × its CPU",
-         [most(times(part(r.case("w2-large", "fetch.megabytes_per_second"), sendfile[0]), 100), 80, "{:.0f} %"),
-          least(part(r.case("w2-large", "fetch.per.broker_cpu_per_gib"), sendfile[1]), 1.4, "{:.2f} ×")]),
-        ("unbatched, 256 connections, one core: one at a time; 5 in flight", "≥ 110,000/s; ≥ 300,000/s",
-         [most(r.case("w4-256", "requests_per_second"), 110_000, "{:,.0f}/s"), most(r.case("w4-256-5", "requests_per_second"), 300_000, "{:,.0f}/s")]),
-        ("the same, synced: requests for each sync", "≥ 64", [most(syncs, 64, "{:.0f}")]),
-        ("acknowledgement of 1 KiB, one at a time: p50, p99", "≤ 60 µs, ≤ 250 µs",
-         [least(r.case("w4-1", "latency_us.p50"), 60, "{:.0f} µs"), least(r.case("w4-1", "latency_us.p99"), 250, "{:.0f} µs")]),
-        ("the same, synced: p50", "≤ the disk's fdatasync + 60 µs" + ("" if fdatasync[0] is None else f" = {fdatasync[0] + 60:.0f} µs"),
-         [least(r.case("w4-1-sync", "latency_us.p50"), plus(fdatasync[0], 60), "{:.0f} µs")]),
-        ("10,000 requests/s of 1 KiB on 16 connections: p50, p99, p99.9", "≤ 150 µs, ≤ 1 ms, ≤ 3 ms",
-         [least(r.case("rate", "latency_us.p50"), 150, "{:.0f} µs"), least(r.case("rate", "latency_us.p99"), 1000, "{:.0f} µs"),
-          least(r.case("rate", "latency_us.p999"), 3000, "{:.0f} µs")]),
-        ("the same, synced: p99", "≤ 3 × the disk's fdatasync p99" + ("" if fdatasync[1] is None else f" = {3 * fdatasync[1]:.0f} µs"),
-         [least(r.case("rate-sync", "latency_us.p99"), times(fdatasync[1], 3), "{:.0f} µs")]),
-        ("end to end, to a waiting consumer: p50, p99", "≤ 120 µs, ≤ 500 µs",
-         [least(r.case("pass", "latency_us.p50"), 120, "{:.0f} µs"), least(r.case("pass", "latency_us.p99"), 500, "{:.0f} µs")]),
-        ("4,000 producers of 1 KiB/s over 100 partitions: memory at most", "≤ 128 MiB", [least(r.case("w9", "cost.peak_mib"), 128, "{:.1f} MiB")]),
-        ("100,000 partitions: created; memory; idle; ready after kill -9; metadata of all",
-         "≤ 10 s; ≤ 512 MiB; ≤ 1 %; ≤ 3 s; ≤ 150 ms",
-         [least(r.case("w8", "create_seconds"), 10, "{:.1f} s"), least(r.case("w8", "written.rss_mib"), 512, "{:.0f} MiB"),
-          least(r.case("w8", "idle_percent"), 1, "{:.2f} %"), least(r.case("w8", "ready_after_kill_seconds"), 3, "{:.2f} s"),
-          least(r.case("w8", "metadata_ms"), 150, "{:.0f} ms")]),
+        Figure("start", "start until it listens, median", r.start("exec to ready, ms", "median"), ms, 5),
+        Figure("start", "start until the first record is acknowledged, p99", r.start("exec to first ack, ms", "p99"), ms, 15),
+        Figure("start", "size of the stripped binary", r.result.get("stripped_mib"), mib, STRIPPED_MIB),
+        Figure("start", "memory, idle", r.start("RSS idle, MiB", "median"), mib, 12),
+        of("w3-100", "memory at 100 MB/s in and out, async", "cost.peak_mib", mib, 40),
+        of("w15", "memory for 10,000 idle connections", "more_mib", mib, 60),
+        of("w9", "memory with 4,000 producers of 1 KiB/s", "cost.peak_mib", mib, 128),
+        Figure("w2-small", "produce in batches of 16 KiB: CPU against the twin", r.twin("w2-small"), ratio, 1.6),
+        Figure("w2-large", "produce in batches of 256 KiB: CPU against the twin", r.twin("w2-large"), ratio, 1.4),
+        of("w2-large", "produce in batches of 256 KiB: CPU for each GiB", "per.broker_cpu_per_gib", "{:.2f} s"),
+        Figure("w2-large", "produce in batches of 256 KiB: rate against the disk's",
+               percent(r.case("w2-large", "megabytes_per_second"), r.ceiling(WRITES, "megabytes_per_second")), "{:.0f} %", least=60),
+        Figure("w2-large", "fetch from the page cache: rate against `sendfile`",
+               percent(r.case("w2-large", "fetch.megabytes_per_second"), sendfile[0]), "{:.0f} %", least=80),
+        Figure("w2-large", "fetch from the page cache: CPU against `sendfile`",
+               part(r.case("w2-large", "fetch.per.broker_cpu_per_gib"), sendfile[1]), ratio, 1.4),
+        of("w4-256", "single records, 256 connections, one core, async: one in flight", "requests_per_second", rate, least=110_000),
+        of("w4-256-5", "single records, 256 connections, one core, async: five in flight", "requests_per_second", rate, least=300_000),
+        Figure("w4-256-sync", "single records, 256 connections, one core: requests for each sync",
+               part(r.case("w4-256-sync", "requests"), r.case("w4-256-sync", "cost.syncs")), "{:.0f}", least=64),
+        of("w4-1", "acknowledgement of 1 KiB, async: p50", "latency_us.p50", us, 60),
+        of("w4-1", "acknowledgement of 1 KiB, async: p99", "latency_us.p99", us, 250),
+        Figure("ceilings,w4-1-sync", "acknowledgement of 1 KiB: p50 (the goal is the disk's sync + 60 µs)",
+               r.case("w4-1-sync", "latency_us.p50"), us, plus(fdatasync[0], 60)),
+        of("rate", "10,000 requests/s of 1 KiB, async: p50", "latency_us.p50", us, 150),
+        of("rate", "10,000 requests/s of 1 KiB, async: p99", "latency_us.p99", us, 1000),
+        of("rate", "10,000 requests/s of 1 KiB, async: p99.9", "latency_us.p999", us, 3000),
+        Figure("ceilings,rate-sync", "10,000 requests/s of 1 KiB: p99 (the goal is 3 × that of the disk's sync)",
+               r.case("rate-sync", "latency_us.p99"), us, times(fdatasync[1], 3)),
+        of("pass", "from a producer to a waiting consumer, async: p50", "latency_us.p50", us, 120),
+        of("pass", "from a producer to a waiting consumer, async: p99", "latency_us.p99", us, 500),
+        of("w12-16", "transactions of 100 records, 16 producers", "per_second", rate),
+        of("w8", "100,000 partitions: creation", "create_seconds", "{:.1f} s", 10),
+        of("w8", "100,000 partitions: memory", "written.rss_mib", "{:.0f} MiB", 512),
+        of("w8", "100,000 partitions: idle CPU, of one core", "idle_percent", "{:.2f} %", 1),
+        of("w8", "100,000 partitions: start after kill -9", "ready_after_kill_seconds", "{:.2f} s", 3),
+        of("w8", "100,000 partitions: metadata of all", "metadata_ms", "{:.0f} ms", 150),
     ]
 
 
-def verdict(parts):
-    if any(p is None for p in parts):
-        return UNKNOWN if all(p is None or p[1] for p in parts) else MISSED
-    return MET if all(p[1] for p in parts) else MISSED
+def needed():
+    """What a run must measure to fill the table."""
+    return list(dict.fromkeys(name for figure in figures(Results({"cases": {}})) for name in figure.only.split(",")))
 
 
 def rows(result):
-    """A row of the table for each goal."""
-    return [(what, goal, "; ".join("–" if p is None else p[0] if p[1] else f"**{p[0]}**" for p in parts), verdict(parts))
-            for what, goal, parts in goals(Results(result))]
+    return [(f.what, number(f.value, f.form), f.goal, f.verdict, f"`--only {f.only}`") for f in figures(Results(result))]
+
+
+def headlines(result):
+    """The three figures of the README, with a column for each broker."""
+    starts = result.get("starts", {})
+    started = lambda name, figure: [starts[broker][name][figure] if broker in starts else None for broker in result["brokers"]]
+    cpu = [Results(result).case("w2-large", "per.broker_cpu_per_gib", broker) for broker in result["brokers"]]
+    return [(what, *(number(value, form) for value in values)) for what, form, values in (
+        ("start until the first record is acknowledged, p99", "{:,.1f} ms", started("exec to first ack, ms", "p99")),
+        ("memory, idle", "{:,.1f} MiB", started("RSS idle, MiB", "median")),
+        ("CPU for each GiB produced and synced, in batches of 256 KiB", "{:.2f} s", cpu))]
 
 
 def handicap(result):

@@ -28,24 +28,33 @@ class Report:
     def text(self):
         tables = {name: one.text(self.rows) for name, one in TABLES.items()}
         costs = tables.pop("costs")
-        parts = [self.head(), self.goals(), self.machine(), self.start(), self.drawings(), *tables.values(), costs, self.notes()]
+        parts = [self.head() + self.legend(), self.goals(), self.machine(), self.start(), self.drawings(), *tables.values(), costs, self.notes()]
         return "\n\n".join(part for part in parts if part)
 
     def summary(self):
         """What a page of the manual keeps: the goals, and under which conditions they were measured."""
         return "\n\n".join(part for part in (self.head(), self.goals()) if part)
 
+    def headlines(self):
+        """What the README keeps."""
+        r = self.result
+        return (table(["", *(name.capitalize() for name in r["brokers"])], goals.headlines(r))
+                + f"\n\nMeasured at commit `{r['commit']}` on {r['machine'].partition(', load')[0]}.")
+
     def head(self):
         r, pace = self.result, self.result["pace"]
         rounds = f"{pace['rounds'] or 3} rounds where a table says nothing else"
         return (f"{PASSES[pace['name']]} at commit `{r['commit']}`, {r['date']}: {pace['warm_up']:g} s warm-up, {pace['seconds']:g} s measured, {rounds}; "
-                f"took {r['took_seconds'] / 60:.1f} minutes. Machine: {r['machine']}. Medians (smallest–largest). Brokers: {', '.join(r['brokers'])}. "
+                f"took {r['took_seconds'] / 60:.1f} minutes. Machine: {r['machine']}.")
+
+    def legend(self):
+        return (f" Medians (smallest–largest). Brokers: {', '.join(self.result['brokers'])}. "
                 "Lanes: " + "; ".join(f"**{lane}** {what}" for lane, what in LANES.items()) + ".")
 
     def goals(self):
         if "strom" not in self.result["brokers"]:
             return None
-        parts = ["### Goals", table(["what", "goal", "measured", ""], goals.rows(self.result)), goals.handicap(self.result)]
+        parts = ["### Goals", table(["what", "measured", "goal", "", "`benchmarks/run`"], goals.rows(self.result)), goals.handicap(self.result)]
         return "\n\n".join(part for part in parts if part)
 
     def machine(self):
