@@ -3,7 +3,7 @@ import Testing
 
 /// Seeds of compaction with power loss at any write: the newest committed value of a key is never lost,
 /// none that was deleted comes back, nothing that was aborted is seen, and no marker goes before its time
-/// (log-engine.md L7, L8, semantics.md A-26, F-7, I-11).
+/// (L7, L8, A-26, F-7, I-11).
 struct CompactionCrashTests {
     /// Each argument runs every fourth seed.
     @Test(arguments: 0..<4 as Range<UInt64>)

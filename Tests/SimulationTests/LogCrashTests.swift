@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 /// Seeds of appends, rolls, retention, truncation, restarts, power loss at any write, refused calls,
-/// flipped bits and clock jumps: faults.md ST1–ST4, ST6, ST7, ST9, ST11–ST15, log-engine.md L1–L7.
+/// flipped bits and clock jumps: ST1–ST4, ST6, ST7, ST9, ST11–ST15, L1–L7.
 struct LogCrashTests {
     /// Each argument runs every eighth seed.
     @Test(arguments: 0..<8 as Range<UInt64>)

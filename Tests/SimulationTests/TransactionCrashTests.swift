@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 /// Seeds of transactions, by clients of both protocols, of which some are zombies; of messages that are
-/// late, lost, doubled and out of order; of timeouts, and of power loss at any write: faults.md TX1–TX4,
+/// late, lost, doubled and out of order; of timeouts, and of power loss at any write: TX1–TX4,
 /// ID1.
 struct TransactionCrashTests {
     /// Each argument runs every eighth seed.

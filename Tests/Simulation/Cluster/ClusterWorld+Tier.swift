@@ -17,7 +17,8 @@ extension ClusterWorld {
         note(store.changeFaults(&random))
     }
 
-    /// T3, T4: the disk of each broker and the object store together have the same batches, from the first on.
+    /// OB3, OB4: the disk of each broker and the object store together have the same batches, from
+    /// the first on.
     func settleTier() throws {
         guard let store, let topic = clients?.topic else { return }
         try hold("TI2", store.misuse == nil, store.misuse ?? "")
@@ -26,11 +27,11 @@ extension ClusterWorld {
                 try broker.replica(of: topic.id, partition)?.batchHeaders(in: broker.image, store)
             }
             try hold(
-                "T4", copies.allSatisfy { $0.map(\.checksum) == copies[0].map(\.checksum) },
+                "OB4", copies.allSatisfy { $0.map(\.checksum) == copies[0].map(\.checksum) },
                 "the copies of partition \(partition) differ; they have \(copies.map(\.count)) batches"
             )
             try hold(
-                "T3",
+                "OB3",
                 copies[0].map(\.baseOffset) == ([.zero] + copies[0].map(\.nextOffset)).dropLast(),
                 "partition \(partition) has a gap")
         }

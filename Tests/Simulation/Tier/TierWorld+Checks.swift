@@ -9,7 +9,7 @@ extension TierWorld {
         try hold("TI2", store.misuse == nil, store.misuse ?? "")
         guard let start = replica?.status.startOffset.rawValue else { return }
         try hold(
-            "T3", start >= toldDeletedTo && start <= deletedTo,
+            "OB3", start >= toldDeletedTo && start <= deletedTo,
             "the partition begins at \(start), records were deleted up to \(toldDeletedTo)...\(deletedTo)"
         )
     }
@@ -32,12 +32,12 @@ extension TierWorld {
         let result = replica.read(at: Offset(rawValue: offset), request)
         if let error = result.error {
             guard case .tier = error else {
-                throw Breach("T3", "\(offset) cannot be read: \(error)")
+                throw Breach("OB3", "\(offset) cannot be read: \(error)")
             }
             return nil
         }
         guard let slice = result.slice else {
-            try hold("T3", result.awaitsTier, "nothing is at \(offset)")
+            try hold("OB3", result.awaitsTier, "nothing is at \(offset)")
             return nil
         }
         let bytes = try slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
@@ -51,11 +51,11 @@ extension TierWorld {
             position += batch.header.byteCount
             next = batch.header.nextOffset.rawValue
         }
-        try hold("T4", next > offset, "the batch at \(offset) ends at \(next)")
+        try hold("OB4", next > offset, "the batch at \(offset) ends at \(next)")
         return next
     }
 
-    /// The records have the values that were sent for their offsets (T4).
+    /// The records have the values that were sent for their offsets (OB4).
     ///
     /// - Returns: their offsets.
     private func check(_ batch: borrowing RecordBatch) throws -> [Int64] {
@@ -73,14 +73,14 @@ extension TierWorld {
             if value != expected { wrong = offset }
             return true
         }
-        if let wrong { throw Breach("T4", "the record at \(wrong) is another") }
+        if let wrong { throw Breach("OB4", "the record at \(wrong) is another") }
         return offsets
     }
 
     /// TI9: a reader ends with the same value for each key as if nothing had been compacted.
     private func checkKeys(_ seen: [Int64], from start: Int64, cleanedTo: Int64) throws {
         let all = Array(start..<acknowledged)
-        guard policy != "delete" else { return try hold("T3", seen == all, "records are missing") }
+        guard policy != "delete" else { return try hold("OB3", seen == all, "records are missing") }
         func latest(_ offsets: [Int64]) -> [[UInt8]: [UInt8]] {
             offsets.map { values[Int($0)] }.reduce(into: [:]) {
                 $0[Self.key(of: $1)] = Self.bytes(of: $1)
@@ -143,7 +143,7 @@ extension TierWorld {
             "\(values.count) records, \(localStart) begin on the disk, \(pointer.map { "\($0)" } ?? "-")"
         )
         try hold(
-            "T3", localStart <= max(pointer?.endOffset ?? .zero, Offset(rawValue: deletedTo)),
+            "OB3", localStart <= max(pointer?.endOffset ?? .zero, Offset(rawValue: deletedTo)),
             "the log begins at \(localStart), the object store has \(pointer.map { "\($0)" } ?? "nothing")"
         )
         let hasOld = values.count > 100 && deletedTo < 20

@@ -13,7 +13,8 @@ extension TierWorld {
         try hold("TI12", store.calls == calls, "an idle broker made \(store.calls - calls) calls")
     }
 
-    /// TI1, T2, T5: after two days the object store has the objects of the manifest, and no others that can be deleted.
+    /// TI1, OB2, OB5: after two days the object store has the objects of the manifest, and no
+    /// others that can be deleted.
     func sweep() throws {
         store.lockedKeys = Set(store.objects.keys.sorted().filter { _ in random.happens(0.1) })
         pass(12, stepMs: OrphanSweep.grace / 4)

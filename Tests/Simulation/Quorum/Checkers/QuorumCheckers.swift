@@ -23,7 +23,7 @@ package struct QuorumCheckers {
             try states.check(member, at: end)
         }
         if let conflict = ready.conflict {
-            throw Breach("M2", "the leader of node \(member.id) has lost records: \(conflict)")
+            throw Breach("ME2", "the leader of node \(member.id) has lost records: \(conflict)")
         }
     }
 }

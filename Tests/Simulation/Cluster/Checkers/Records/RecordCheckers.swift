@@ -6,7 +6,7 @@ internal import Syscalls
 
 /// What must hold for the records that clients write.
 ///
-/// Each part checks one statement of faults.md.
+/// Each part checks one statement of identifiers.md.
 ///
 /// Clients and nodes call it during an event, and the world throws what it has found after the event.
 final class RecordCheckers: Sendable {

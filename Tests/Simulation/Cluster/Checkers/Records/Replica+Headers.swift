@@ -43,12 +43,12 @@ extension Replica {
         let folder = TierFolder(cluster: name, topicID: topicID, partition: partition.partition)
         guard let bytes = objects[folder.key(ofManifest: pointer.manifest)],
             let manifest = TierManifest(bytes, of: folder)
-        else { throw Breach("T2", "the manifest of \(partition) cannot be read") }
+        else { throw Breach("OB2", "the manifest of \(partition) cannot be read") }
         var segments: [TieredSegment] = []
         for page in manifest.pages {
             guard
                 let listed = objects[folder.key(of: page)].flatMap({ TierManifest($0, of: folder) })
-            else { throw Breach("T2", "a page of \(partition) cannot be read") }
+            else { throw Breach("OB2", "a page of \(partition) cannot be read") }
             segments += listed.segments.filter { $0.endOffset > page.span.baseOffset }
         }
         return (segments + manifest.segments).flatMap { segment in
