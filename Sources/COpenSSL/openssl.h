@@ -244,7 +244,7 @@ void tls_limit_tickets(SSL_CTX *context);
 /// Frees a stream in memory, and returns its text for `tls_free_text`; null unless `is_written`.
 char *tls_take_text(BIO *stream, int is_written);
 
-/// Has OpenSSL allocate by the functions of memory.c; to be called before anything else.
+/// Makes OpenSSL allocate by the functions of memory.c; to be called before anything else.
 void tls_use_own_memory(void);
 /// Begins the first call of the handshake.
 void tls_begin_handshake(void);

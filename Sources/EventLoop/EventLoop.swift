@@ -69,7 +69,7 @@ package final class EventLoop {
         channels[token]
     }
 
-    /// Has `action` run at `deadline` or soon after, once.
+    /// Runs `action` once, at `deadline` or soon after.
     @discardableResult
     package func schedule(
         at deadline: Instant, _ action: @escaping () -> Void

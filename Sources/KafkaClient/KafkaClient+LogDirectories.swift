@@ -44,7 +44,7 @@ extension KafkaClient {
 }
 
 extension KafkaClient {
-    /// Has a broker move its replicas of partitions to another data directory.
+    /// Asks a broker to move its replicas of partitions to another data directory.
     package func move(
         _ partitions: [PartitionName], to directory: String, on broker: Int32
     ) throws(ClientError) -> [PartitionOutcome] {

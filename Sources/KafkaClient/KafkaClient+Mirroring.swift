@@ -3,7 +3,7 @@ package import KafkaMessages
 import KafkaProtocol
 
 extension KafkaClient {
-    /// Has a broker of Strom copy partitions of another cluster, and returns how far it is.
+    /// Asks a broker of Strom to copy partitions of another cluster, and returns how far it is.
     ///
     /// It asks once, so that a broker that is down does not hold up the requests to the others.
     package func mirror(

@@ -70,7 +70,7 @@ final class CrowdedBroker {
         }
     }
 
-    /// Has so many clients wait for more bytes than come, each in all these partitions.
+    /// Makes so many clients wait for more bytes than come, each in all these partitions.
     func wait(_ count: Int, for partitions: Int32) throws {
         let frame = withSize(
             Frames.fetch(

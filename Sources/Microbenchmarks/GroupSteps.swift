@@ -87,7 +87,7 @@ private final class GroupWorld {
         precondition(refusals.allSatisfy { $0 == nil }, "an offset was refused")
     }
 
-    /// Has so many members join; all but the first wait for the others.
+    /// Lets so many members join; all but the first wait for the others.
     ///
     /// - Returns: the first, and its generation.
     func join(_ count: Int, _ group: String) throws -> (id: String, generation: Int32) {

@@ -33,7 +33,7 @@ private final class HeartbeatWorld {
         try world.broker.groups.partition(of: group, in: world.context.image)
     }
 
-    /// Has the heartbeat served again and again; it must write nothing.
+    /// Serves the heartbeat again and again; it must write nothing.
     private func step<Request: RequestMessage>(
         _ name: String, allows allowed: Double, _ request: Request, of group: String
     ) throws -> Step {
@@ -123,7 +123,7 @@ private final class HeartbeatWorld {
         return request
     }
 
-    /// Has so many members join, and confirm what they are given until nothing moves.
+    /// Lets so many members join, and confirm what they are given until nothing moves.
     private func gather(
         _ count: Int, in group: String, _ join: ConsumerHeartbeat
     ) throws -> Member {

@@ -77,7 +77,7 @@ final class ProviderKeys: Sendable {
         }
     }
 
-    /// Has the keys read again, because a token has an unknown one.
+    /// Requests that the keys be read again, because a token has an unknown one.
     func lookAgain(now: Instant) {
         let isDue = state.withLock { state in
             guard now >= state.nextLook else { return false }

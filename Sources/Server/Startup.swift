@@ -79,7 +79,7 @@ package struct Startup {
         self.configuration = configuration
     }
 
-    /// Has a new node ask once for the id of its cluster.
+    /// Makes a new node ask once for the id of its cluster.
     ///
     /// A node that may form a cluster goes on without an answer, because the others may be new too. All others
     /// need a controller in any case.

@@ -70,7 +70,7 @@ package enum Machine {
         Int(shims_raise_open_files())
     }
 
-    /// Has large blocks come from the system by themselves, and go back when they are freed.
+    /// Maps each large block separately, so that it returns to the system when it is freed.
     package static func separateLargeBlocks() {
         shims_separate_large_blocks()
     }

@@ -9,12 +9,12 @@ package struct Signals: ~Copyable {
     /// The number of SIGHUP, which asks for the settings to be read again.
     package static let hangUp = SIGHUP
 
-    /// Has writes to a closed socket fail, instead of ending the process (SIGPIPE).
+    /// Makes writes to a closed socket fail, instead of ending the process (SIGPIPE).
     package static func ignoreBrokenPipes() {
         shims_ignore_broken_pipes()
     }
 
-    /// Has SIGQUIT, SIGUSR1 and SIGUSR2 do nothing.
+    /// Ignores SIGQUIT, SIGUSR1 and SIGUSR2.
     ///
     /// Kafka's operators ask for a list of threads with the first, and tools for new log files with the others.
     package static func ignoreRequests() {

@@ -98,17 +98,17 @@ package struct Socket: ~Copyable, Sendable {
         return SocketAddress(address)
     }
 
-    /// Has each read and write of a blocking socket give up (nil) after so many milliseconds.
+    /// Makes each read and write of a blocking socket give up (nil) after so many milliseconds.
     package func setTimeout(milliseconds: Int32) throws(Errno) {
         _ = try call { shims_set_timeout(descriptor.rawValue, milliseconds) }
     }
 
-    /// Has small writes go out at once (TCP_NODELAY).
+    /// Sends small writes at once (TCP_NODELAY).
     package func setNoDelay() throws(Errno) {
         _ = try call { shims_set_no_delay(descriptor.rawValue) }
     }
 
-    /// Has the kernel probe a silent peer, so that a lost machine is noticed.
+    /// Makes the kernel probe a silent peer, so that a lost machine is noticed.
     ///
     /// Where the system's own values are smaller, they stay.
     package func setKeepAlive(_ times: KeepAlive) throws(Errno) {
@@ -177,7 +177,7 @@ package struct Socket: ~Copyable, Sendable {
         return Array(bytes.prefix(max(0, found)))
     }
 
-    /// Has the socket count as readable only when so many bytes are there, or nothing more comes.
+    /// Makes the socket count as readable only when so many bytes are there, or nothing more comes.
     package func setLowWater(_ count: Int32) {
         var count = count
         _ = unsafe setsockopt(

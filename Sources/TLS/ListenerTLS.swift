@@ -38,7 +38,7 @@ package final class ListenerTLS: Sendable {
     /// The certificates in force.
     package var context: TLSContext { state.withLock { $0.context } }
 
-    /// Has the observer told of each change, once.
+    /// Calls the observer for each change, once.
     package func observe(_ observer: @escaping Observer) {
         state.withLock { $0.observer = observer }
     }

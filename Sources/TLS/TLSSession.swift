@@ -58,7 +58,7 @@ package import Syscalls
         unsafe tls_session_free(pointer)
     }
 
-    /// Has the kernel encrypt what is sent, if it can; to be called before the handshake.
+    /// Lets the kernel encrypt what is sent, if it can; to be called before the handshake.
     package func offerToKernel() {
         unsafe tls_offer_to_kernel(pointer)
     }

@@ -89,7 +89,7 @@ final class TestGateway {
         return false
     }
 
-    /// Has the loops told of what was changed.
+    /// Tells the loops what was changed.
     private func publish() {
         while broker.syncs.runRound() {}
         for mailbox in gateway.mailboxes { mailbox.post(.image(broker.image)) }
@@ -218,7 +218,7 @@ final class TestClient {
 // MARK: - Ways to end
 
 extension TestClient {
-    /// Has the other side see a broken connection when this one is closed.
+    /// Makes the other side see a broken connection when this one is closed.
     func resetWhenClosed() {
         var linger = linger(l_onoff: 1, l_linger: 0)
         let result = unsafe setsockopt(

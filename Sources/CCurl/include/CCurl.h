@@ -50,7 +50,8 @@ void web_trust(web_session *session, const char *authorities);
 /// Changes the context of OpenSSL with which libcurl is about to connect. Returns 0 if it cannot.
 typedef int (*web_tls_setup)(void *ours, void *theirs);
 
-/// Has `setup` decide whom later requests trust. libcurl must use OpenSSL. `ours` must outlive the session.
+/// Lets `setup` decide whom later requests trust. libcurl must use OpenSSL. `ours` must outlive the
+/// session.
 void web_use_tls(web_session *session, web_tls_setup setup, void *ours, int checks_server, int checks_host);
 
 /// Whether later requests go to the server itself, even if there is a proxy.

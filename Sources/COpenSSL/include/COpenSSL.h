@@ -63,13 +63,13 @@ int tls_identity_algorithm(const tls_identity *identity);
 /// Whether the certificate has expired.
 int tls_identity_has_expired(const tls_identity *identity);
 
-/// Has a context use a key. The last one is that of `tls_own_expiry` and `tls_export`.
+/// Gives a context a key. The last one is that of `tls_own_expiry` and `tls_export`.
 tls_flaw tls_identify(tls_context *context, const tls_identity *identity);
 
 /// Trusts the certificates of a PEM text, and takes revocation lists that stand among them.
 tls_flaw tls_trust(tls_context *context, const void *bytes, size_t count);
 
-/// Has the two shake hands in memory, without a check of the host. Returns why that fails, or null.
+/// Runs a handshake of the two in memory, without a check of the host. Returns why that fails, or null.
 const char *tls_try_handshake(tls_context *server, tls_context *client);
 
 /// Trusts what the system trusts.
@@ -151,7 +151,8 @@ tls_session *tls_session_new(tls_context *context, int descriptor, const char *h
                              int checks_host);
 void tls_session_free(tls_session *session);
 
-/// Has the kernel encrypt what is sent, if it can and knows the cipher; to be called before the handshake.
+/// Lets the kernel encrypt what is sent, if it can and knows the cipher; to be called before the
+/// handshake.
 void tls_offer_to_kernel(tls_session *session);
 
 /// Whether the kernel encrypts what is written to the socket; known when the handshake is complete.

@@ -58,8 +58,8 @@ int shims_parse_address(const char *text, struct shims_address *address);
 /// Writes the text of an address without its port.
 void shims_format_address(const struct shims_address *address, char text[64]);
 int shims_set_no_delay(int socket);
-/// Has the kernel probe a silent peer (SO_KEEPALIVE): first after `idle` seconds, then every `interval`
-/// seconds, `probes` times. Where the system's own values are smaller, they stay.
+/// Makes the kernel probe a silent peer (SO_KEEPALIVE): first after `idle` seconds, then every
+/// `interval` seconds, `probes` times. Where the system's own values are smaller, they stay.
 int shims_set_keep_alive(int socket, int idle, int interval, int probes);
 /// The three values in force, in that order; 0 for the first where the peer is not probed.
 int shims_keep_alive(int socket, int values[3]);
@@ -68,7 +68,7 @@ int shims_set_receive_buffer(int socket, int bytes);
 /// Bytes of the kernel's buffers.
 int shims_send_buffer(int socket);
 int shims_receive_buffer(int socket);
-/// Has reads and writes give up with EAGAIN after so many milliseconds.
+/// Makes reads and writes give up with EAGAIN after so many milliseconds.
 int shims_set_timeout(int socket, int milliseconds);
 /// SO_ERROR: 0, or why a connect that was under way failed.
 int shims_socket_error(int socket);
@@ -100,13 +100,13 @@ int shims_random(void *bytes, size_t count);
 int64_t shims_raise_open_files(void);
 /// The processors that this process may run on.
 int shims_processors(void);
-/// Has large blocks come from the system by themselves and go back when they are freed.
+/// Maps each large block separately, so that it returns to the system when it is freed.
 void shims_separate_large_blocks(void);
 /// Gives freed memory back to the system.
 void shims_trim_memory(void);
 /// Lets go of the pages of code and constants that were mapped in; what is used again comes back.
 void shims_forget_code(void);
-/// Has writes to a closed socket fail with EPIPE instead of ending the process.
+/// Makes writes to a closed socket fail with EPIPE instead of ending the process.
 void shims_ignore_broken_pipes(void);
 /// The next SIGTERM or SIGINT ends the process at once, even the first process of a container.
 /// SIGHUP does nothing.

@@ -2,7 +2,7 @@ import Cluster
 import KafkaProtocol
 
 extension RequestContext {
-    /// Has a topic created that the client wants to use, with the broker's defaults (M-2, M-3).
+    /// Creates a topic that the client wants to use, with the broker's defaults (M-2, M-3).
     ///
     /// - Returns: nil where it cannot be created. Clients are not told why, so the log says it.
     func createAutomatically(

@@ -160,7 +160,7 @@ package final class LoopContext {
     /// Whether there are settings that were changed while the broker ran, now or before its last start.
     package var hasChangedSettings: Bool { !settings(in: image).allSatisfy(\.isEmpty) }
 
-    /// Has certificates and logins follow the settings of the image; one loop does it for all.
+    /// Updates certificates and logins from the settings of the image; one loop does it for all.
     package func takeSecuritySettings() {
         security.take(
             image.layers(ofBroker: broker.nodeID, given: broker.configuration.layers.given))

@@ -5,7 +5,7 @@ import KafkaProtocol
 import Syscalls
 
 extension RequestContext {
-    /// Has the active controller answer the request in `frame` (KIP-590).
+    /// Forwards the request in `frame` to the active controller (KIP-590).
     ///
     /// The client hears the answer when it can use what was changed. If nobody can say whether the
     /// controller has done it, the connection ends.

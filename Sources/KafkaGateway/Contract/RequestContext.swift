@@ -24,7 +24,7 @@ package struct RequestContext {
         header.apiVersion
     }
 
-    /// Has the client wait so long at least: of several quotas the longest time counts.
+    /// Throttles the client for at least so long: of several quotas the longest time counts.
     package mutating func throttle(_ milliseconds: Int32) {
         throttleMs = max(throttleMs, milliseconds)
     }

@@ -209,7 +209,7 @@ final class CopiedPartitions {
         }
     }
 
-    /// Has the loop told when there is more to read.
+    /// Arranges to wake the loop when there is more to read.
     ///
     /// - Returns: false if there is already.
     func watch(in loop: LoopContext) -> Bool {

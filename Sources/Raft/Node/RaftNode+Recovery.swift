@@ -20,7 +20,7 @@ struct Recovery: Equatable {
 }
 
 extension RaftNode {
-    /// Has a voter that never saved a vote take part only in the first election of a new quorum.
+    /// Lets a voter that never saved a vote take part only in the first election of a new quorum.
     ///
     /// Until it votes, it saves nothing. So if it has records, it has fetched them while it recovered.
     mutating func doubtNewDirectory() {

@@ -6,7 +6,7 @@ import Simulation
 import Syscalls
 import Testing
 
-/// Where the log ends after a crash, and what is damage: torn tails, flipped bits (log-engine.md 9.5; ST1,
+/// Where the log ends after a crash, and what is damage: torn tails, flipped bits (ST1,
 /// ST2, ST6, ST9, ST10).
 @Suite struct PartitionLogRecoveryTests {
     @Test func `a log that was closed in order is there again, with nothing looked through`() throws

@@ -5,7 +5,7 @@ import Simulation
 import Syscalls
 import Testing
 
-/// log-engine.md 1.5.4, 9.6.
+/// Truncation of a log, also beside readers and with crashes.
 @Suite struct PartitionLogTruncationTests {
     private func filled() throws -> TestLog {
         let test = try TestLog { $0.segmentBytes = 700 }

@@ -2,7 +2,7 @@ import KafkaProtocol
 import LogEngine
 import Testing
 
-/// The rules of log-engine.md 1.5.3, one by one.
+/// The rules of a log's leader epochs (KIP-101, KIP-279, KIP-320, KIP-595), one by one.
 struct EpochHistoryTests {
     private func history(_ entries: (Int32, Int64)...) -> EpochHistory {
         var history = EpochHistory()

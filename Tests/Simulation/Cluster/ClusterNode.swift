@@ -82,7 +82,7 @@ final class ClusterNode {
             try Startup(sources, on: SimulatedHost(of: self, in: world, seed: seed)))
     }
 
-    /// Has a process that serves begin its controlled shutdown.
+    /// Makes a process that serves begin its controlled shutdown.
     func terminate() {
         guard case .serving(let node) = stage else { return }
         stage = .leaving(node)

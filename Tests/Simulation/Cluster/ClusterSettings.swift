@@ -26,7 +26,7 @@ struct ClusterSettings {
         if random.happens(0.5) { environment["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw" }
     }
 
-    /// Has brokers notice within seconds that another one is silent, or behind.
+    /// Makes brokers notice within seconds that another one is silent, or behind.
     mutating func shortenTimeouts() {
         values["broker.session.timeout.ms"] = "4000"
         values["broker.heartbeat.interval.ms"] = "1000"

@@ -77,12 +77,13 @@ final class ClusterStage: Sendable {
 
     // MARK: Events
 
-    /// Has something happen at a node after so many microseconds.
+    /// Schedules an event at a node after so many microseconds.
     func add(_ event: Event, after microseconds: Int64) {
         state.withLock { $0.schedule.add(event, after: microseconds) }
     }
 
-    /// Has something happen in the same incarnation of a node, between the given numbers of microseconds from now.
+    /// Schedules an event in the same incarnation of a node, between the given numbers of
+    /// microseconds from now.
     func add(
         to life: (node: Int, number: Int), within range: Range<Int>,
         _ body: @escaping @Sendable (SimulatedProcess) -> Void
@@ -94,7 +95,7 @@ final class ClusterStage: Sendable {
         }
     }
 
-    /// Has something happen at a node when its clock says so.
+    /// Schedules an event at a node when its clock says so.
     func add(_ event: Event, at instant: Instant) {
         state.withLock { state in
             let time = Double(instant.nanoseconds) / 1_000 / state.rates[event.node]

@@ -17,7 +17,7 @@ extension ClusterWorld {
         random.happens(0.25) && !present.isEmpty ? delete(random.pick(present)) : createTopic()
     }
 
-    /// Has the controller create a topic for clients, and perhaps an internal one that they need.
+    /// Asks the controller to create a topic for clients, and perhaps an internal one that they need.
     func create(_ topic: NewTopic, and internalTopic: String? = nil) throws {
         let active = nodes.first { $0.missed == nil && $0.broker?.controller.isActive == true }
         guard let active, let life = active.life else { return }

@@ -1,7 +1,7 @@
 internal import Cluster
 internal import Syscalls
 
-/// Clocks that are wrong (faults.md, RF12).
+/// Clocks that are wrong (RF12).
 extension ClusterWorld {
     /// Lets the monotonic clocks run at different speeds; called before any node starts.
     func driftClocks() {

@@ -3,7 +3,7 @@ internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls
 
-/// Disks without room, and files that are damaged while a node does not run (faults.md, ST4, ST7).
+/// Disks without room, and files that are damaged while a node does not run (ST4, ST7).
 extension ClusterWorld {
     /// Leaves a disk with little room, or gives it all back.
     func fillDisk(of node: ClusterNode) {

@@ -26,7 +26,7 @@ struct GroupClients {
     func places(in group: String) -> [Int] { members.indices.filter { members[$0].group == group } }
 }
 
-/// Members of groups that come, leave and crash (faults.md, GR1).
+/// Members of groups that come, leave and crash (GR1).
 extension ClusterWorld {
     func changeGroups() throws {
         guard hasGroups else { return }

@@ -35,7 +35,7 @@ extension ClusterWorld {
         activeController?.life.map { $0.broker.describeQuorum(now: $0.wallTime) }
     }
 
-    /// Has the active controller decide something, if there is one.
+    /// Makes the active controller decide something, if there is one.
     func atController(_ decide: (Controller, Timestamp) -> Void) throws {
         guard let node = activeController, let life = node.life else { return }
         decide(life.broker.controller, life.wallTime)

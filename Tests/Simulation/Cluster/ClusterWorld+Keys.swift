@@ -6,7 +6,7 @@ internal import Syscalls
 extension ClusterWorld {
     private static let keysName = "keys"
 
-    /// Has the topic created, and its writer begin when it is there.
+    /// Creates the topic, and starts its writer when it is there.
     func beginKeys() throws {
         guard hasKeys, keys == nil else { return }
         let names = [Self.keysName, TopicName.transactionState]

@@ -34,7 +34,7 @@ extension ClusterWorld {
         return .init(host: "node\(addressCount)", port: 9_000 + addressCount)
     }
 
-    /// Has a machine answer no other one until the faults end, not even with a refusal.
+    /// Makes a machine answer no other one until the faults end, not even with a refusal.
     func silence(_ node: ClusterNode) {
         note("\(node.name) is silent")
         stage.state.withLock { $0.network.isolate(node.index) }
@@ -61,7 +61,7 @@ extension ClusterWorld {
         try advance(node)
     }
 
-    /// Has the main thread of a process go on.
+    /// Makes the main thread of a process go on.
     func advance(_ node: ClusterNode) throws {
         do {
             guard try node.advance(in: self) else { return stop(node) }

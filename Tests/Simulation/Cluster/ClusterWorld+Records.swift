@@ -4,7 +4,7 @@ internal import Syscalls
 
 /// Producers and readers of a topic with several copies.
 extension ClusterWorld {
-    /// Has the topics created, and their clients begin when they are there.
+    /// Creates the topics, and starts their clients when they are there.
     func beginClients() throws {
         guard clients == nil else { return }
         let known = images.first { image in

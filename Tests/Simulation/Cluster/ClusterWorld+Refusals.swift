@@ -3,7 +3,7 @@ internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls
 
-/// Calls that a disk refuses for the partitions of clients (faults.md, ST3 to ST5).
+/// Calls that a disk refuses for the partitions of clients (ST3 to ST5).
 extension ClusterWorld {
     func refuseCalls(of node: ClusterNode) {
         guard var random = refusals,

@@ -2,11 +2,11 @@ internal import Cluster
 internal import KafkaProtocol
 internal import Syscalls
 
-/// A topic that is deleted and created again with the same name, while clients use it (faults.md, RP6).
+/// A topic that is deleted and created again with the same name, while clients use it (RP6).
 extension ClusterWorld {
     private static let renewedName = "renewed"
 
-    /// Has the topic created, its clients begin, or the topic deleted.
+    /// Creates the topic, starts its clients, or deletes the topic.
     func renewTopic() throws {
         guard hasRenewedTopic else { return }
         let newest = images.max { $0.offset < $1.offset }

@@ -15,7 +15,7 @@ struct TransactionClients {
 
 /// Transactional producers of a topic of their own; each may be a zombie.
 extension ClusterWorld {
-    /// Has the topics created, and their clients begin when they are there; later has others take over.
+    /// Creates the topics, and starts their clients when they are there; later lets others take over.
     func continueTransactions() throws {
         guard hasTransactions else { return }
         if transactions == nil {
@@ -58,8 +58,8 @@ extension ClusterWorld {
         return reader
     }
 
-    /// Has another producer begin with each transactional id whose producer is dead, and sometimes with one
-    /// whose producer lives.
+    /// Makes another producer begin with each transactional id whose producer is dead, and
+    /// sometimes with one whose producer lives.
     private func replaceProducers() {
         for id in TransactionClients.ids {
             let newest = transactions?.producers.last { $0.transactionalID == id }

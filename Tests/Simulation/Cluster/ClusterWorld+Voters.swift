@@ -2,9 +2,9 @@ internal import Cluster
 internal import KafkaMessages
 internal import Syscalls
 
-/// Changes of the voters, in worlds whose settings do not name them (faults.md, RF4, RF5).
+/// Changes of the voters, in worlds whose settings do not name them (RF4, RF5).
 extension ClusterWorld {
-    /// Has a client ask to remove a voter, which joins again by itself.
+    /// Makes a client ask to remove a voter, which joins again by itself.
     func removeVoter() {
         let leaders = nodes.compactMap(\.life).filter { $0.broker.controller.isActive }
         guard let life = leaders.first, machines[life.node].missed == nil else { return }

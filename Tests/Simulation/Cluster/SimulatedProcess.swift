@@ -85,7 +85,8 @@ final class SimulatedProcess: @unchecked Sendable {
         stage.add(timer, at: deadline)
     }
 
-    /// Has the gateway take no more requests, and answer those that wait; see ``SimulatedGateway/isStopped``.
+    /// Makes the gateway take no more requests, and answer those that wait; see
+    /// ``SimulatedGateway/isStopped``.
     func stopServing() {
         gateway.context.mailbox.post(.stop)
         turn()
@@ -101,7 +102,7 @@ final class SimulatedProcess: @unchecked Sendable {
 
     // MARK: Other threads
 
-    /// Has the logs synced after so many microseconds, unless that is planned already.
+    /// Schedules a sync of the logs after so many microseconds, unless that is planned already.
     func planSync(within range: Range<Int>) {
         let isNew = sync == .none
         sync = sync == .wasInVain ? .none : .planned
@@ -111,7 +112,7 @@ final class SimulatedProcess: @unchecked Sendable {
         }
     }
 
-    /// Has the markers of decided transactions brought soon.
+    /// Schedules the sending of the markers of decided transactions.
     func planMarkers() {
         guard !hasMarkerRound, broker.mustDriveTransactions else { return }
         hasMarkerRound = true

@@ -9,7 +9,7 @@ internal import Syscalls
 /// It keeps the history of every key, and holds the log against it after each step: of what was
 /// committed the newest value of a key is there, none that was deleted has come back, every record
 /// that is there is what was written at that offset, and nothing that was aborted is seen
-/// (log-engine.md L8).
+/// (L8).
 ///
 /// - `CompactionWorld+Steps`: what a broker does with its log
 /// - `CompactionWorld+Transactions`: what transactional producers and their coordinator write

@@ -5,7 +5,7 @@ package import Syscalls
 package enum CrashKind: Sendable {
     /// The process dies, the kernel lives: what was written is there.
     case kill
-    /// All that was not synced may be kept, lost or torn (faults.md ST2).
+    /// All that was not synced may be kept, lost or torn (ST2).
     case powerLoss
 }
 
@@ -250,12 +250,12 @@ package final class SimulatedDisk: Disk {
         }
     }
 
-    /// Has room for so many bytes altogether.
+    /// Limits the disk to so many bytes altogether.
     package func limit(to capacity: Int) {
         state.withLock { $0.capacity = capacity }
     }
 
-    /// Has room for so many bytes in each file.
+    /// Limits each file to so many bytes.
     package func limitFiles(to size: Int) {
         state.withLock { $0.largestFile = size }
     }

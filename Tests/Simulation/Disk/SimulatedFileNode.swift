@@ -76,7 +76,7 @@ final class SimulatedFileNode: @unchecked Sendable {
 
     /// A sync that failed: some pages came through, and none of them is dirty any more.
     ///
-    /// So a later sync "succeeds" without them, as Linux has it (faults.md ST3).
+    /// So a later sync "succeeds" without them, as Linux has it (ST3).
     func failSync(_ random: inout SeededGenerator) {
         for page in dirty.sorted() where random.happens(0.5) { copyOut(page) { _ in true } }
         dirty = []

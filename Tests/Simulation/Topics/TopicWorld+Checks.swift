@@ -3,7 +3,7 @@ internal import Cluster
 internal import KafkaProtocol
 internal import LogEngine
 
-/// What must hold (faults.md ST1, ST11, ST15, RP6).
+/// What must hold (ST1, ST11, ST15, RP6).
 extension TopicWorld {
     /// Finds out after a start which topics there are, and what is in them.
     func find() throws {

@@ -3,7 +3,7 @@ internal import KafkaProtocol
 internal import LogEngine
 
 /// What a reader of committed records and the groups have seen of transactions, and what must hold for it
-/// (faults.md TX1 to TX4, ID1, R8).
+/// (TX1 to TX4, ID1, R8).
 struct SeenTransactions {
     var book = TransactionBook()
     /// The records of each partition, in their order.

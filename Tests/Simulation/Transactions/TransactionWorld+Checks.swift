@@ -2,7 +2,7 @@ internal import Cluster
 internal import KafkaProtocol
 internal import LogEngine
 
-/// What must hold (faults.md TX1 to TX4, ID1).
+/// What must hold (TX1 to TX4, ID1).
 extension TransactionWorld {
     // MARK: Reading
 

@@ -5,7 +5,8 @@ internal import LogEngine
 
 /// Producers that come to the end of their epochs.
 extension TransactionWorld {
-    /// Has the transactional ids come near the last of their epochs, so that they get new producer ids.
+    /// Makes the transactional ids come near the last of their epochs, so that they get new
+    /// producer ids.
     func useUpEpochs() throws {
         var builder = RecordBatchBuilder()
         for (index, id) in Self.transactionalIDs.enumerated() {

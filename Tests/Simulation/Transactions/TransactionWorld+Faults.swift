@@ -112,7 +112,7 @@ extension TransactionWorld {
 
     // MARK: The end
 
-    /// Has the time of all transactions run out, then all that is late arrive, and once more.
+    /// Lets the time of all transactions run out, then all that is late arrive, and once more.
     func comeToRest() throws {
         note("the end")
         disk.disarm()

@@ -5,7 +5,7 @@ internal import Syscalls
 
 /// Calls that have reached the broker: each copy of a call has a connection to its gateway.
 extension TransactionWorld {
-    /// Has the world's gateway serve a call, or another loop of the same broker.
+    /// Makes the world's gateway serve a call, or another loop of the same broker.
     func serve(_ call: TransactionCall, at loop: SimulatedGateway? = nil) {
         let gateway = loop ?? gateway
         let requests = call.requests(source: Self.source, now: now)

@@ -1,6 +1,6 @@
 /// A statement that did not hold.
 package struct Breach: Error, CustomStringConvertible {
-    /// Its name in faults.md or log-engine.md, such as `ST2`.
+    /// Its name in identifiers.md, such as `ST2`.
     package let statement: String
     package let details: String
 

@@ -39,7 +39,7 @@ struct ConfigAlteration {
         }
     }
 
-    /// Has the changes made whose resources the controller keeps.
+    /// Makes the changes whose resources the controller keeps.
     ///
     /// `elsewhere` is asked about the others: it makes the change, or says why not. `complaint` says
     /// what of a resource's changes nobody could make. What is refused keeps nothing else from being

@@ -39,8 +39,8 @@ package enum TxnOffsetCommit: Api {
         }
     }
 
-    /// Has the coordinator add the group's partition to the transaction, or tell that it was, before anything
-    /// is written.
+    /// Asks the coordinator to add the group's partition to the transaction, or to confirm that it
+    /// was, before anything is written.
     private static func enroll(
         _ commit: Commit, in partition: OffsetsPartition, _ append: TransactionalAppend,
         keeping byteCount: Int, _ loop: LoopContext

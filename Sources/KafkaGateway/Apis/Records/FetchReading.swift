@@ -163,8 +163,8 @@ extension FetchReading {
         }
     }
 
-    /// Has the loop told when there is more than was read, or something else has changed: of committed
-    /// records, when a transaction has ended.
+    /// Arranges to wake the loop when there is more than was read, or something else has changed:
+    /// of committed records, when a transaction has ended.
     ///
     /// - Returns: false where there is more already.
     func watch(_ limits: Limits, in loop: LoopContext) -> Bool {

@@ -101,7 +101,7 @@ package enum Metadata: Api {
     /// So many topics are made for one request; the client has more made when it asks again.
     private static let mostCreated = 100
 
-    /// Has the topics made that are not there; the client sees them when it asks again (M-2).
+    /// Creates the topics that are not there; the client sees them when it asks again (M-2).
     ///
     /// What goes beyond the client's quota is made when it asks again later.
     private static func createMissing(_ entries: [Entry], in context: RequestContext) {

@@ -26,7 +26,7 @@ extension ClientConnection {
         !outgoing.isEmpty && outgoing.memory <= Self.mostSentLater
     }
 
-    /// Has a reply sent behind those before it.
+    /// Queues a reply behind those before it.
     func send(_ reply: Reply) {
         if reply.isLast { end = end ?? .login }
         if !isCutOff, reply.byteCount > 0 { outgoing.append(reply) }

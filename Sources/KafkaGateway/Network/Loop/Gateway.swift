@@ -95,7 +95,7 @@ package final class Gateway: Sendable {
         }
     }
 
-    /// Has the loops take no more connections, answer what waits, and end; within a second.
+    /// Tells the loops to stop accepting, answer what waits, and end; within a second.
     package func stop() {
         for mailbox in mailboxes {
             mailbox.post(.stop)

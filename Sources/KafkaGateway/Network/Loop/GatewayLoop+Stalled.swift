@@ -9,8 +9,8 @@ extension GatewayLoop {
     /// Where no connection is stalled, none is looked for again before so long.
     private static let pauseMs: Int64 = 250
 
-    /// Has the connection closed that keeps most, of all loops; one at a time, since what it gives
-    /// back may be enough.
+    /// Starts a search that closes the connection that keeps most, of all loops; one at a time,
+    /// since what it gives back may be enough.
     func closeStalled() {
         guard !isSeekingStalled else { return }
         isSeekingStalled = true

@@ -30,7 +30,7 @@ extension GatewayLoop {
         if connections.isEmpty { events.stop() }
     }
 
-    /// Has every connection answer what waits, with what there is.
+    /// Makes every connection answer what waits, with what there is.
     private func askAll(isLast: Bool) {
         for connection in connections.values {
             connection.stop(isLast: isLast)

@@ -6,7 +6,7 @@ extension GatewayLoop {
     /// little memory with it.
     private static let mostOwing = 32
 
-    /// Has the connection send what it owes with the others of the turn.
+    /// Defers the connection's replies to the end of the turn, when all are sent together.
     ///
     /// A client that sleeps has to be woken, which costs more than an answer does. Sent one after
     /// the other, answers find the client awake from the second on where they go to the same one.
@@ -31,7 +31,7 @@ extension GatewayLoop {
         writeAppends()
     }
 
-    /// Has written what was appended since the last call: before any answer leaves, and before a
+    /// Writes what was appended since the last call: before any answer leaves, and before a
     /// request begins that may look at it.
     func writeAppends() {
         guard context.hasAppends else { return }

@@ -110,7 +110,7 @@ final class GatewayLoop {
             atEnd: { endTurn() })
     }
 
-    /// Has a request that waits be asked when its time is up.
+    /// Sets a timer that asks a waiting request again when its time is up.
     func schedule(_ key: WaitKey, at deadline: Instant) -> Timers<() -> Void>.Token {
         events.schedule(at: deadline) { [unowned self] in
             guard let connection = self.connections[key.connection] else { return }

@@ -55,7 +55,7 @@ final class MemoryWaitQueue {
         }
     }
 
-    /// Has all leave: the broker stops, and nobody is read any more.
+    /// Empties the queue: the broker stops, and nobody is read any more.
     func leave() {
         for connection in line {
             connection.isThirsty = false

@@ -138,7 +138,7 @@ struct MirrorFinish: ParsableCommand {
         }
     }
 
-    /// Has new producers get ids that no copied record has.
+    /// Makes new producers get ids that no copied record has.
     private func reserveProducerIDs(
         _ partitions: [PartitionName], _ target: KafkaClient
     ) throws(ClientError) {

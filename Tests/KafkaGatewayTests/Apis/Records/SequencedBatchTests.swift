@@ -26,7 +26,7 @@ import Testing
         for sequence in 0..<3 as Range<Int32> { #expect(try send(world, sequence) == .none) }
     }
 
-    /// Has broker 2 take part, and creates the topic on these brokers.
+    /// Makes broker 2 take part, and creates the topic on these brokers.
     private func create(on brokers: [Int32], in world: ApiWorld) throws -> Int64 {
         let (controller, now) = (world.broker.controller, world.context.wallTime)
         let endpoint = Endpoint(name: "PLAINTEXT", host: "b", port: 1, securityProtocol: 0)

@@ -13,7 +13,7 @@ struct TestProducer {
 }
 
 extension ApiWorld {
-    /// Has the topics of the coordinators made.
+    /// Creates the topics of the coordinators.
     func prepareTransactions() throws {
         for (type, key) in [(Int8(0), "group"), (1, "transactional id")] {
             _ = try ask(FindCoordinator.self, version: 1) { request in

@@ -10,7 +10,8 @@ extension ClusterStage {
         let name: String
     }
 
-    /// Has new connections to an address reach a listener of a machine, instead of whoever had the address.
+    /// Makes new connections to an address reach a listener of a machine, instead of whoever had
+    /// the address.
     func listen(at address: PeerAddress, machine: Int, listener: String = "PLAINTEXT") {
         state.withLock { state in
             state.listeners.removeAll { $0.address == address }

@@ -38,12 +38,12 @@ extension ClusterStage {
         }
     }
 
-    /// Has a client do something after so many microseconds.
+    /// Makes a client do something after so many microseconds.
     func later(_ microseconds: Int64, _ body: @escaping @Sendable () -> Void) {
         add(.atClient(body), after: microseconds)
     }
 
-    /// Has a client do something between the given numbers of microseconds from now.
+    /// Makes a client do something between the given numbers of microseconds from now.
     func later(within range: Range<Int>, _ body: @escaping @Sendable () -> Void) {
         later(Int64(draw { $0.number(in: range) }), body)
     }

@@ -40,7 +40,7 @@ final class SimulatedStream: @unchecked Sendable {
     /// Sends nothing more; what is under way arrives.
     func cut() { (isBroken, unsent) = (true, []) }
 
-    /// Has nothing more arrive.
+    /// Discards all that would still arrive.
     func discard() {
         cut()
         underWay = []

@@ -28,7 +28,7 @@ struct RecordClients {
         for reader in readers { reader.begin() }
     }
 
-    /// Has the clients ask nothing more, whatever they wait for.
+    /// Makes the clients ask nothing more, whatever they wait for.
     func end() {
         for producer in producers { producer.end() }
         for reader in readers { reader.end() }

@@ -90,7 +90,7 @@ void load_gulp(struct load_consumers *consumers, uint64_t patience, struct load_
 
 struct load_pair;
 struct load_pair *load_pair_open(const char *address, const char *topic, size_t record);
-/// Has the consumer wait at the end of the log; the record is sent `pause` nanoseconds later.
+/// Makes the consumer wait at the end of the log; the record is sent `pause` nanoseconds later.
 /// Returns how long it took from there to the consumer.
 uint64_t load_pair_pass(struct load_pair *pair, uint64_t pause);
 
