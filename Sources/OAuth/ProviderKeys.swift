@@ -64,6 +64,12 @@ final class ProviderKeys: Sendable {
     /// Returns why there are no keys; waits for the first answer of the web.
     func firstProblem() -> WebError? {
         state.wait(milliseconds: Self.timeoutMs) { $0.hasLooked ? () : nil }
+        return problem(now: .now())
+    }
+
+    /// Returns why there are no keys; nil if there are some.
+    func problem(now: Instant) -> WebError? {
+        if source.address.scheme == .file { readFile(now: now) }
         return state.withLock { state in
             state.keys.isEmpty ? state.problem ?? WebError("it does not answer") : nil
         }
@@ -110,8 +116,10 @@ final class ProviderKeys: Sendable {
                 "a key of the identity provider cannot verify tokens",
                 ["key": String(key.id?.prefix(100) ?? "no id"), "reason": key.reason])
         }
-        guard !keys.isEmpty else { throw WebError("it has no keys that can verify tokens") }
-        return keys
+        guard keys.isEmpty else { return keys }
+        // A list without the old keys withdraws them. Any other document is a mishap.
+        if set != nil { state.withLock { $0.keys = [] } }
+        throw WebError("it has no keys that can verify tokens")
     }
 
     // MARK: Files
@@ -130,7 +138,11 @@ final class ProviderKeys: Sendable {
             let keys = try Self.parse(try Self.contents(of: path), state, log)
             state.withLock { ($0.keys, $0.problem, $0.hasLooked) = (keys, nil, true) }
         } catch {
-            state.withLock { ($0.problem, $0.hasLooked) = (error, true) }
+            let isNews = state.withLock { state in
+                defer { (state.problem, state.hasLooked) = (error, true) }
+                return state.problem?.reason != error.reason
+            }
+            guard isNews else { return }
             log.warning(
                 "cannot read the keys that verify tokens",
                 ["address": source.address.description, "reason": error.reason])

@@ -18,6 +18,9 @@ package final class TokenVerifier: Sendable {
     /// Returns why no token can be verified; waits some seconds for a provider on the web.
     package func firstProblem() -> WebError? { keys?.firstProblem() }
 
+    /// Returns why no token can be verified now.
+    package func problem(now: Instant) -> WebError? { keys?.problem(now: now) }
+
     /// Checks signature and claims.
     ///
     /// - Returns: who logs in, and until when.
@@ -58,6 +61,9 @@ package final class TokenVerifiers: Sendable {
     private let log: Log
 
     package init(log: Log = Logs.silent) { self.log = log }
+
+    /// The verifiers that were last used, by listener.
+    package var all: [String: TokenVerifier] { verifiers.withLock { $0 } }
 
     /// Returns the verifier of a listener; a new one if its settings have changed.
     package func verifier(

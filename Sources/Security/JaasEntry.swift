@@ -58,6 +58,9 @@ package struct JaasFile: Equatable, Sendable {
             guard case .word(let name) = token, try reader.next() == .symbol("{") else {
                 throw reader.error("a name and { must begin a section")
             }
+            guard sections[name] == nil else {
+                throw reader.error("the section \(name) is there twice")
+            }
             var entries: [JaasEntry] = []
             while try reader.peek() != .symbol("}") { entries.append(try reader.entry()) }
             _ = try reader.next()

@@ -12,7 +12,7 @@ struct KeyStore {
         var alias: String?
         let key: [UInt8]
         let certificates: [UInt8]
-        /// Whether some of the certificates belong to other keys.
+        /// Whether some of the certificates may belong to other entries, and must not be sent with this key.
         var sharesCertificates = false
         /// The passwords to try if the key is still encrypted.
         var passwords: [String] = []
@@ -65,7 +65,7 @@ struct KeyStore {
             identities = keys.enumerated().map { index, key in
                 Identity(
                     alias: keys.count > 1 ? "\(index + 1)" : nil, key: Array(key.utf8),
-                    certificates: Array(certificates.utf8), sharesCertificates: keys.count > 1)
+                    certificates: Array(certificates.utf8), sharesCertificates: true)
             }
         case .jks:
             guard password != nil else { throw error(TLS_WRONG_PASSWORD) }

@@ -13,6 +13,8 @@ package final class ListenerTLS: Sendable {
         /// The last settings that could be used.
         var working: TLSConfiguration
         var context: TLSContext
+        /// Why `wanted` is only a part of the settings.
+        var flaw: TLSError?
         var hasFailed = false
         var nextLook = Instant(nanoseconds: 0)
         var observer: Observer = { _ in }
@@ -66,15 +68,21 @@ package final class ListenerTLS: Sendable {
     /// Takes other settings into force, for connections to come.
     ///
     /// If their files cannot be used, they are read again when they change.
-    func configure(_ settings: Result<TLSConfiguration, TLSError>) {
-        switch settings {
-        case .failure(let error): report(error)
-        case .success(let configuration):
-            guard !holds(configuration) else { return }
-            let files = configuration.stamps
-            state.withLock { ($0.wanted, $0.files) = (configuration, files) }
-            read(configuration)
-        }
+    func configure(_ configuration: TLSConfiguration) {
+        guard !holds(configuration) else { return }
+        want(configuration, despite: nil)
+    }
+
+    /// Keeps the key in force, because other settings cannot be used, and applies what they demand of clients.
+    func refuse(_ error: TLSError, demanding demands: TLSConfiguration?) {
+        guard let demands else { return report(error) }
+        want(demands.withKey(of: state.withLock { $0.working }), despite: error)
+    }
+
+    private func want(_ configuration: TLSConfiguration, despite error: TLSError?) {
+        let files = configuration.stamps
+        state.withLock { ($0.wanted, $0.files, $0.flaw) = (configuration, files, error) }
+        read(configuration)
     }
 
     /// Files that cannot be used leave the old certificates in force.
@@ -91,24 +99,31 @@ package final class ListenerTLS: Sendable {
             guard state.wanted == wanted else { return false }
             state.context = context ?? state.context
             if failure == nil { state.working = wanted }
+            failure = state.flaw ?? failure
             return true
         }
         if isCurrent { report(failure) }
     }
 
-    /// The old key with the new demand for certificates; nil if there is no new demand.
+    /// The old key with as many of the new demands as can be used; nil if there are none.
     ///
-    /// Without the new trust store it admits nobody: the old settings would admit clients that the new ones keep out.
+    /// Without the new trust store it admits nobody, if the old settings would admit clients that the new ones keep out.
     private func guarded(_ old: TLSConfiguration, as wanted: TLSConfiguration) -> TLSContext? {
-        guard wanted.clientAuthentication == .required,
+        let mixed = wanted.withKey(of: old)
+        guard mixed != old else { return nil }
+        var attempts = [mixed, mixed]
+        if wanted.clientAuthentication == .required,
             old.clientAuthentication != .required || old.trusted != wanted.trusted
-        else { return nil }
-        var mixed = old
-        mixed.clientAuthentication = .required
-        (mixed.trusted, mixed.trustPassword) = (wanted.trusted, wanted.trustPassword)
-        if let context = try? TLSContext(mixed, for: side) { return context }
-        mixed.trusted = []
-        return try? TLSContext(mixed, for: side)
+        {
+            attempts[1] = old
+            (attempts[1].clientAuthentication, attempts[1].trusted) = (.required, [])
+        } else {
+            (attempts[1].trusted, attempts[1].trustPassword) = (old.trusted, old.trustPassword)
+        }
+        for attempt in attempts {
+            if let context = try? TLSContext(attempt, for: side) { return context }
+        }
+        return nil
     }
 
     private func report(_ failure: TLSError?) {
@@ -123,6 +138,13 @@ package final class ListenerTLS: Sendable {
 extension TLSConfiguration {
     /// The files and texts with keys and certificates.
     var sources: [Source] { [key, certificates].compactMap { $0 } + trusted }
+
+    fileprivate func withKey(of other: TLSConfiguration) -> TLSConfiguration {
+        var result = self
+        (result.key, result.certificates) = (other.key, other.certificates)
+        (result.storePassword, result.keyPassword) = (other.storePassword, other.keyPassword)
+        return result
+    }
 
     /// What the files look like now.
     fileprivate var stamps: [FileStamp?] { sources.compactMap(\.path).map(FileSystem.stamp) }

@@ -26,7 +26,13 @@ package struct NodeTLS: Sendable {
         var servers: [String: TLSContext] = [:]
         for (name, tls) in listeners.sorted(by: { $0.key < $1.key }) {
             let settings = try Self.server(name, configuration)
-            servers[name] = try Self.context(settings, for: .server, replacing: tls)
+            let context = try Self.context(settings, for: .server, replacing: tls)
+            servers[name] = context
+            // The change would outlast a restart, and nobody could connect to take it back.
+            guard let key = settings.key, context.expiry != tls.context.expiry,
+                context.secondsLeft(at: .now()) ?? 0 < 0
+            else { continue }
+            throw TLSError(key.setting, "the certificate in \(key.name) has expired")
         }
         for (name, tls) in peers {
             let settings = try Self.client(name, configuration)
@@ -49,10 +55,21 @@ package struct NodeTLS: Sendable {
     /// The observer of each ``ListenerTLS`` learns the outcome.
     package func take(_ configuration: BrokerConfiguration) {
         for (name, tls) in listeners {
-            tls.configure(Result { () throws(TLSError) in try Self.server(name, configuration) })
+            do {
+                tls.configure(try Self.server(name, configuration))
+            } catch {
+                let demands = TLSConfiguration(
+                    demandsOf: configuration.settings(ofListener: name),
+                    configuration.protocols[name] ?? .ssl)
+                tls.refuse(error, demanding: demands)
+            }
         }
         for (name, tls) in peers {
-            tls.configure(Result { () throws(TLSError) in try Self.client(name, configuration) })
+            do {
+                tls.configure(try Self.client(name, configuration))
+            } catch {
+                tls.refuse(error, demanding: nil)
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 import COpenSSL
 package import Configuration
 package import Security
+package import Syscalls
 
 /// What all encrypted connections of a listener, or of a client, have in common.
 @safe package final class TLSContext: @unchecked Sendable {
@@ -52,6 +53,11 @@ package import Security
     package var expiry: Int64? {
         let expiry = unsafe tls_own_expiry(pointer)
         return expiry == 0 ? nil : expiry
+    }
+
+    /// How long the certificate of this side is still valid; negative if it has expired, nil without one.
+    package func secondsLeft(at time: Timestamp) -> Int64? {
+        expiry.map { $0 - time.rawValue / 1000 }
     }
 
     private static func principals(

@@ -150,6 +150,11 @@ import Testing
         try FileSystem.replace(path, with: Array(TokenSamples.keys.utf8))
         let later = Instant.now().advanced(byMilliseconds: 1_000)
         #expect(try user(TokenSamples.tokens["ES256"], by: verifier, now: later) == "alice")
+        // A damaged file leaves the keys in force, and a list without them does not.
+        try FileSystem.replace(path, with: Array("{".utf8))
+        #expect(verifier.problem(now: later.advanced(byMilliseconds: 1_000)) == nil)
+        try FileSystem.replace(path, with: Array(#"{"keys":[]}"#.utf8))
+        #expect(verifier.problem(now: later.advanced(byMilliseconds: 2_000)) != nil)
     }
 
     @Test func `an unsecured listener accepts only tokens without a signature`() throws {

@@ -80,4 +80,27 @@ import Testing
         _ = server.renewed(now: .now())
         #expect(try !admits(nil) && admits(alice))
     }
+
+    @Test func `a demand for certificates holds although the settings contradict each other`()
+        throws
+    {
+        let alice = try old.issue("alice")
+        let started = try changed([:])
+        for (key, admitsAlice) in [("keystore.location", true), ("truststore.location", false)] {
+            let stored = [Self.prefix + "client.auth": "required", Self.prefix + key: "/twice"]
+            node.take(started.withSecurity(of: BrokerLayers(broker: stored, given: given)))
+            #expect(try !admits(nil) && admits(alice) == admitsAlice, "\(key)")
+        }
+        node.take(started)
+        #expect(try admits(nil))
+    }
+
+    @Test func `a certificate that has expired is refused`() throws {
+        let own = try old.issue("broker", days: -1)
+        let wanted = try changed([
+            "keystore.key": own.key, "keystore.certificate.chain": own.certificate,
+        ])
+        let error = #expect(throws: TLSError.self) { try node.check(wanted, hasPeers: false) }
+        #expect(error?.sentence.contains("has expired") ?? false)
+    }
 }

@@ -15,6 +15,7 @@ package enum EnvironmentNames {
         }
         guard let rest = variable.dropping("STROM_") else { return nil }
         let key = decoded(rest)
+        guard !ListenerSettingName.isCandidate(key) else { return key }
         let own = "strom.\(key)"
         return BrokerSettings.row(own) != nil || BrokerSettings.row(key) == nil ? own : key
     }

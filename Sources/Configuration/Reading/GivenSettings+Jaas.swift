@@ -33,8 +33,17 @@ extension GivenSettings {
         }
         let (general, protocols) = ("KafkaServer", protocols)
         var sections: [String: [JaasEntry]] = [:]
-        for (section, entries) in file.sections.sorted(by: { $0.key < $1.key })
-        where section.hasSuffix("." + general) {
+        for (section, entries) in file.sections.sorted(by: { $0.key < $1.key }) {
+            let last = String(section.split(separator: ".").last ?? "")
+            // The listener would get the users of another section.
+            if last != general, nearest(to: last.lowercased(), among: [general.lowercased()]) != nil
+            {
+                throw .conflict(
+                    [SaslConfiguration.fileKey],
+                    "the section \(section) of \(name) would have no effect: its name must end with "
+                        + general)
+            }
+            guard section.hasSuffix("." + general) else { continue }
             sections[section.dropLast(general.count + 1).uppercased()] = entries
         }
         // A node that is only a broker logs in at a listener that it does not have.

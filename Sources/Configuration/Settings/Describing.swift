@@ -51,11 +51,16 @@ private func describe(
 extension BrokerSettings {
     /// The settings of a broker with value, source and what would hold otherwise.
     ///
-    /// Those named; nil for all. Unknown names that were set are there too.
+    /// Those named; nil for all. The names for single listeners that were set are there too, and unknown names that
+    /// were set while the broker ran.
     package static func describe(
         _ names: [String]?, layers: BrokerLayers
     ) -> [ResolvedSetting] {
-        chosen(names, from: all + plugins(in: layers.broker), by: { find($0, in: layers.broker) })
+        let set = layers.given.filter { row($0.key) != nil }.merging(layers.broker) { $1 }
+        let others = set.keys.filter { row($0)?.name != $0 }.sorted().compactMap {
+            find($0, in: set)
+        }
+        return chosen(names, from: all + others, by: { find($0, in: set) })
             .map { setting in
                 let synonyms = [.init(setting.name)] + olderNames(of: setting.name)
                 let found = candidates(synonyms, in: layers)
@@ -88,10 +93,6 @@ extension BrokerSettings {
         guard let topic = TopicSettings.all.first(where: { $0.synonyms.first?.name == name })
         else { return [] }
         return Array(topic.synonyms.dropFirst())
-    }
-
-    private static func plugins(in values: [String: String]) -> [Setting] {
-        values.keys.filter { row($0) == nil }.sorted().map(plugin)
     }
 
     /// The row of the name under that very name, or one made up for a plugin's.

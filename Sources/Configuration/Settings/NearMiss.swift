@@ -4,7 +4,8 @@ package func nearest(to name: String, among names: [String]) -> String? {
     // No setting has so long a name; a client's may have any length, and others wait meanwhile.
     guard wanted.count <= 100 else { return nil }
     let limit = max(1, wanted.count / 5)
-    let ranked = names.map { ($0, distance(wanted, Array($0.utf8))) }.filter { $0.1 <= limit }
+    let ranked = names.filter { abs($0.utf8.count - wanted.count) <= limit }
+        .map { ($0, distance(wanted, Array($0.utf8))) }.filter { $0.1 <= limit }
     return ranked.min { $0.1 < $1.1 }?.0
 }
 

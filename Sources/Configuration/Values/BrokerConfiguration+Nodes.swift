@@ -10,7 +10,16 @@ extension BrokerConfiguration {
         if controllerListenerNames.contains(listener) || isAtVoterAddress(listener) { return true }
         guard roles.isController ? controllerListeners.isEmpty : controllerListenerNames.isEmpty
         else { return false }
-        return listener == interBrokerListenerName ?? listener
+        return listener == interBrokerListenerName ?? listener && takesControllers(listener)
+    }
+
+    /// Whether nodes can connect to a listener as they would to the one for controllers, which the settings name and this
+    /// node lacks.
+    private func takesControllers(_ listener: String) -> Bool {
+        guard let theirs = controllerListenerNames.first.flatMap({ protocols[$0] }),
+            let own = protocols[listener]
+        else { return true }
+        return own.usesTLS == theirs.usesTLS && (theirs.requiresLogin || !own.requiresLogin)
     }
 
     /// Whether this node expects other nodes at a listener.

@@ -53,11 +53,28 @@ extension BrokerConfiguration {
         }
     }
 
+    /// This configuration with the TLS and the logins of layers that do not fit together otherwise.
+    ///
+    /// It lets nobody in whom the layers keep out.
+    package func withSecurity(of layers: BrokerLayers) -> BrokerConfiguration {
+        var result = self
+        result.layers = layers
+        for listener in listeners + controllerListeners {
+            result.logins[listener.name] = logins[listener.name]?
+                .restricted(at: listener, by: SettingValues(layers))
+        }
+        return result
+    }
+
     /// Whether what was set while the broker ran says anything else than what it was started with.
     package func isChanged(by layers: BrokerLayers) -> Bool {
         let (held, holds) = (SettingValues(self.layers), SettingValues(layers))
         return [layers.broker, layers.cluster].contains { changes in
-            changes.keys.contains { held.text($0) != holds.text($0) }
+            changes.keys.contains { name in
+                // Where a listener has no value of its own, the general one holds, and not the default.
+                BrokerSettings.afterListenerPrefix(name) == nil
+                    ? held.text(name) != holds.text(name) : held.own(name) != holds.own(name)
+            }
         }
     }
 }

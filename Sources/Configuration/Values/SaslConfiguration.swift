@@ -58,6 +58,19 @@ extension SaslConfiguration {
         mechanisms = [own?.mechanism ?? named ?? .scramSHA512]
     }
 
+    /// The logins that other settings give; if those contradict each other, only the logins that both allow.
+    func restricted(at listener: ListenerEndpoint, by values: SettingValues) -> SaslConfiguration {
+        if let whole = try? SaslConfiguration(listener, values) { return whole }
+        var result = self
+        result.mechanisms = mechanisms.filter(
+            ((try? Self.mechanisms(of: listener, values)) ?? []).contains)
+        result.passwords = (try? Self.passwords(of: listener, values)) ?? [:]
+        if let own, values.layers.broker[Self.loginKey(own.mechanism, of: listener.name)] != nil {
+            result.own = nil
+        }
+        return result
+    }
+
     private static func mechanisms(
         of listener: ListenerEndpoint, _ values: SettingValues
     ) throws(SettingError) -> [SaslMechanism] {

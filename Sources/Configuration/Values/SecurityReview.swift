@@ -119,21 +119,51 @@ package struct SecurityReview {
         return warnings
     }
 
-    /// Looks at settings that are changed while the node runs.
+    /// Looks at settings that are changed for this node while it runs.
     package func check(changed settings: [String: String]) throws(SettingError) {
-        // The search for misspellings is slow, and other clients wait meanwhile.
-        let settings = settings.filter {
-            settings.count <= 100 || BrokerSettings.row($0.key) != nil
-        }
+        try checkUnknown(settings)
+        let known = settings.filter { BrokerSettings.row($0.key) != nil }
         // Such a change is for one node, and its answer has no room for a warning.
-        for warning in try check(settings)
+        for warning in try check(known)
         where warning.names == [Self.clientAuthentication] { throw warning }
-        let prefix = SettingValues.prefix(of: "HTTPS")
-        guard configuration.protocols["HTTPS"] == nil,
-            let name = settings.keys.filter({ $0.hasPrefix(prefix) }).min()
-        else { return }
-        throw .conflict(
-            [name], "\(name) would have no effect: the admin listener changes only with a restart")
+        for (name, value) in known.sorted(by: { $0.key < $1.key }) {
+            guard let reason = obstacle(toChanged: name, trimmed(value)) else { continue }
+            throw .conflict([name], "\(name) would have no effect\(reason)")
+        }
+    }
+
+    /// Looks only at the names that no setting has; any node can do that for the others.
+    package func checkUnknown(_ settings: [String: String]) throws(SettingError) {
+        // The search for misspellings is slow, and other clients wait meanwhile.
+        for name in settings.keys.filter({ BrokerSettings.row($0) == nil }).sorted().prefix(1000) {
+            _ = try check([name: settings[name] ?? ""])
+        }
+    }
+
+    /// Why a change does not reach the listeners for which it is meant: the end of a sentence.
+    private func obstacle(toChanged key: String, _ value: String) -> String? {
+        func own(_ listener: String) -> String? {
+            values.own(SettingValues.prefix(of: listener) + key)
+        }
+        let admin = configuration.protocols["HTTPS"] == nil ? "HTTPS" : nil
+        if let admin, key.hasPrefix(SettingValues.prefix(of: admin)) {
+            return ": the admin listener changes only with a restart"
+        }
+        guard Self.protections.contains(key), let need = Need(key) else { return nil }
+        if let admin, listeners[admin] != nil, own(admin) == nil,
+            ["ssl.enabled.protocols", "ssl.cipher.suites"].contains(key)
+        {
+            return " on the admin listener, which has only the settings of the start. "
+                + "Change listener.name.LISTENER.\(key) instead"
+        }
+        let meant = listeners.filter { name, security in
+            name != admin && need.isMet(by: security)
+                && (key != Self.clientAuthentication || security == .ssl)
+        }.keys
+        guard let first = meant.min(), meant.allSatisfy({ own($0) ?? value != value }) else {
+            return nil
+        }
+        return ": \(SettingValues.prefix(of: first))\(key) is stronger"
     }
 
     private func finding(_ name: String, _ value: String) -> Finding? {
@@ -149,7 +179,9 @@ package struct SecurityReview {
             }
             return finding(name, parts, value)
         }
-        guard let row = BrokerSettings.row(name), row.name == name else { return misspelling(name) }
+        guard let row = BrokerSettings.row(name), row.name == name else {
+            return misspelling(name, value)
+        }
         return value.isEmpty || value == row.fallback ? nil : finding(ofGeneral: name, value)
     }
 
@@ -159,7 +191,7 @@ package struct SecurityReview {
         if Self.authorization.contains(key), configuration.authorization == nil {
             return .harmless("authorizer.class.name is not set, so every client may do everything")
         }
-        guard let need = Need(key) else { return nil }
+        guard let need = key == SaslConfiguration.fileKey ? .login : Need(key) else { return nil }
         if key == Self.clientAuthentication, value.lowercased() != "none",
             !listeners.contains(where: { $0.value == .ssl && $0.key != "HTTPS" })
         {
@@ -198,6 +230,11 @@ package struct SecurityReview {
                 module != mechanism.loginModule
             {
                 return .harmless("\(mechanism.rawValue) needs \(mechanism.loginModule)")
+            }
+            if parts.key == "sasl.jaas.config", mechanism == .oauthBearer,
+                let reason = Self.misspeltOption(in: value)
+            {
+                return .lost(reason)
             }
             if parts.key == Self.handler, mechanism != .oauthBearer, value.contains("OAuthBearer") {
                 return .lost("its class checks tokens, and \(mechanism.rawValue) has passwords")
@@ -248,21 +285,64 @@ package struct SecurityReview {
     }
 
     /// Looks at a name that no setting has.
-    private func misspelling(_ name: String) -> Finding? {
+    private func misspelling(_ name: String, _ value: String) -> Finding? {
         let text = name.lowercased()
         guard text.utf8.count <= 512, BrokerSettings.leftover(name) == nil else { return nil }
+        // A variable of Strom that names no setting gets this prefix.
+        let own = "strom."
+        let bare = text.hasPrefix(own) ? String(text.dropFirst(own.count)) : text
+        let candidates = Self.protections + choices(madeBy: value)
+        let key =
+            Self.meant(by: text, among: candidates)
+            ?? (bare == text
+                ? candidates.first { $0 == own + text } : Self.meant(by: bare, among: candidates))
+            ?? (bare.hasPrefix("authoriz") && value.hasSuffix("Authorizer")
+                ? Self.authorization[0] : nil)
+        if let key {
+            return values.own(key) == value
+                ? nil : .lost("it is not a setting; did you mean \(key)?")
+        }
         // Behind a listener's prefix the key can begin at any dot. Plugins have prefixes of their own.
-        let dots = text.hasPrefix("listener") ? text.indices.filter { text[$0] == "." } : []
-        for start in [text.startIndex] + dots.map(text.index(after:)) {
-            let tail = String(text[start...])
-            guard nearest(to: tail, among: Self.protections) != nil,
-                let key = nearest(to: tail, among: BrokerSettings.all.map(\.name)),
-                Self.protections.contains(key)
-            else { continue }
-            guard start == text.startIndex else {
-                return .lost("it is not a setting; did you mean listener.name.LISTENER.\(key)?")
-            }
-            return values.own(key) == nil ? .lost("it is not a setting; did you mean \(key)?") : nil
+        for dot in bare.indices where bare.hasPrefix("listener") && bare[dot] == "." {
+            let tail = String(bare[dot...].dropFirst())
+            guard let key = Self.meant(by: tail, among: Self.protections) else { continue }
+            return .lost("it is not a setting; did you mean listener.name.LISTENER.\(key)?")
+        }
+        return nil
+    }
+
+    /// The candidate that a name nearly is, unless it is nearer to another setting.
+    private static func meant(by name: String, among candidates: [String]) -> String? {
+        if name.hasPrefix(clientAuthentication) { return clientAuthentication }
+        guard nearest(to: name, among: candidates) != nil else { return nil }
+        return nearest(to: name, among: BrokerSettings.all.map(\.name)).flatMap {
+            candidates.contains($0) ? $0 : nil
+        }
+    }
+
+    /// The settings about listeners that would protect something if they had this value.
+    private func choices(madeBy value: String) -> [String] {
+        let value = value.uppercased()
+        let secured = configuration.protocols.filter { $0.value != .plaintext }.keys
+        let hasSecured = listeners.contains { $0.key != "HTTPS" && $0.value != .plaintext }
+        let controllers = hasSecured ? ["controller.listener.names"] : []
+        guard (secured + ["SSL", "SASL"]).contains(where: { value.contains($0) }) else {
+            return controllers
+        }
+        // A variable with the advertised listeners can stand for the listeners.
+        return (hasSecured ? controllers : ["advertised.listeners"]) + [
+            "listeners", "listener.security.protocol.map", "inter.broker.listener.name",
+            "security.inter.broker.protocol",
+        ]
+    }
+
+    /// The options of OAUTHBEARER's login module say which provider and which tokens are trusted.
+    private static func misspeltOption(in module: String) -> String? {
+        let known = protections + ["unsecuredValidatorRequiredScope"]
+        for option in ((try? JaasEntry(module).options) ?? [:]).keys.sorted().prefix(100)
+        where BrokerSettings.row(option) == nil && !known.contains(option) {
+            guard let key = nearest(to: option, among: known) else { continue }
+            return "it has the unknown option \(option); did you mean \(key)?"
         }
         return nil
     }

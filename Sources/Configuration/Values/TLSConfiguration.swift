@@ -73,6 +73,28 @@ extension TLSConfiguration {
                 "the listener \(listener) uses TLS, but \(keyStore) is not set. "
                     + "`strom cert create` creates a certificate")
         }
+        readClientRules(settings, security)
+        let authentication = "ssl.client.auth"
+        guard clientAuthentication == .none || !trusted.isEmpty else {
+            throw .conflict(
+                [settings.name(of: authentication)],
+                "\(authentication) is \(clientAuthentication), but ssl.truststore.location does not "
+                    + "say which certificates are trusted")
+        }
+    }
+
+    /// What settings that contradict each other still demand of clients.
+    ///
+    /// It has no key, and trusts nobody unless they say whom.
+    package init(demandsOf settings: ListenerSettings, _ security: SecurityProtocol) {
+        let value = { (key: String) in key.hasPrefix("ssl.key") ? nil : settings[key] }
+        self = (try? TLSConfiguration(value: value, name: settings.name(of:))) ?? TLSConfiguration()
+        readClientRules(settings, security)
+    }
+
+    private mutating func readClientRules(
+        _ settings: ListenerSettings, _ security: SecurityProtocol
+    ) {
         let authentication = "ssl.client.auth"
         // With SASL, clients need no certificate unless the listener's own settings say so.
         if security == .ssl || settings.isOwn(authentication) {
@@ -82,12 +104,6 @@ extension TLSConfiguration {
         }
         let rules = "ssl.principal.mapping.rules"
         principalRules = settings[rules].map { Source(settings.name(of: rules), .text($0)) }
-        guard clientAuthentication == .none || !trusted.isEmpty else {
-            throw .conflict(
-                [settings.name(of: authentication)],
-                "\(authentication) is \(clientAuthentication), but ssl.truststore.location does not "
-                    + "say which certificates are trusted")
-        }
     }
 
     /// The settings with which a node connects to a listener of another one.

@@ -11,6 +11,7 @@ struct EnvironmentNamesTests {
         ("STROM_DATA_DIR", "log.dirs"),
         ("STROM_DURABILITY", "strom.durability"),
         ("STROM_LOG_LEVEL", "strom.log.level"),
+        ("STROM_LISTENER_NAME_A_B_C_SSL_CLIENT_AUTH", "listener.name.a.b.c.ssl.client.auth"),
         ("STROM_NONSENSE", "strom.nonsense"),
     ])
     func `a variable names a setting`(variable: String, key: String) {

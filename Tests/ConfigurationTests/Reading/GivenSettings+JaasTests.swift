@@ -64,4 +64,16 @@ struct GivenSettingsJaasTests {
             #expect(error.message.hasPrefix("jaas.conf is not in JAAS format: line 2: "))
         }
     }
+
+    @Test(arguments: ["inside.Kafkaserver", "inside.KafkaSever", "KafkaServer"])
+    func `a misspelt or repeated section stops the start`(section: String) throws {
+        var given = GivenSettings(environment: Self.environment)
+        let others = "KafkaClient { a required; }; Client { a required; }; Server { a required; };"
+        try given.adopt(jaasFile: Self.file + others, named: "a")
+        let error = #expect(throws: SettingError.self) {
+            try given.adopt(
+                jaasFile: Self.file.replacing("inside.KafkaServer", with: section), named: "a")
+        }
+        #expect(error?.message.contains("the section \(section) ") ?? false)
+    }
 }

@@ -77,4 +77,16 @@ struct DescribingTests {
         #expect(found.map(\.value) == ["5"])
         #expect(found.map(\.source) == [.dynamicCluster])
     }
+
+    @Test func `the settings of single listeners are listed, without their secrets`() {
+        let (auth, login) = (
+            "listener.name.a.ssl.client.auth", "listener.name.a.plain.sasl.jaas.config"
+        )
+        let layers = BrokerLayers(
+            broker: [auth: "required"], given: [login: "secret", "unknown": "1"])
+        let own = BrokerSettings.describe(nil, layers: layers).dropFirst(BrokerSettings.all.count)
+        #expect(own.map(\.setting.name) == [login, auth])
+        #expect(own.map(\.value) == [nil, "required"])
+        #expect(own.map(\.source) == [.staticBroker, .dynamicBroker])
+    }
 }

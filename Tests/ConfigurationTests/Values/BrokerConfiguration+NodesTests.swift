@@ -77,4 +77,12 @@ struct BrokerConfigurationNodesTests {
         #expect(try read([:]).missingLogin == nil)
         #expect(try read([key: ""]).missingLogin?.message.hasPrefix(key) == true)
     }
+
+    @Test func `a listener with a login does not stand in for a missing one without`() throws {
+        let named = ["controller.listener.names": "C"]
+        let map = "listener.security.protocol.map"
+        #expect(ofQuorum(try read(named)) == ["A", "B"])
+        #expect(
+            ofQuorum(try read(named, [map: "A:SASL_PLAINTEXT,B:SASL_PLAINTEXT,C:PLAINTEXT"])) == [])
+    }
 }

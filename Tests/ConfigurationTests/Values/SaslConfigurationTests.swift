@@ -66,4 +66,34 @@ struct SaslConfigurationTests {
         ]) { _, new in new }
         #expect(try BrokerConfiguration(BrokerLayers(given: given)).logins.count == 1)
     }
+
+    private static let prefix = "listener.name.sasl_plaintext."
+    private static let bothUsers = [
+        "listeners": "SASL_PLAINTEXT://localhost:1",
+        "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512",
+        prefix + "plain.sasl.jaas.config":
+            "\(SaslMechanism.plain.loginModule) required user_alice=a user_bob=b;",
+    ]
+
+    @Test func `the default for one listener is a change where the general value is another`()
+        throws
+    {
+        let started = try BrokerConfiguration(BrokerLayers(given: Self.bothUsers))
+        let change = [Self.prefix + "sasl.enabled.mechanisms": "SCRAM-SHA-256,SCRAM-SHA-512"]
+        #expect(started.isChanged(by: BrokerLayers(broker: change, given: Self.bothUsers)))
+    }
+
+    @Test func `changes that contradict the start's settings still keep users out`() throws {
+        var layers = BrokerLayers(given: Self.bothUsers)
+        layers.given["sasl.mechanism.inter.broker.protocol"] = "SCRAM-SHA-512"
+        let started = try BrokerConfiguration(layers)
+        layers.broker = [
+            Self.prefix + "sasl.enabled.mechanisms": "PLAIN",
+            Self.prefix + "plain.sasl.jaas.config":
+                "\(SaslMechanism.plain.loginModule) required user_alice=a;",
+        ]
+        #expect(throws: SettingError.self) { try BrokerConfiguration(layers) }
+        let login = started.withSecurity(of: layers).logins["SASL_PLAINTEXT"]
+        #expect(login?.mechanisms == [.plain] && login?.passwords == ["alice": "a"])
+    }
 }

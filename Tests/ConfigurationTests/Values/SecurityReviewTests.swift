@@ -192,4 +192,60 @@ import Testing
         let error = #expect(throws: SettingError.self) { try review.check(changed: changed) }
         #expect(error?.message.contains(cause) ?? false)
     }
+
+    @Test(arguments: [
+        ("strom.ssl.client.auth", "required"), ("strom.ssl.client.auht", "required"),
+        ("strom.listener.out_side.ssl.client.auth", "required"), ("admin.users", "a:b"),
+        ("ssl.client.authentication", "required"), ("authorizer.class", "a.StandardAuthorizer"),
+        ("ssl.truststore.locaton", "other"), ("inter.broker.listner.name", "OUT_SIDE"),
+        ("security.interbroker.protocol", "SSL"), ("controller.listeners.names", "C"),
+        ("listeners.security.protocol.map", "C:SSL"), ("listener", "ELSEWHERE://:1"),
+        (
+            "listener.name.out_side.oauthbearer.sasl.jaas.config",
+            "\(SecurityReviewTests.module) required ssl.trustore.location=ca;"
+        ),
+    ])
+    func `a misspelt protection stops the start`(name: String, value: String) throws {
+        #expect(try outcome(name, value, beside: Self.base(.saslSSL)) == .refusal)
+    }
+
+    @Test(arguments: [
+        ("inter.broker.listner.name", "OUT_SIDE"), ("controller.listeners.names", "C"),
+        ("listener", "OUT_SIDE://:1"), ("admin.user", "admin"), ("super.user", "User:a"),
+        ("strom.sasl.jaas.file", "logins"),
+    ])
+    func `a mistake that protects nothing less is a warning`(name: String, value: String) throws {
+        let base = Self.base(.plaintext).merging(["super.users": "User:a"]) { $1 }
+        #expect(try outcome(name, value, beside: base) == .warning)
+    }
+
+    @Test func `a misspelling is found among many changes, also for other nodes`() throws {
+        var changes = Dictionary(uniqueKeysWithValues: (0..<200).map { ("plugin.\($0)", "1") })
+        let review = SecurityReview(try BrokerConfiguration(BrokerLayers(given: [:])))
+        try review.checkUnknown(changes)
+        changes["super.user"] = "User:a"
+        #expect(throws: SettingError.self) { try review.checkUnknown(changes) }
+        #expect(throws: SettingError.self) { try review.check(changed: changes) }
+    }
+
+    @Test(arguments: [
+        ("ssl.client.auth", "required", "listener.name.out_side.ssl.client.auth is stronger"),
+        ("ssl.enabled.protocols", "TLSv1.3", "on the admin listener"),
+    ])
+    func `a change that misses a listener is refused`(name: String, value: String, cause: String)
+        throws
+    {
+        func check(_ given: [String: String]) throws {
+            let layers = BrokerLayers(broker: [name: value], given: given)
+            try SecurityReview(try BrokerConfiguration(layers)).check(changed: layers.broker)
+        }
+        try check(Self.base(.ssl))
+        let more = [
+            "strom.admin.listener": "HTTPS://:2", "listener.name.out_side.ssl.client.auth": "none",
+        ]
+        let error = #expect(throws: SettingError.self) {
+            try check(Self.base(.ssl).merging(more) { $1 })
+        }
+        #expect(error?.message.contains(cause) ?? false)
+    }
 }

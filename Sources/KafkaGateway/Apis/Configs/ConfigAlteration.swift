@@ -111,15 +111,17 @@ struct ConfigAlteration {
     private static func complaint<Change: AskedChange>(
         about changes: [Change], of resource: ConfigResource, in context: RequestContext
     ) -> ClusterError? {
-        guard !context.connection.isForwarded, resource.kind == .broker, !resource.name.isEmpty
-        else { return nil }
+        guard !context.connection.isForwarded, resource.kind == .broker else { return nil }
+        guard !resource.name.isEmpty else { return misspelling(in: changes, in: context) }
         let own = String(context.broker.nodeID)
         guard resource.name == own else {
             // A controller takes those of every node (KIP-919), but cannot check its files and logins.
             let needsNode = changes.compactMap(\.change).contains { change in
                 ["ssl.", "sasl.", "listener"].contains { change.name.contains($0) }
             }
-            if context.connection.isForControllers, !needsNode, !Change.replacesAll { return nil }
+            if context.connection.isForControllers, !needsNode, !Change.replacesAll {
+                return misspelling(in: changes, in: context)
+            }
             return .invalidRequest(
                 "Unexpected broker id, expected \(own) or empty string, but received \(resource.name)"
             )
@@ -128,6 +130,22 @@ struct ConfigAlteration {
             about: changes.compactMap(\.change), replacingAll: Change.replacesAll,
             in: context.image,
             security: context.loop.security.complaint)
+    }
+
+    /// The controller would store a misspelt protection as the setting of a plugin.
+    private static func misspelling(
+        in changes: [some AskedChange], in context: RequestContext
+    ) -> ClusterError? {
+        var values: [String: String] = [:]
+        for change in changes.compactMap(\.change) where change.operation != .delete {
+            values[change.name] = change.value
+        }
+        do {
+            try SecurityReview(context.loop.configuration).checkUnknown(values)
+            return nil
+        } catch {
+            return .invalidRequest(error.message)
+        }
     }
 
     /// Why a resource of a kind that has no configs here is not changed.
