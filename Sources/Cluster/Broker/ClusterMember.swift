@@ -52,7 +52,7 @@ final class ClusterMember: Sendable {
         controller: ControllerImage?, identity: QuorumIdentity,
         heartbeatMs: Int64, sessionMs: Int64,
         clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog,
-        network: BrokerEnvironment.Network, locator: (any PeerNetwork) -> NodeLocator
+        network: PeerNetworkFactory, locator: (any PeerNetwork) -> NodeLocator
     ) {
         var registration = registration
         registration.storedEpochs = directoryEpochs.found

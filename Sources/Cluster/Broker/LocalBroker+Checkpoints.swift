@@ -33,7 +33,7 @@ extension LocalBroker {
                 let used = broker.replicas.inUse
                 broker.checkpoint(used)
                 broker.removeExpiredFiles(of: used, now: round.trustedTime)
-                for replica in used { broker.brokerLog.logFault(of: replica) }
+                for replica in used { broker.reconciler.faults.logFault(of: replica) }
                 for directory in broker.reconciler.directories { directory.retired.tryAgain() }
             },
         ]

@@ -73,7 +73,7 @@ extension LocalBroker {
                 kept[replica.partition] = timestamp
             }
         }
-        reconciler.brokerLog.keptByTimestamps(kept)
+        reconciler.faults.keptByTimestamps(kept)
     }
 
     private func expireProducers(now: Timestamp) {

@@ -1,4 +1,6 @@
 package import Configuration
+import Syscalls
+import Telemetry
 
 extension LocalBroker {
     /// This broker's settings as an image has them: what it was started with, and what was changed since.
@@ -9,9 +11,21 @@ extension LocalBroker {
             return try BrokerConfiguration(layers, clusterID: configuration.clusterID)
         } catch {
             // They fitted when they were changed; the broker was started with others since.
-            brokerLog.cannotUseChangedSettings(because: error.message)
+            cannotUseChangedSettings(because: error.message)
             return configuration
         }
+    }
+
+    /// Reports once that the settings which were changed by requests do not fit those of the start.
+    private func cannotUseChangedSettings(because reason: String) {
+        let isNews = reportedSettings.withLock { reported in
+            defer { reported = reason }
+            return reported != reason
+        }
+        guard isNews else { return }
+        brokerLog.log.error(
+            "the settings that were changed with strom config set are not in force; correct or delete them",
+            ["reason": reason])
     }
 
     /// Why this broker could not use its own settings after the changes; nil if it could.

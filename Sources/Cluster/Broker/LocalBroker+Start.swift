@@ -9,10 +9,6 @@ package import Telemetry
 
 /// What a broker finds when it starts.
 package struct BrokerEnvironment: Sendable {
-    /// Makes the connections to other nodes, from the client id of the requests and the timer's closure.
-    package typealias Network =
-        @Sendable (String, @escaping @Sendable () -> Void) -> any PeerNetwork
-
     /// The root of the data directory.
     package var disk: any Disk
     /// Where segments are tiered; nil for nowhere.
@@ -56,7 +52,7 @@ package struct BrokerEnvironment: Sendable {
     package var replacements: Replacements
     /// Where an operator is told what went wrong.
     package var log: Log
-    package var network: Network
+    package var network: PeerNetworkFactory
     /// In a simulation: does what would be the work of the quorum's threads.
     package var later: (@Sendable (@escaping @Sendable () -> Void) -> Void)?
     /// The same for the threads that wait for the object store.
@@ -97,7 +93,7 @@ package struct BrokerEnvironment: Sendable {
         network = Self.network(of: clusterID, with: security)
     }
 
-    private static func network(of clusterID: String, with security: PeerSecurity) -> Network {
+    private static func network(of clusterID: String, with security: PeerSecurity) -> PeerNetworkFactory {
         { clientID, timer in
             Peers(clientID: clientID, clusterID: clusterID, security: security, timer: timer)
         }
@@ -132,7 +128,7 @@ extension LocalBroker {
             environment.isOfKafka && environment.isNew
             ? try KafkaBootstrap.records(on: environment.disk) : []
         let files = try MetadataFiles.open(
-            configuration, clusterID: environment.clusterID, reconciler,
+            configuration, clusterID: environment.clusterID, reconciler.metadataStorage,
             replacesDamage: !environment.isNew && !environment.isOfKafka, now: now)
         if files.isIncomplete,
             !files.isOnlyVoter(environment.key(configuration), environment.clusterID)
@@ -144,8 +140,11 @@ extension LocalBroker {
         }
         try environment.recallOthers(&configuration, after: files.election)
         let member = ClusterMember(environment, configuration, incarnation, reconciler.brokerLog)
+        // A directory that has lost its metadata log counts as new, and has its former id.
         let admission = try Admission(
-            member, files.log, environment, configuration, brokerLog: reconciler.brokerLog)
+            configuration, incarnation: incarnation, files.log,
+            isNew: environment.isNew && environment.formerIDs.isEmpty, clock: environment.clock,
+            brokerLog: reconciler.brokerLog)
         let opened = try RaftQuorum.open(
             environment.quorum(configuration, member, admission, threads: threads), files,
             seed: random.next(), adding: &replacements, now: now)
@@ -221,7 +220,7 @@ extension LocalBroker {
                 given: configuration, memory: memory,
                 fetchers: ReplicaFetchers(
                     configuration, network: environment.network, clock: environment.clock,
-                    brokerLog: brokerLog),
+                    faults: ReplicaFaultLog(to: environment.log)),
                 brokerLog: brokerLog, now: now)
         } catch {
             throw .storage("The data directory cannot be read: \(error)")

@@ -110,7 +110,7 @@ extension LocalBroker {
             return true
         } catch {
             reconciler.noteIfInterrupted(replica)
-            brokerLog.logFault(of: replica)
+            reconciler.faults.logFault(of: replica)
             return false
         }
     }

@@ -56,6 +56,7 @@ package final class LocalBroker: Sendable {
     let cleaning = Monitor(Cleaning())
     let moving = Monitor(ReplicaMoves())
     let lagTimes = Lock(LagTimes())
+    let reportedSettings = Lock("")
     let serving = Lock(false)
     /// What the file ``ClusterNodes`` has; nil if that is not known.
     let storedNodes = Lock<ClusterNodes?>(nil)

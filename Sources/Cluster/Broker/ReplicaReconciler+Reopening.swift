@@ -47,7 +47,7 @@ extension ReplicaReconciler {
     ) {
         defer {
             noteIfInterrupted(replica)
-            brokerLog.logFault(of: replica)
+            faults.logFault(of: replica)
         }
         let (partition, id) = (replica.partition, replica.topicID)
         guard let topic else { return }

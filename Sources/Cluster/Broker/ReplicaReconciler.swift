@@ -35,6 +35,7 @@ final class ReplicaReconciler: Sendable {
     /// Why the broker cannot go on with the directories that are left.
     let failure = Lock<ClusterError?>(nil)
     let brokerLog: BrokerLog
+    let faults: ReplicaFaultLog
     /// What the broker was started with.
     private let given: BrokerConfiguration
     /// The incarnation of this broker; nil once an image shows it as unfenced.
@@ -61,6 +62,7 @@ final class ReplicaReconciler: Sendable {
         self.given = given
         self.memory = memory
         self.fetchers = fetchers
+        faults = fetchers.context.faults
         groups = GroupCoordinator(
             settings: GroupConfiguration(given), memory: memory, log: brokerLog.log.part("groups"))
         transactions = try TransactionCoordinator(
@@ -78,8 +80,11 @@ final class ReplicaReconciler: Sendable {
     /// The files of the directory with the metadata log.
     var files: OpenFiles { directories[0].files }
 
-    /// What is known of the logs there from before this start.
-    var knownLogs: KnownLogs { directories[0].known.withLock { $0 } }
+    /// Where the metadata log is, and what is known of it from before this start.
+    var metadataStorage: MetadataFiles.Storage {
+        let history = directories[0].known.withLock { $0.history(of: MetadataLog.partition) }
+        return .init(files: files, history: history, syncs: syncs, brokerLog: brokerLog)
+    }
 
     /// The directory with a replica's log; nil if it has none.
     func directory(of replica: Replica) -> HostedDirectory? {
@@ -391,7 +396,7 @@ final class ReplicaReconciler: Sendable {
     private func add(_ replica: Replica) -> Replica {
         replicas.add(replica)
         noteIfInterrupted(replica)
-        brokerLog.logFault(of: replica)
+        faults.logFault(of: replica)
         return replica
     }
 }

@@ -20,3 +20,7 @@ package protocol PeerNetwork: Sendable {
 }
 
 extension Peers: PeerNetwork {}
+
+/// Makes the connections to other nodes, from the client id of the requests and the timer's closure.
+package typealias PeerNetworkFactory =
+    @Sendable (String, @escaping @Sendable () -> Void) -> any PeerNetwork

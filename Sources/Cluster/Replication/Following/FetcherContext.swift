@@ -9,7 +9,7 @@ final class FetcherContext: Sendable {
     let settings: ReplicationConfiguration
     let network: any PeerNetwork
     let clock: @Sendable () -> Instant
-    let brokerLog: BrokerLog
+    let faults: ReplicaFaultLog
     /// What comes to throttled replicas of this broker.
     let throttle = ReplicationThrottle()
     private let state = Lock(State())
@@ -27,13 +27,13 @@ final class FetcherContext: Sendable {
 
     init(
         node: Int32, _ settings: ReplicationConfiguration, network: any PeerNetwork,
-        clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog
+        clock: @escaping @Sendable () -> Instant, faults: ReplicaFaultLog
     ) {
         self.node = node
         self.settings = settings
         self.network = network
         self.clock = clock
-        self.brokerLog = brokerLog
+        self.faults = faults
     }
 
     // MARK: The cluster

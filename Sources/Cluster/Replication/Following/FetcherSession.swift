@@ -4,21 +4,6 @@ import KafkaMessages
 import KafkaProtocol
 import LogEngine
 
-/// A partition, as requests between brokers name it.
-struct PartitionKey: Hashable, Sendable {
-    let topic: Uuid
-    let partition: Int32
-
-    init(topic: Uuid, partition: Int32) {
-        self.topic = topic
-        self.partition = partition
-    }
-
-    init(_ replica: Replica) {
-        self.init(topic: replica.topicID, partition: replica.partition.partition.rawValue)
-    }
-}
-
 /// A follower's side of a fetch session (KIP-227).
 ///
 /// A request names only the partitions whose position has changed, and the leader answers only for those that have
@@ -133,11 +118,5 @@ struct FetcherSession: Sendable {
             topics[topics.count - 1].partitions.append(partition)
         }
         return topics
-    }
-}
-
-extension PartitionKey: Comparable {
-    static func < (left: PartitionKey, right: PartitionKey) -> Bool {
-        left.topic == right.topic ? left.partition < right.partition : left.topic < right.topic
     }
 }

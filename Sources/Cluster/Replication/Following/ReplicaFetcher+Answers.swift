@@ -148,7 +148,7 @@ extension ReplicaFetcher {
                     startOffset: start, purge: purge),
                 now: context.wallTime)
         } catch {
-            context.brokerLog.logFault(of: followed.replica)
+            context.faults.logFault(of: followed.replica)
             if case .log(.full) = error {
                 let end = context.clock().advanced(byMilliseconds: Self.longRestMs)
                 pause(key, in: followed.epoch, until: end)
@@ -168,7 +168,7 @@ extension ReplicaFetcher {
         guard verdict != .recent else { return rest(key, followed) }
         pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: Self.longRestMs))
         guard verdict == .beginsToLast else { return }
-        context.brokerLog.log.warning(
+        context.faults.log.warning(
             "cannot copy a partition from its leader; it is tried again every second",
             [
                 "partition": "\(followed.replica.partition)", "leader": "\(leader)",

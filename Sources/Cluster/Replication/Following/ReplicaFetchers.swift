@@ -2,6 +2,7 @@ import Bytes
 import Configuration
 import EventLoop
 import KafkaProtocol
+import LogEngine
 import Syscalls
 
 /// Copies the partitions that other brokers lead to this one.
@@ -27,8 +28,8 @@ final class ReplicaFetchers: Sendable {
     }
 
     init(
-        _ configuration: BrokerConfiguration, network: BrokerEnvironment.Network,
-        clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog
+        _ configuration: BrokerConfiguration, network: PeerNetworkFactory,
+        clock: @escaping @Sendable () -> Instant, faults: ReplicaFaultLog
     ) {
         listener = configuration.interBrokerListenerName
         let target = Lock(Target())
@@ -37,7 +38,7 @@ final class ReplicaFetchers: Sendable {
         }
         context = FetcherContext(
             node: configuration.nodeID, configuration.replication, network: peers, clock: clock,
-            brokerLog: brokerLog)
+            faults: faults)
         target.withLock { $0.fetchers = self }
     }
 
@@ -147,6 +148,10 @@ final class ReplicaFetchers: Sendable {
 }
 
 extension PartitionKey {
+    init(_ replica: Replica) {
+        self.init(topic: replica.topicID, partition: replica.partition.partition.rawValue)
+    }
+
     /// Which of so many fetchers has the partition: partitions of a topic take turns.
     func share(of count: Int) -> Int {
         Int((topic.low &+ UInt64(partition)) % UInt64(count))

@@ -53,13 +53,14 @@ package protocol MarkerSender {
 /// What is decided while it works may be of topics that were made meanwhile: each order is looked up in the
 /// image in force.
 package struct LocalMarkerSender: MarkerSender {
-    let publisher: MetadataPublisher
+    /// Returns the image in force.
+    let image: () -> MetadataImage
     let replicas: Replicas
     let groups: GroupCoordinator
 
     package func deliver(_ order: MarkerOrder, now: Timestamp) -> MarkerDelivery {
         let index = order.partition.partition.rawValue
-        guard let topic = publisher.image.topics[order.partition.topic],
+        guard let topic = image().topics[order.partition.topic],
             topic.partition(index) != nil
         else { return .needless }
         do throws(ReplicaError) {

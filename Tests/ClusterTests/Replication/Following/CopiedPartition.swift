@@ -162,7 +162,7 @@ extension CopiedPartition {
                     network.whenTimeIsUp(timer)
                     return network
                 }, clock: { network.now },
-                brokerLog: BrokerLog(to: Logs.silent))
+                faults: ReplicaFaultLog(to: Logs.silent))
             fetchers.follow(.ofThreeBrokers)
             replica = Self.open(disk, syncs, configuration, .none)
         }

@@ -21,7 +21,7 @@ import Testing
     /// The verdict on the second incarnation.
     private func verdict(
         _ table: inout Incarnations, _ answer: ProbeAnswer,
-        session: BrokerSessions.State = .ended, at time: Int64
+        session: SessionState = .ended, at time: Int64
     ) -> Incarnations.Verdict {
         table.hear(Self.second, of: 3, registered: [Self.first], at: at(time))
             ?? table.judge(Self.second, of: 3, after: answer, session: session, at: at(time))

@@ -9,18 +9,18 @@ struct ReportedFaults {
     /// Partitions that retention cannot shorten.
     private var kept: Set<TopicPartition> = []
 
-    /// Notes a trouble of a partition's log.
+    /// Notes a fault of a partition's log.
     ///
     /// - Returns: whether it is to be reported. Of a full disk only the first partition is, and the first one
     ///   that finds room again.
-    mutating func note(_ trouble: Replica.Fault, of partition: TopicPartition) -> Bool {
-        if trouble == .full {
+    mutating func note(_ fault: Replica.Fault, of partition: TopicPartition) -> Bool {
+        if fault == .full {
             full.insert(partition)
             defer { isDiskFull = true }
             return !isDiskFull
         }
-        let hasRoom = full.remove(partition) != nil && trouble == .recovered
-        // Another trouble may be told of in the place of the room that there is.
+        let hasRoom = full.remove(partition) != nil && fault == .recovered
+        // Another fault may be told of in the place of the room that there is.
         defer { if hasRoom || full.isEmpty { isDiskFull = false } }
         return !hasRoom || isDiskFull
     }

@@ -14,19 +14,17 @@ final class Admission: Sendable {
     private let incarnation: Uuid
 
     init(
-        _ member: ClusterMember, _ log: MetadataLog, _ environment: BrokerEnvironment,
-        _ configuration: BrokerConfiguration, brokerLog: BrokerLog
+        _ configuration: BrokerConfiguration, incarnation: Uuid, _ log: MetadataLog, isNew: Bool,
+        clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog
     ) throws(ClusterError) {
         node = configuration.nodeID
-        incarnation = member.registration.incarnation
-        // A directory that has lost its metadata log counts as new, and has its former id.
-        let isNew = environment.isNew && environment.formerIDs.isEmpty
+        self.incarnation = incarnation
         history = try RaftQuorum.reading { () throws(Errno) in
             try StoredHistory(of: log, isNew: isNew)
         }
-        refusals = NodeRefusals(brokerLog: brokerLog, clock: environment.clock)
+        refusals = NodeRefusals(brokerLog: brokerLog, clock: clock)
         incarnations = Lock(Incarnations(silenceMs: configuration.quorum.fetchTimeoutMs))
-        founding = Lock(FoundingDoubt(foundedAt: isNew ? environment.clock() : nil))
+        founding = Lock(FoundingDoubt(foundedAt: isNew ? clock() : nil))
     }
 
     /// What this node says about itself.

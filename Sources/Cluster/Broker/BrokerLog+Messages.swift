@@ -3,43 +3,8 @@ import LogEngine
 import Syscalls
 import Telemetry
 
-/// What the broker's log tells the operator about topics and partitions.
-struct BrokerLog: Sendable {
-    let log: Log
-    let alerts = NodeAlerts()
-    private let reported = Lock(ReportedFaults())
-    /// Why changed settings could not be used, as it was reported last.
-    private let reportedSettings = Lock("")
-
-    init(to log: Log) {
-        self.log = log
-    }
-
-    /// Makes these the only alerts of their kind, and logs the new ones.
-    func keepAlerts(_ found: [NodeAlert], of kind: NodeAlert.Kind) {
-        let known = alerts.all(of: kind)
-        for alert in known where !found.contains(where: { $0.subject == alert.subject }) {
-            alerts.clear(kind, subject: alert.subject)
-        }
-        for alert in found where !known.contains(alert) {
-            alerts.raise(alert)
-            log.warning("\(alert.problem). \(alert.advice)")
-        }
-    }
-
-    /// Reports once that a log failed or cannot grow, and that it can be used again.
-    func logFault(of replica: Replica) {
-        guard let trouble = replica.takeFault(),
-            reported.withLock({ $0.note(trouble, of: replica.partition) })
-        else { return }
-        let fields: KeyValuePairs = ["partition": "\(replica.partition)"]
-        if trouble == .recovered {
-            log.info(trouble.sentence, fields)
-        } else {
-            log.error(trouble.sentence, fields)
-        }
-    }
-
+/// The messages about replicas, coordinators and the node's place in the cluster.
+extension BrokerLog {
     /// Reports replicas that are in no data directory.
     ///
     /// A directory that cannot be used was reported as a whole.
@@ -120,31 +85,6 @@ struct BrokerLog: Sendable {
         }
     }
 
-    /// Reports that a snapshot of the metadata is damaged, and how it is called now.
-    func damagedSnapshot(_ path: String, renamedTo name: String) {
-        log.error(
-            "a metadata snapshot is damaged; the broker starts from the one before it",
-            ["file": path, "now": name])
-    }
-
-    /// Reports partitions whose oldest records have a timestamp in the future; each once, and of many the
-    /// first ones.
-    func keptByTimestamps(_ timestamps: [TopicPartition: Timestamp]) {
-        let new = reported.withLock { $0.note(kept: Set(timestamps.keys)) }
-        for partition in new.prefix(Self.mostLines) {
-            log.warning(
-                "a timestamp in the future keeps retention from deleting records by age",
-                ["partition": "\(partition)", "timestamp": timestamps[partition]?.iso8601 ?? ""])
-        }
-        if new.count > Self.mostLines {
-            log.warning(
-                "more partitions have timestamps in the future",
-                ["partitions": "\(new.count - Self.mostLines)"])
-        }
-    }
-
-    private static let mostLines = 10
-
     // MARK: The cluster
 
     /// Reports that the controller does not let this broker take part.
@@ -163,26 +103,6 @@ struct BrokerLog: Sendable {
         log.warning(
             "auto topic creation failed",
             ["topic": topic, "error": "\(error)", "reason": reason ?? ""])
-    }
-
-    /// Reports once that the settings which were changed by requests do not fit those of the start.
-    func cannotUseChangedSettings(because reason: String) {
-        let isNews = reportedSettings.withLock { reported in
-            defer { reported = reason }
-            return reported != reason
-        }
-        guard isNews else { return }
-        log.error(
-            "the settings that were changed with strom config set are not in force; correct or delete them",
-            ["reason": reason])
-    }
-
-    /// Reports that the files of the metadata cannot be used, and where they are now.
-    func damagedMetadata(keptIn directory: String) {
-        log.error(
-            "the metadata log is damaged or incomplete; this node fetches it from the other voters. "
-                + "Delete the old files when it has caught up",
-            ["directory": directory])
     }
 
     /// Reports that a snapshot has taken the place of records that cannot be read.

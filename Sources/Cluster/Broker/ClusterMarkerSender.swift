@@ -14,7 +14,7 @@ struct ClusterMarkerSender: MarkerSender {
     let now: Instant
 
     func deliver(_ order: MarkerOrder, now wallTime: Timestamp) -> MarkerDelivery {
-        let leader = local.publisher.image.topics[order.partition.topic]?
+        let leader = local.image().topics[order.partition.topic]?
             .partition(order.partition.partition.rawValue)?.leader
         guard let leader, leader != nodeID else { return local.deliver(order, now: wallTime) }
         guard leader >= 0 else { return .later }

@@ -62,7 +62,7 @@ struct Incarnations: Sendable {
     /// `session` is that of the registered broker, if this node is the controller.
     mutating func judge(
         _ incarnation: Uuid, of node: Int32, after answer: ProbeAnswer,
-        session: BrokerSessions.State, at now: Instant
+        session: SessionState, at now: Instant
     ) -> Verdict {
         var peer = peers[node] ?? Peer()
         defer { peers[node] = peer }

@@ -74,17 +74,8 @@ package struct BrokerSessions: Sendable {
         return now <= session.lastHeartbeat.advanced(byMilliseconds: timeoutMs)
     }
 
-    /// What a session says about the process of a broker.
-    enum State {
-        /// The connection of its heartbeats is open.
-        case connected
-        /// It has no such connection, and counts as alive until its time is over.
-        case disconnected
-        case ended
-    }
-
     /// The session of a registered broker; one that takes part and is not watched yet has all of its time left.
-    func state(of broker: BrokerImage, at now: Instant, timeoutMs: Int64) -> State {
+    func state(of broker: BrokerImage, at now: Instant, timeoutMs: Int64) -> SessionState {
         guard let session = sessions[broker.id], session.epoch == broker.epoch else {
             return broker.isFenced ? .ended : .disconnected
         }

@@ -15,26 +15,35 @@ struct MetadataFiles {
     /// Whether records are missing that were known to be committed.
     private(set) var lacksRecords: Bool
 
+    /// Where the files are, and who hears of damage.
+    struct Storage {
+        let files: OpenFiles
+        /// What the checkpoints say about the log.
+        let history: LogHistory
+        let syncs: SyncQueue
+        let brokerLog: BrokerLog
+    }
+
     /// Opens the log, and reads the other files.
     ///
     /// With `replacesDamage`, a node that knows other voters sets aside files that it cannot replay. It begins
     /// without metadata then, and the leader sends all of it again.
     static func open(
-        _ configuration: BrokerConfiguration, clusterID: String, _ reconciler: ReplicaReconciler,
+        _ configuration: BrokerConfiguration, clusterID: String, _ storage: Storage,
         replacesDamage: Bool, now: Timestamp
     ) throws(ClusterError) -> MetadataFiles {
-        let disk = reconciler.files.disk
-        let history = reconciler.knownLogs.history(of: MetadataLog.partition)
+        let disk = storage.files.disk
+        let history = storage.history
         let nodes = try RaftQuorum.reading { () throws(Errno) in try ClusterNodes.load(from: disk) }
         let isReplaceable = replacesDamage && nodes.haveOtherVoters(configuration)
         do throws(LogError) {
             do throws(LogError) {
-                let files = try MetadataFiles(configuration, clusterID, reconciler, history, now)
+                let files = try MetadataFiles(configuration, clusterID, storage, history, now)
                 if isReplaceable || nodes.isOnlyVoter { try files.checkBatches() }
                 return files
             } catch .damaged where isReplaceable, .corruptBatch where isReplaceable {
-                try setAside(on: disk, reconciler.brokerLog, now: now)
-                var files = try MetadataFiles(configuration, clusterID, reconciler, .none, now)
+                try setAside(on: disk, storage.brokerLog, now: now)
+                var files = try MetadataFiles(configuration, clusterID, storage, .none, now)
                 files.lacksRecords = true
                 return files
             }
@@ -51,15 +60,15 @@ struct MetadataFiles {
     }
 
     private init(
-        _ configuration: BrokerConfiguration, _ clusterID: String, _ reconciler: ReplicaReconciler,
+        _ configuration: BrokerConfiguration, _ clusterID: String, _ storage: Storage,
         _ history: LogHistory, _ now: Timestamp
     ) throws(LogError) {
-        let disk = reconciler.files.disk
+        let disk = storage.files.disk
         var isDamaged = false
         do throws(Errno) {
             try MetadataSnapshot.removeUnfinished(from: disk)
             snapshot = try MetadataSnapshot.load(
-                clusterID: clusterID, from: disk, brokerLog: reconciler.brokerLog,
+                clusterID: clusterID, from: disk, brokerLog: storage.brokerLog,
                 noting: &isDamaged)
             election = try QuorumState.load(on: disk)
         } catch {
@@ -67,7 +76,7 @@ struct MetadataFiles {
         }
         hasDamagedSnapshot = isDamaged
         log = try MetadataLog(
-            configuration, in: reconciler.files, history, syncs: reconciler.syncs,
+            configuration, in: storage.files, history, syncs: storage.syncs,
             snapshotEnd: snapshot.flatMap { $0.isShared(by: configuration) ? $0.end : nil },
             now: now)
         do throws(Errno) {

@@ -100,7 +100,7 @@ final class NodeLocator: Sendable {
         for address in Set(addresses).sorted(by: { $0.description < $1.description })
         where address != own {
             peers.send(
-                request, over: ConnectionKey(to: .server(address), for: .life), to: [address],
+                request, over: ConnectionKey(to: .server(address), for: .heartbeats), to: [address],
                 timeoutMs: Self.searchMs, minimumVersion: 0
             ) { [weak self] result in
                 guard let response = try? result.get().response else { return }

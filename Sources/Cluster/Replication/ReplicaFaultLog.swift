@@ -1,0 +1,43 @@
+import KafkaProtocol
+import LogEngine
+import Syscalls
+import Telemetry
+
+/// Logs the faults of replicas, each once.
+final class ReplicaFaultLog: Sendable {
+    let log: Log
+    private let reported = Lock(ReportedFaults())
+
+    init(to log: Log) {
+        self.log = log
+    }
+
+    /// Reports once that a log failed or cannot grow, and that it can be used again.
+    func logFault(of replica: Replica) {
+        guard let fault = replica.takeFault(),
+            reported.withLock({ $0.note(fault, of: replica.partition) })
+        else { return }
+        let fields: KeyValuePairs = ["partition": "\(replica.partition)"]
+        if fault == .recovered {
+            log.info(fault.sentence, fields)
+        } else {
+            log.error(fault.sentence, fields)
+        }
+    }
+
+    /// Reports partitions whose oldest records have a timestamp in the future; each once, and of many the
+    /// first ones.
+    func keptByTimestamps(_ timestamps: [TopicPartition: Timestamp]) {
+        let new = reported.withLock { $0.note(kept: Set(timestamps.keys)) }
+        for partition in new.prefix(BrokerLog.mostLines) {
+            log.warning(
+                "a timestamp in the future keeps retention from deleting records by age",
+                ["partition": "\(partition)", "timestamp": timestamps[partition]?.iso8601 ?? ""])
+        }
+        if new.count > BrokerLog.mostLines {
+            log.warning(
+                "more partitions have timestamps in the future",
+                ["partitions": "\(new.count - BrokerLog.mostLines)"])
+        }
+    }
+}
