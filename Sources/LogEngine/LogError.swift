@@ -86,7 +86,7 @@ extension Errno {
 
 extension LogError {
     /// What a refusal of the disk means where something is written and can be undone.
-    init(writing error: Errno) {
+    package init(writing error: Errno) {
         self = error.isFullDisk ? .full : .disk(error)
     }
 }

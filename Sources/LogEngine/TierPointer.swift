@@ -118,7 +118,7 @@ extension PartitionLog {
 extension EpochHistory {
     /// Whether a log with these epochs has the same records before `end` as another one, whose last record there is of
     /// `epoch`.
-    func agree(with epoch: LeaderEpoch, upTo end: Offset, logEnd: Offset) -> Bool {
+    package func agree(with epoch: LeaderEpoch, upTo end: Offset, logEnd: Offset) -> Bool {
         guard end <= logEnd else { return false }
         guard let known = endOffset(for: epoch, logEnd: logEnd) else { return entries.isEmpty }
         return known.epoch == epoch && known.startOffset >= end

@@ -26,21 +26,6 @@ extension MemoryLedger {
     }
 }
 
-extension BrokerConfiguration {
-    /// The most bytes that a request has beside its records.
-    private static let headerBytes = 4096
-
-    /// The largest request that a message of so many bytes makes.
-    fileprivate func requestBytes(forMessagesOf byteCount: Int) -> Int {
-        min(byteCount + Self.headerBytes, requests.maxBytes)
-    }
-
-    /// The `strom.memory.bytes` that messages of so many bytes need.
-    fileprivate func memoryBytes(forMessagesOf byteCount: Int) -> Int {
-        MemoryLedger.ceiling(forRequestsOf: requestBytes(forMessagesOf: byteCount))
-    }
-}
-
 /// Keeps the memory for requests in step with the largest message that the settings allow.
 struct MessageMemory: Sendable {
     private let configuration: BrokerConfiguration
@@ -70,24 +55,5 @@ struct MessageMemory: Sendable {
                 "strom.memory.bytes": "\(ledger.ceiling)",
                 "needed": "\(configuration.memoryBytes(forMessagesOf: byteCount))",
             ])
-    }
-}
-
-extension Draft {
-    /// Refuses to allow larger messages than before if `strom.memory.bytes` is set and too small for them.
-    ///
-    /// `name` is the setting that allows them, and `present` the bytes allowed so far.
-    func checkMemory(
-        for values: [String: String], _ name: String, present: Int
-    ) throws(SettingError) {
-        guard configuration.memory.maxBytes > 0, let bytes = values[name].flatMap({ Int($0) }),
-            bytes > present
-        else { return }
-        let needed = configuration.memoryBytes(forMessagesOf: bytes)
-        guard needed > configuration.memory.maxBytes else { return }
-        throw .conflict(
-            [name, "strom.memory.bytes"],
-            "\(name)=\(bytes) needs strom.memory.bytes=\(needed) or more, "
-                + "but it is \(configuration.memory.maxBytes)")
     }
 }

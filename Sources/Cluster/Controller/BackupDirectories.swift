@@ -1,13 +1,13 @@
 import Bytes
 
 /// The broker epoch that a data directory had stored when its broker started.
-struct StoredEpoch: Sendable, Equatable {
+package struct StoredEpoch: Sendable, Equatable {
     /// The directory's id, and those that it had before.
-    let ids: [Uuid]
-    let brokerEpoch: Int64
+    package let ids: [Uuid]
+    package let brokerEpoch: Int64
 
     /// What `strom storage renew` stores: older than any incarnation.
-    static let renewed: Int64 = -1
+    package static let renewed: Int64 = -1
 }
 
 /// The data directories of a broker that are older than its last service, and so may lack committed records.

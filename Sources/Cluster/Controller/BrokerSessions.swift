@@ -75,7 +75,7 @@ package struct BrokerSessions: Sendable {
     }
 
     /// The session of a registered broker; one that takes part and is not watched yet has all of its time left.
-    func state(of broker: BrokerImage, at now: Instant, timeoutMs: Int64) -> SessionState {
+    package func state(of broker: BrokerImage, at now: Instant, timeoutMs: Int64) -> SessionState {
         guard let session = sessions[broker.id], session.epoch == broker.epoch else {
             return broker.isFenced ? .ended : .disconnected
         }

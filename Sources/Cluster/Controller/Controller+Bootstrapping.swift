@@ -7,7 +7,7 @@ extension Controller {
     /// Writes the first records of a new cluster: its first users, and the highest levels of its features.
     ///
     /// A broker alone writes them when it registers.
-    func bootstrap(now: Timestamp) throws(ClusterError) -> Decision<Void> {
+    package func bootstrap(now: Timestamp) throws(ClusterError) -> Decision<Void> {
         try decide(now: now) { draft in
             draft.addFirstRecords(formatted)
             draft.finalizeFirstLevels()

@@ -33,7 +33,7 @@ extension Controller {
     /// Takes a broker's replicas in failed directories from the in-sync sets; others lead instead.
     ///
     /// - Returns: the offset of the last change; nil if there was nothing to change.
-    func takeOffline(
+    package func takeOffline(
         _ directories: [Uuid], of id: Int32, epoch: Int64, now: Timestamp
     ) throws(ClusterError) -> Offset? {
         let failed = Set(directories)

@@ -34,12 +34,12 @@ extension Controller {
 extension Controller {
     /// Gives partitions back to their preferred leaders where these are in sync
     /// (`auto.leader.rebalance.enable`).
-    func returnLeaders(now: Timestamp) throws(ClusterError) {
+    package func returnLeaders(now: Timestamp) throws(ClusterError) {
         _ = try decideInPieces(now: now) { draft in draft.electPreferredLeaders() }
     }
 
     /// Finds leaders for the partitions that have none, since a topic may allow unclean ones now.
-    func electMissingLeaders(now: Timestamp) throws(ClusterError) {
+    package func electMissingLeaders(now: Timestamp) throws(ClusterError) {
         _ = try decideInPieces(now: now) { draft in draft.electMissingLeaders() }
     }
 }

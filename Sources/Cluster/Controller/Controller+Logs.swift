@@ -38,7 +38,7 @@ extension Controller {
     }
 
     /// Holds the elections that have waited long enough for candidates that do not answer.
-    func electOverdueLeaders(at instant: Instant, now: Timestamp) throws(ClusterError) {
+    package func electOverdueLeaders(at instant: Instant, now: Timestamp) throws(ClusterError) {
         let logs = reportedLogs.withLock { $0 }
         guard !logs.isEmpty else { return }
         let (waiting, decided) = try decide(now: now) { draft in

@@ -43,44 +43,21 @@ extension Draft {
     }
 }
 
-extension MetadataImage {
-    /// About what it takes that clients can make grow, with the replicas of the partitions, in bytes.
-    var byteCount: Int {
-        topics.byteCount + configsByteCount + quotas.byteCount + acls.byteCount + kept.byteCount
-    }
-}
-
-extension TopicTable {
-    /// About what a partition takes, in bytes, most of it for its replica: a hundred thousand that
-    /// were never written were seen to take 204 to 219 MiB.
-    static let partitionByteCount = 2304
-
-    /// About what a topic takes with so many partitions, in bytes.
-    static func byteCount(of name: String, partitions: Int) -> Int {
-        1024 + 3 * name.keptByteCount + partitions * partitionByteCount
-    }
-}
-
-extension TopicImage {
-    /// About what it takes with its partitions, in bytes.
-    var byteCount: Int { TopicTable.byteCount(of: name, partitions: partitions.count) }
-}
-
-extension ConfigResource {
-    /// About what its configs take, in bytes; nothing where there are none.
-    func byteCount(of values: [String: String]) -> Int {
-        guard !values.isEmpty else { return 0 }
-        return values.reduce(256 + name.keptByteCount) { sum, value in
-            sum + 64 + value.key.keptByteCount + value.value.keptByteCount
-        }
-    }
-}
-
-extension QuotaEntity {
-    /// About what so many quotas of it take, in bytes; nothing where there are none.
-    func byteCount(ofQuotas count: Int) -> Int {
-        guard count > 0 else { return 0 }
-        let names = parts.reduce(0) { $0 + ($1.name?.keptByteCount ?? 0) }
-        return 320 + names + 64 * count
+extension Draft {
+    /// Refuses to allow larger messages than before if `strom.memory.bytes` is set and too small for them.
+    ///
+    /// `name` is the setting that allows them, and `present` the bytes allowed so far.
+    func checkMemory(
+        for values: [String: String], _ name: String, present: Int
+    ) throws(SettingError) {
+        guard configuration.memory.maxBytes > 0, let bytes = values[name].flatMap({ Int($0) }),
+            bytes > present
+        else { return }
+        let needed = configuration.memoryBytes(forMessagesOf: bytes)
+        guard needed > configuration.memory.maxBytes else { return }
+        throw .conflict(
+            [name, "strom.memory.bytes"],
+            "\(name)=\(bytes) needs strom.memory.bytes=\(needed) or more, "
+                + "but it is \(configuration.memory.maxBytes)")
     }
 }

@@ -47,7 +47,7 @@ extension Draft {
 
 extension MetadataImage {
     /// The smallest id that new producers get.
-    func firstProducerID(_ configuration: BrokerConfiguration) -> Int64 {
+    package func firstProducerID(_ configuration: BrokerConfiguration) -> Int64 {
         overrides(of: .allBrokers)[TransactionConfiguration.firstProducerID].flatMap { Int64($0) }
             ?? configuration.transactions.firstProducerID
     }

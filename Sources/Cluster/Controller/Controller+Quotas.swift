@@ -93,19 +93,3 @@ private enum QuotaValue {
         }
     }
 }
-
-extension ClientQuotaRecord {
-    /// The value of a quota; nil takes it back.
-    init(_ entity: QuotaEntity, key: String, bound: Double?) {
-        self.init()
-        self.entity = entity.parts.map { part in
-            var wire = Entity()
-            wire.entityType = part.type
-            wire.entityName = part.name
-            return wire
-        }
-        self.key = key
-        value = bound ?? 0
-        remove = bound == nil
-    }
-}

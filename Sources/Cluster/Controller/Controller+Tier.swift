@@ -4,7 +4,7 @@ import Syscalls
 
 extension Controller {
     /// Gives the cluster its ``MetadataImage/tierName``, unless it has one.
-    func nameTier(now: Timestamp) throws(ClusterError) -> Decision<String> {
+    package func nameTier(now: Timestamp) throws(ClusterError) -> Decision<String> {
         try decide(now: now) { $0.nameTier() }
     }
 }

@@ -60,7 +60,7 @@ extension Controller {
     }
 
     /// Deletes tokens that count no more.
-    func deleteTokens(now: Timestamp) throws(ClusterError) {
+    package func deleteTokens(now: Timestamp) throws(ClusterError) {
         _ = try decide(now: now) { draft in
             for token in draft.image.tokens.filter({ $0.isOver(at: now) }).prefix(1000) {
                 draft.remove(token)

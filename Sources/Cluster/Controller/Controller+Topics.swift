@@ -15,7 +15,7 @@ package struct NewTopic: Sendable {
     package var assignments: [(partition: Int32, brokers: [Int32])]
     package var configs: [(name: String, value: String?)]
     /// One of the brokers' own, which is made whatever room there is.
-    var isOwn = false
+    package var isOwn = false
 
     package init(
         name: String, partitionCount: Int32 = -1, replicationFactor: Int16 = -1,

@@ -18,9 +18,9 @@ package final class Controller: Sendable {
     /// What `kafka-storage format` has left for a new cluster.
     let formatted: [MetadataRecord]
     /// When brokers were last heard of.
-    let sessions = Lock(BrokerSessions())
+    package let sessions = Lock(BrokerSessions())
     /// What brokers have reported of the logs of partitions without a leader.
-    let reportedLogs = Lock(ReportedLogs())
+    package let reportedLogs = Lock(ReportedLogs())
 
     private struct State {
         /// The epoch of the metadata log in which this controller decides; nil if another one does.
@@ -70,7 +70,7 @@ package final class Controller: Sendable {
     /// Begins to decide in an epoch.
     ///
     /// `image` holds all records of the metadata log.
-    func lead(in epoch: LeaderEpoch, from image: MetadataImage) {
+    package func lead(in epoch: LeaderEpoch, from image: MetadataImage) {
         state.withLock { state in
             memory.enter(image.byteCount - state.image.byteCount, in: .metadata)
             state.image = image
@@ -80,17 +80,17 @@ package final class Controller: Sendable {
     }
 
     /// What the brokers have said of their disks since this controller decides.
-    var diskReports: DiskReports { state.withLock { $0.disks } }
+    package var diskReports: DiskReports { state.withLock { $0.disks } }
 
     func note(disksIn heartbeat: Heartbeat) { state.withLock { $0.disks.note(heartbeat) } }
 
     /// Decides no more.
-    func resign() {
+    package func resign() {
         state.withLock { $0.epoch = nil }
     }
 
     /// Takes one decision: what `body` adds to the draft is appended, and counts only if it was.
-    func decide<Value: Sendable>(
+    package func decide<Value: Sendable>(
         within allowance: MutationAllowance = .unbounded, now: Timestamp,
         _ body: (inout Draft) -> Value
     ) throws(ClusterError) -> Decision<Value> {
@@ -138,7 +138,7 @@ package final class Controller: Sendable {
 
     /// As ``decide(now:_:)`` for a change that need not be there whole after a crash: `bodies` are
     /// appended in batches of at most so many records as one batch may have.
-    func decideInPieces(
+    package func decideInPieces(
         now: Timestamp, _ next: (inout Draft) -> Bool
     ) throws(ClusterError) -> Offset {
         while true {
@@ -149,9 +149,9 @@ package final class Controller: Sendable {
 }
 
 /// The image as it will be once the records are appended that a decision has made so far.
-struct Draft {
-    fileprivate(set) var image: MetadataImage
-    let configuration: BrokerConfiguration
+package struct Draft {
+    package fileprivate(set) var image: MetadataImage
+    package let configuration: BrokerConfiguration
     /// The offset of the first of ``records``.
     let nextOffset: Offset
     let memory: MemoryLedger
@@ -193,10 +193,10 @@ struct Draft {
     var growth: Int { image.byteCount - byteCountBefore }
 
     /// How many records still fit.
-    var room: Int { Self.recordLimit - records.count }
+    package var room: Int { Self.recordLimit - records.count }
 
     /// Adds a record, and replays it.
-    mutating func add(_ record: MetadataRecord) {
+    package mutating func add(_ record: MetadataRecord) {
         let before = partition(changedBy: record)
         records.append(record)
         image.apply(record)

@@ -6,19 +6,19 @@ package import KafkaMessages
 /// It stands in no log, and holds until the next heartbeat. Brokers that do not know it report no trouble.
 package struct DiskReport: Sendable, Equatable {
     /// The data directories that cannot store records now.
-    var troubled: Set<Uuid> = []
+    package var troubled: Set<Uuid> = []
     /// Those that are slow, or had trouble a moment ago.
-    var doubtful: Set<Uuid> = []
+    package var doubtful: Set<Uuid> = []
     /// Replicas in other directories whose logs are out of service.
-    var failedReplicas: Set<PartitionKey> = []
+    package var failedReplicas: Set<PartitionKey> = []
     /// Whether the directory with the metadata log is troubled or doubtful.
-    var isMetadataDoubtful = false
+    package var isMetadataDoubtful = false
 
     /// The report of a broker whose disks work.
     package static let sound = DiskReport()
 
     /// Whether the broker has replicas that cannot store records.
-    var hasTrouble: Bool { !troubled.isEmpty || !failedReplicas.isEmpty }
+    package var hasTrouble: Bool { !troubled.isEmpty || !failedReplicas.isEmpty }
 
     /// Whether a broker's replica is in a troubled directory.
     func isTroubled(_ partition: PartitionImage, on broker: BrokerImage) -> Bool {
@@ -63,7 +63,7 @@ extension DiskReport {
     }
 
     /// Puts the report into a heartbeat.
-    func write(to request: inout BrokerHeartbeatRequest) {
+    package func write(to request: inout BrokerHeartbeatRequest) {
         request.troubledLogDirs = troubled.sorted()
         request.doubtfulLogDirs = doubtful.sorted()
         request.isMetadataDoubtful = isMetadataDoubtful
@@ -80,11 +80,11 @@ extension DiskReport {
 }
 
 /// The last report of each broker that the active controller has heard from.
-struct DiskReports: Sendable {
+package struct DiskReports: Sendable {
     private var reports: [Int32: (epoch: Int64, report: DiskReport)] = [:]
 
     /// The report of a broker, in whichever incarnation.
-    subscript(broker: Int32) -> DiskReport? { reports[broker]?.report }
+    package subscript(broker: Int32) -> DiskReport? { reports[broker]?.report }
 
     /// The report of a broker's present incarnation.
     subscript(broker: BrokerImage) -> DiskReport? {

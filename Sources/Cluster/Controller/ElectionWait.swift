@@ -1,5 +1,5 @@
 /// Why a partition has no leader, and what an operator can do about it.
-enum ElectionWait: Hashable, Sendable {
+package enum ElectionWait: Hashable, Sendable {
     /// A candidate could lead; the others have a few seconds to report their logs.
     case answers(of: [Int32])
     /// The candidates that run may have lost their page cache, so all logs are compared.
@@ -10,7 +10,7 @@ enum ElectionWait: Hashable, Sendable {
     case operatorsChoice(leader: Int32, followers: [Int32])
 
     /// A sentence about the partitions that wait.
-    var problem: String {
+    package var problem: String {
         switch self {
         case .answers(let absent):
             return "no leader: the election waits a few seconds for the log of \(Self.name(absent))"
@@ -34,7 +34,7 @@ enum ElectionWait: Hashable, Sendable {
     }
 
     /// What to do; `partitions` are arguments of `strom topic elect`.
-    func advice(for partitions: String) -> String {
+    package func advice(for partitions: String) -> String {
         let elect = "`strom topic elect \(partitions) --unclean`"
         switch self {
         case .answers: return "Nothing is to be done."

@@ -3,14 +3,14 @@
 /// A broker that joins must not make the cluster weaker. With two replicas and `min.insync.replicas=2`, the stop of
 /// either broker would end all transactions, or all commits of offsets. So a topic waits for the third broker
 /// then, as the quorum does.
-struct InternalReplication: Equatable {
+package struct InternalReplication: Equatable {
     /// What `offsets.topic.replication.factor` or `transaction.state.log.replication.factor` asks for.
-    let wanted: Int
+    package let wanted: Int
     /// The topic's `min.insync.replicas`.
-    let leastInSync: Int
+    package let leastInSync: Int
 
     /// The number of replicas on so many brokers; nil if that is fewer than wanted, and writes would need all.
-    func factor(brokers: Int) -> Int? {
+    package func factor(brokers: Int) -> Int? {
         if brokers >= wanted { return wanted }
         return brokers > leastInSync ? brokers : nil
     }

@@ -2,7 +2,7 @@
 ///
 /// Nothing was committed without the candidates, so each of them should have all committed records. Comparing
 /// their logs finds the one that has not: a copy of a directory that was taken while its broker ran.
-struct LogElection {
+package struct LogElection {
     struct Winner: Equatable {
         let broker: Int32
         let standing: Standing
@@ -61,7 +61,7 @@ struct LogElection {
     }
 
     /// For whom the partition waits, and why.
-    var wait: ElectionWait {
+    package var wait: ElectionWait {
         let known = partition.candidates
         let candidates = known.isEmpty ? partition.lastKnownEligibleLeaders : known
         if partition.isDisputed {

@@ -5,13 +5,13 @@ import KafkaProtocol
 
 extension PartitionImage {
     /// ``leaderRecoveryState`` after an unclean election.
-    static let isRecovering: Int8 = 1
+    package static let isRecovering: Int8 = 1
 
     /// The epoch of the next leader.
     var nextLeaderEpoch: LeaderEpoch { LeaderEpoch(rawValue: leaderEpoch.rawValue + 1) }
 
     /// The replicas without which nothing was committed, the preferred leader first.
-    var candidates: [Int32] {
+    package var candidates: [Int32] {
         replicas.filter { broker in
             isr.contains(broker) || eligibleLeaderReplicas.contains(broker)
                 || formerMembers.contains(broker)
@@ -19,7 +19,7 @@ extension PartitionImage {
     }
 
     /// Whether an operator must choose between the logs of ``disputedLeader`` and of ``formerMembers``.
-    var isDisputed: Bool { disputedLeader >= 0 }
+    package var isDisputed: Bool { disputedLeader >= 0 }
 
     /// The same with one broker less in sync.
     func withoutInSync(_ broker: Int32) -> PartitionImage {

@@ -11,7 +11,7 @@ package struct Registration: Sendable {
     /// The versions of the cluster's features that it can do.
     package let features: [SupportedFeature]
     /// Of the directories that have stored one.
-    var storedEpochs: [StoredEpoch] = []
+    package var storedEpochs: [StoredEpoch] = []
     /// Whether its logs are of metadata that the cluster does not continue.
     var hasAbandonedHistory = false
 
@@ -40,7 +40,7 @@ extension Registration {
 
     /// What is wrong with it in a cluster whose brokers and finalized features are those of `image`, in
     /// Kafka's words; nil for nothing.
-    func complaint(in image: MetadataImage) -> ClusterError? {
+    package func complaint(in image: MetadataImage) -> ClusterError? {
         complaint(aboutEndpoints: endpoints)
             ?? complaint(aboutDirectoriesIn: image)
             ?? complaint(aboutFeatures: image.features)

@@ -5,7 +5,7 @@ import Syscalls
 /// The logs that brokers have reported of partitions without a leader.
 ///
 /// It stands in no log: brokers repeat their reports until there is a leader.
-struct ReportedLogs: Sendable {
+package struct ReportedLogs: Sendable {
     private var entries: [PartitionKey: Entry] = [:]
 
     private struct Entry {
@@ -32,7 +32,7 @@ struct ReportedLogs: Sendable {
     }
 
     /// The election of a partition, by the reports that still hold in an image.
-    func election(
+    package func election(
         of key: PartitionKey, _ partition: PartitionImage, in image: MetadataImage
     ) -> LogElection {
         var logs: [Int32: LogReport] = [:]

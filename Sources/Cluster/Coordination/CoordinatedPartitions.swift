@@ -2,7 +2,7 @@ import KafkaProtocol
 import Syscalls
 
 /// A partition of a coordinators' topic, on the broker that leads it: what it coordinates lies in its log.
-protocol CoordinatedPartition: AnyObject, Sendable {
+package protocol CoordinatedPartition: AnyObject, Sendable {
     var replica: Replica { get }
 
     /// Serves at once where the log holds nothing.
@@ -23,7 +23,7 @@ protocol CoordinatedPartition: AnyObject, Sendable {
 ///
 /// It takes a partition on when it becomes its leader, and drops it when it stops being so. What it needs of
 /// them stands at the extension: a class that requires it is looked up among all conformances at the start.
-final class CoordinatedPartitions<Partition: AnyObject & Sendable>: Sendable {
+package final class CoordinatedPartitions<Partition: AnyObject & Sendable>: Sendable {
     private let topic: String
     private let state = Lock(State())
 
@@ -48,19 +48,19 @@ final class CoordinatedPartitions<Partition: AnyObject & Sendable>: Sendable {
         var failure: LoadFailure?
     }
 
-    init(of topic: String) {
+    package init(of topic: String) {
         self.topic = topic
     }
 }
 
 extension CoordinatedPartitions where Partition: CoordinatedPartition {
     /// The partition of this number, if this broker leads it.
-    subscript(index: Int32) -> Partition? {
+    package subscript(index: Int32) -> Partition? {
         state.withLock { $0.taken[index]?.partition }
     }
 
     /// All of them, in ascending order.
-    var all: [Partition] {
+    package var all: [Partition] {
         state.withLock { state in
             state.taken.sorted { $0.key < $1.key }.map(\.value.partition)
         }
@@ -71,7 +71,7 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
     ///
     /// A partition without records serves at once, the others when they are loaded. A new epoch begins
     /// anew, also where the leader is the same: others may have written meanwhile.
-    func follow(
+    package func follow(
         _ image: MetadataImage, on node: Int32, _ replicas: Replicas,
         taking: @Sendable (Replica, LeaderEpoch) -> Partition
     ) {
@@ -114,14 +114,14 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
     // MARK: Loading
 
     /// Whether there is something to load that was not tried yet.
-    var mustLoad: Bool { state.withLock { $0.toLoad.contains { $0.attempts == 0 } } }
+    package var mustLoad: Bool { state.withLock { $0.toLoad.contains { $0.attempts == 0 } } }
 
     /// Loads what was taken on; until then whoever asks is told that it is being loaded.
     ///
     /// What cannot be loaded is tried again: at first after a second, then ever more seldom.
     ///
     /// - Returns: what is new of those that could not.
-    func load(now: Instant) -> [LoadResult] {
+    package func load(now: Instant) -> [LoadResult] {
         let due = state.withLock { state in
             let due = state.toLoad.filter { $0.due <= now }
             state.toLoad.removeAll { $0.due <= now }
@@ -151,8 +151,8 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
 }
 
 /// What became of a load, where the operator should know.
-struct LoadResult {
-    let replica: Replica
+package struct LoadResult {
+    package let replica: Replica
     /// Why the log cannot be read: what lies in it has no coordinator; nil where it can again.
-    let failure: LoadFailure?
+    package let failure: LoadFailure?
 }

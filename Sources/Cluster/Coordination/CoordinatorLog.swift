@@ -31,7 +31,7 @@ extension Replica {
     /// The log does not grow meanwhile: only the coordinator writes to it, and it does not yet.
     ///
     /// - Returns: where the log ends.
-    func replay(
+    package func replay(
         _ body: (FileSlice, Offset) throws(LoadFailure) -> Offset
     ) throws(LoadFailure) -> Offset {
         var next = status.startOffset
@@ -51,7 +51,7 @@ extension FileSlice {
     /// Gives each batch of a slice that is read from an offset, once its checksum is found right.
     ///
     /// - Returns: the offset after the last of them.
-    func replay(
+    package func replay(
         from start: Offset, _ body: (borrowing RecordBatch) throws(LoadFailure) -> Void
     ) throws(LoadFailure) -> Offset {
         let read: [UInt8]
@@ -88,7 +88,7 @@ extension FileSlice {
 
 extension RecordBatch {
     /// As ``forEachRecord(expandingTo:_:)``, for a log that is loaded.
-    func replay(_ body: (borrowing Record) -> Bool) throws(LoadFailure) {
+    package func replay(_ body: (borrowing Record) -> Bool) throws(LoadFailure) {
         do throws(RecordBatchError) {
             try forEachRecord(body)
         } catch {

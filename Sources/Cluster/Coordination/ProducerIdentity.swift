@@ -13,13 +13,13 @@ package struct ProducerIdentity: Sendable, Hashable {
 
 extension ProducerEpoch {
     /// The epoch of a new producer id.
-    static let first = ProducerEpoch(rawValue: 0)
+    package static let first = ProducerEpoch(rawValue: 0)
     /// The last epoch that a producer is given; the one above it is left to fence it with.
-    static let lastGiven = ProducerEpoch(rawValue: .max - 1)
+    package static let lastGiven = ProducerEpoch(rawValue: .max - 1)
 
     /// Whether a producer with this epoch needs a new id for the next.
-    var isExhausted: Bool { self >= .lastGiven }
+    package var isExhausted: Bool { self >= .lastGiven }
 
     /// The epoch after this; the highest has none, and stays (a log of another broker's may hold it).
-    var next: ProducerEpoch { ProducerEpoch(rawValue: rawValue == .max ? .max : rawValue + 1) }
+    package var next: ProducerEpoch { ProducerEpoch(rawValue: rawValue == .max ? .max : rawValue + 1) }
 }

@@ -3,9 +3,9 @@ import KafkaMessages
 import KafkaProtocol
 
 /// What a broker tells the controller of a replica's log, so that the controller can choose a leader.
-struct LogReport: Sendable, Equatable {
+package struct LogReport: Sendable, Equatable {
     /// By the numbers of the protocol.
-    enum Condition: Int8 {
+    package enum Condition: Int8 {
         /// All that the replica has acknowledged was on its disk.
         case synced = 0
         /// It acknowledges from the page cache, which a crash may have lost.
@@ -20,18 +20,18 @@ struct LogReport: Sendable, Equatable {
         case abandoned = 5
     }
 
-    let partition: PartitionKey
+    package let partition: PartitionKey
     /// The epoch in which the log is so: one without a leader, unless the replica refuses.
-    let leaderEpoch: LeaderEpoch
-    let condition: Condition
+    package let leaderEpoch: LeaderEpoch
+    package let condition: Condition
     /// The epoch of the last batch; none in a log without batches.
-    let lastEpoch: LeaderEpoch
-    let endOffset: Offset
+    package let lastEpoch: LeaderEpoch
+    package let endOffset: Offset
 
     /// Whether this log is the better one to lead: by the epoch of its last batch, then by its length.
     ///
     /// A log that retention has emptied has only its length. One of an abandoned history comes after all others.
-    func isAhead(of other: LogReport) -> Bool {
+    package func isAhead(of other: LogReport) -> Bool {
         guard (condition == .abandoned) == (other.condition == .abandoned) else {
             return other.condition == .abandoned
         }
@@ -44,7 +44,7 @@ struct LogReport: Sendable, Equatable {
 
 extension LogReport {
     /// Reads a report; nil if its condition is not known to this build.
-    init?(_ log: AssignReplicasToDirsRequest.Logs) {
+    package init?(_ log: AssignReplicasToDirsRequest.Logs) {
         guard let condition = Condition(rawValue: log.condition) else { return nil }
         self.init(
             partition: PartitionKey(topic: log.topicId, partition: log.partitionIndex),
@@ -55,7 +55,7 @@ extension LogReport {
 }
 
 extension AssignReplicasToDirsRequest.Logs {
-    init(_ report: LogReport) {
+    package init(_ report: LogReport) {
         self.init()
         topicId = report.partition.topic
         partitionIndex = report.partition.partition

@@ -4,20 +4,20 @@ import KafkaProtocol
 /// The configuration of each topic of an image on a broker.
 ///
 /// Most topics set nothing of their own; what holds for them is resolved once.
-struct TopicConfigurations {
+package struct TopicConfigurations {
     private let image: MetadataImage
     private let layers: BrokerLayers
     /// What holds for a topic that sets nothing of its own.
-    let common: TopicConfiguration
+    package let common: TopicConfiguration
 
-    init(_ image: MetadataImage, on node: Int32, given: BrokerConfiguration) {
+    package init(_ image: MetadataImage, on node: Int32, given: BrokerConfiguration) {
         self.image = image
         layers = image.layers(ofBroker: node, given: given.layers.given)
         common = TopicConfiguration(overrides: [:], broker: layers)
     }
 
     /// What holds for a topic; the brokers' own topics are always synced.
-    subscript(topic: TopicImage) -> TopicConfiguration {
+    package subscript(topic: TopicImage) -> TopicConfiguration {
         let overrides = image.overrides(of: .topic(topic.name))
         var configuration =
             overrides.isEmpty

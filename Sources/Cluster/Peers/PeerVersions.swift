@@ -65,7 +65,7 @@ extension Peers {
 
 extension ApiVersionsRequest {
     /// The request of a node.
-    static var ofStrom: ApiVersionsRequest {
+    package static var ofStrom: ApiVersionsRequest {
         var request = ApiVersionsRequest()
         request.clientSoftwareName = Peers.softwareName
         request.clientSoftwareVersion = "unknown"

@@ -10,11 +10,11 @@ import Syscalls
 /// alone, and where to ask. The only voter of a cluster says so in the first line, and where it
 /// runs in the second.
 package struct ClusterNodes: Equatable {
-    var addresses: [QuorumConfiguration.Address] = []
+    package var addresses: [QuorumConfiguration.Address] = []
     /// Whether the others only follow this node, and so cannot give it the metadata back.
-    var isOnlyVoter = false
+    package var isOnlyVoter = false
     /// Where the only voter runs.
-    var own: QuorumConfiguration.Address?
+    package var own: QuorumConfiguration.Address?
 
     private static let fileName = "cluster-nodes"
     private static let onlyVoter = "# only voter"
@@ -32,7 +32,7 @@ package struct ClusterNodes: Equatable {
     }
 
     /// Reads the file; there are no addresses if it does not exist.
-    static func load(from disk: any Disk) throws(Errno) -> ClusterNodes {
+    package static func load(from disk: any Disk) throws(Errno) -> ClusterNodes {
         let bytes = try CheckpointFile.read(fileName, on: disk) ?? []
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
         let words = lines.first { $0.hasPrefix(place) }?.dropFirst(place.count).split(
@@ -46,7 +46,7 @@ package struct ClusterNodes: Equatable {
         return nodes
     }
 
-    func store(on disk: any Disk) throws(Errno) {
+    package func store(on disk: any Disk) throws(Errno) {
         var lines = isOnlyVoter ? [Self.onlyVoter] : []
         if let own { lines.append("\(Self.place)\(own.host) \(own.port)") }
         lines += addresses.map(\.description)

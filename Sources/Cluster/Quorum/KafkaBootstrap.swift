@@ -4,13 +4,13 @@ import LogEngine
 import Syscalls
 
 /// The file that `kafka-storage format` leaves for the first start, with feature levels and users.
-enum KafkaBootstrap {
+package enum KafkaBootstrap {
     static let fileName = "bootstrap.checkpoint"
 
     /// Its records; none if there is no file.
     ///
     /// The first controller appends them to the metadata log, so that they reach every node.
-    static func records(on disk: any Disk) throws(ClusterError) -> [MetadataRecord] {
+    package static func records(on disk: any Disk) throws(ClusterError) -> [MetadataRecord] {
         var records: [MetadataRecord] = []
         do {
             guard let bytes = try CheckpointFile.read(fileName, on: disk) else { return [] }

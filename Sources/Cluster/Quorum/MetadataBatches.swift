@@ -5,9 +5,9 @@ import Raft
 import Syscalls
 
 /// Record batches of the metadata log, and of its snapshots: being built, and being read.
-struct MetadataBatches: ~Copyable {
+package struct MetadataBatches: ~Copyable {
     /// What a batch holds.
-    enum Item {
+    package enum Item {
         case record(MetadataRecord, Offset, LeaderEpoch)
         case control(ControlRecordType)
         /// The voters or the level of `kraft.version`, as a batch with one of them.
@@ -22,14 +22,14 @@ struct MetadataBatches: ~Copyable {
     /// A batch is closed when it is as large.
     private let batchLimit: Int
     /// The batches that are done, one after the other.
-    var bytes = ByteBuffer()
+    package var bytes = ByteBuffer()
     /// Where each of them ends; the next one begins there.
     private(set) var ends: [Int] = []
 
     /// Begins without a batch.
     ///
     /// The default limit is Kafka's `metadata.max.batch.bytes`.
-    init(
+    package init(
         epoch: LeaderEpoch, now: Timestamp, nextOffset: Offset = .zero, batchLimit: Int = 8 << 20
     ) {
         self.epoch = epoch
@@ -41,7 +41,7 @@ struct MetadataBatches: ~Copyable {
     // MARK: Building
 
     /// Adds a record to the batch that is being filled.
-    mutating func add(_ record: MetadataRecord) {
+    package mutating func add(_ record: MetadataRecord) {
         var writer = ByteWriter(capacity: 128)
         record.encode(to: &writer)
         batch.append(timestamp: now.rawValue, key: nil, value: writer.buffer.bytes)
@@ -62,7 +62,7 @@ struct MetadataBatches: ~Copyable {
     }
 
     /// Finishes the batch that is being filled; what is added then begins another.
-    mutating func closeBatch() {
+    package mutating func closeBatch() {
         guard batch.recordCount > 0 else { return }
         var full = RecordBatchBuilder()
         swap(&full, &batch)
@@ -77,7 +77,7 @@ struct MetadataBatches: ~Copyable {
     /// Shows what the batches hold, in order.
     ///
     /// - Returns: the offset after the last record; nil where there is no batch.
-    static func forEach(
+    package static func forEach(
         in all: RawSpan, _ body: (Item) -> Void
     ) throws(MalformedMessage) -> Offset? {
         var position = 0

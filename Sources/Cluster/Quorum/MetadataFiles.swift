@@ -5,30 +5,30 @@ import Raft
 import Syscalls
 
 /// The files of the metadata that a node finds when it starts.
-struct MetadataFiles {
-    let log: MetadataLog
+package struct MetadataFiles {
+    package let log: MetadataLog
     /// The newest snapshot that is not damaged.
     let snapshot: MetadataSnapshot.Contents?
     let hasDamagedSnapshot: Bool
     /// The contents of the file `quorum-state`; nil if it does not exist or is damaged.
-    let election: ElectionState?
+    package let election: ElectionState?
     /// Whether records are missing that were known to be committed.
     private(set) var lacksRecords: Bool
 
     /// Where the files are, and who hears of damage.
-    struct Storage {
-        let files: OpenFiles
+    package struct Storage {
+        package let files: OpenFiles
         /// What the checkpoints say about the log.
-        let history: LogHistory
-        let syncs: SyncQueue
-        let brokerLog: BrokerLog
+        package let history: LogHistory
+        package let syncs: SyncQueue
+        package let brokerLog: BrokerLog
     }
 
     /// Opens the log, and reads the other files.
     ///
     /// With `replacesDamage`, a node that knows other voters sets aside files that it cannot replay. It begins
     /// without metadata then, and the leader sends all of it again.
-    static func open(
+    package static func open(
         _ configuration: BrokerConfiguration, clusterID: String, _ storage: Storage,
         replacesDamage: Bool, now: Timestamp
     ) throws(ClusterError) -> MetadataFiles {
@@ -111,7 +111,7 @@ struct MetadataFiles {
     /// Whether the log is whole and names this replica as the only voter.
     ///
     /// Then no other node can have had its vote, and it needs no new identity if the file `quorum-state` is lost.
-    func isOnlyVoter(_ replica: ReplicaKey, _ clusterID: String) -> Bool {
+    package func isOnlyVoter(_ replica: ReplicaKey, _ clusterID: String) -> Bool {
         guard !lacksRecords else { return false }
         var replay = MetadataReplay(self, .none, clusterID: clusterID)
         guard (try? replay.read(log)) != nil else { return false }
@@ -119,7 +119,7 @@ struct MetadataFiles {
     }
 
     /// Whether the node does not know any more what it has promised other nodes.
-    var isIncomplete: Bool { lacksRecords || election == nil }
+    package var isIncomplete: Bool { lacksRecords || election == nil }
 }
 
 extension MetadataSnapshot.Contents {

@@ -9,17 +9,17 @@ import Syscalls
 ///
 /// ``RaftQuorum`` decides what is appended, truncated and committed here. Nobody else has the
 /// replica, so its role and its leader epoch mean nothing.
-final class MetadataLog: Sendable {
-    static let partition = TopicPartition(
+package final class MetadataLog: Sendable {
+    package static let partition = TopicPartition(
         topic: TopicName.clusterMetadata, partition: PartitionIndex(rawValue: 0))
 
     /// The directory of the log.
-    static let directory = partition.description
+    package static let directory = partition.description
 
     /// The log's topic id, the same in every cluster.
     static let topicID = Uuid(high: 0, low: 1)
 
-    let disk: any Disk
+    package let disk: any Disk
     private let replica: Replica
     /// Whether a thread writes to files other than the active segment: one at a time does.
     private let isBeingChanged = Monitor(false)
@@ -64,21 +64,21 @@ final class MetadataLog: Sendable {
     // MARK: State
 
     /// Why the log can no longer be used; nil while it can.
-    var failure: LogError? { replica.failure }
+    package var failure: LogError? { replica.failure }
 
-    var startOffset: Offset { replica.status.startOffset }
+    package var startOffset: Offset { replica.status.startOffset }
 
-    var endOffset: Offset { replica.status.endOffset }
+    package var endOffset: Offset { replica.status.endOffset }
 
     /// All records before this offset are on the disk.
     var syncedEnd: Offset { replica.status.syncedEnd }
 
     var highWatermark: Offset { replica.status.highWatermark }
 
-    var byteCount: Int64 { replica.status.byteCount }
+    package var byteCount: Int64 { replica.status.byteCount }
 
     /// The epochs of the records, oldest first.
-    var epochs: [EpochHistory.Entry] { replica.epochs }
+    package var epochs: [EpochHistory.Entry] { replica.epochs }
 
     // MARK: Changes
 
@@ -87,7 +87,7 @@ final class MetadataLog: Sendable {
     /// On return they are in the page cache.
     ///
     /// - Returns: how many were appended. The others found no room, or the log has failed.
-    func append(_ bytes: RawSpan, first count: Int, now: Timestamp) -> Int {
+    package func append(_ bytes: RawSpan, first count: Int, now: Timestamp) -> Int {
         var position = 0
         for index in 0..<count {
             guard let header = RecordBatchHeader(bytes, at: position) else { return index }
@@ -103,7 +103,7 @@ final class MetadataLog: Sendable {
         return count
     }
 
-    func requestSync() { replica.requestSync() }
+    package func requestSync() { replica.requestSync() }
 
     /// Raises the high watermark.
     func commit(to offset: Offset) { replica.commit(to: offset) }
@@ -157,7 +157,7 @@ final class MetadataLog: Sendable {
     // MARK: Reading
 
     /// All records as they are now; nil if the log is out of service.
-    var view: LogView? { replica.state.withLock { $0.log?.view() } }
+    package var view: LogView? { replica.state.withLock { $0.log?.view() } }
 
     /// Returns committed batches from `start` on; nil if there are none.
     func committed(from start: Offset) throws(ClusterError) -> FileSlice? {
@@ -165,7 +165,7 @@ final class MetadataLog: Sendable {
     }
 
     /// Returns batches from `start` on, committed or not; nil if there are none.
-    func all(from start: Offset, maxBytes: Int = .max) throws(ClusterError) -> FileSlice? {
+    package func all(from start: Offset, maxBytes: Int = .max) throws(ClusterError) -> FileSlice? {
         var request = ReadRequest()
         request.replicaID = -2
         request.maxBytes = min(maxBytes, request.maxBytes)
@@ -186,7 +186,7 @@ final class MetadataLog: Sendable {
     }
 
     /// The offset behind the batches of a slice that was read from `start` on; nil if one of them is damaged.
-    static func soundEnd(of slice: FileSlice, from start: Offset) -> Offset? {
+    package static func soundEnd(of slice: FileSlice, from start: Offset) -> Offset? {
         guard let bytes = try? contents(of: slice) else { return nil }
         let batches = unsafe bytes.span.bytes
         var (position, next) = (0, start)
@@ -216,13 +216,13 @@ final class MetadataLog: Sendable {
     /// Calls the observer after each sync.
     func tellSyncs(to observer: any ReplicaObserver) { replica.tellAdvances(to: observer) }
 
-    func noteNames(in directories: [String]) { replica.noteNames(in: directories) }
+    package func noteNames(in directories: [String]) { replica.noteNames(in: directories) }
 
-    func checkpoint() -> Replica.CheckpointRow? { changing { replica.checkpoint() } }
+    package func checkpoint() -> Replica.CheckpointRow? { changing { replica.checkpoint() } }
 
-    func removeExpiredFiles(now: Timestamp) { replica.removeExpiredFiles(now: now, from: disk) }
+    package func removeExpiredFiles(now: Timestamp) { replica.removeExpiredFiles(now: now, from: disk) }
 
-    func close() -> Bool { replica.close() }
+    package func close() -> Bool { replica.close() }
 }
 
 extension TopicConfiguration {

@@ -3,16 +3,16 @@ import KafkaProtocol
 import Raft
 
 /// The replay of snapshot and log at a start.
-struct MetadataReplay {
-    var memberships: MembershipHistory
-    var deleted: Set<Uuid> = []
+package struct MetadataReplay {
+    package var memberships: MembershipHistory
+    package var deleted: Set<Uuid> = []
     /// The image of the records that are known to be committed, and the offset after them.
-    var committed: (image: MetadataImage, next: Offset)
+    package var committed: (image: MetadataImage, next: Offset)
     private var all: (image: MetadataImage, next: Offset)
     private let knownEnd: Offset
 
     /// Begins with the snapshot; `membership` holds as long as no record names voters.
-    init(_ files: MetadataFiles, _ membership: Membership, clusterID: String) {
+    package init(_ files: MetadataFiles, _ membership: Membership, clusterID: String) {
         let snapshot = files.snapshot
         if let snapshot, snapshot.end == .zero {
             // The voters of `kafka-storage format`; the first leader writes them to the log (KIP-853).
@@ -27,7 +27,7 @@ struct MetadataReplay {
     }
 
     /// Reads the log behind the snapshot.
-    mutating func read(_ log: MetadataLog) throws(ClusterError) {
+    package mutating func read(_ log: MetadataLog) throws(ClusterError) {
         let start = all.next
         try check(log, start)
         var (image, next) = all
@@ -80,7 +80,7 @@ struct MetadataReplay {
     func refuseUnknownLevels() throws(ClusterError) { try all.image.refuseUnknownLevels() }
 
     /// Counts everything as committed, because no other node can have more.
-    mutating func commitAll() { committed = all }
+    package mutating func commitAll() { committed = all }
 
     private func check(_ log: MetadataLog, _ start: Offset) throws(ClusterError) {
         let (first, end) = (log.startOffset, log.endOffset)

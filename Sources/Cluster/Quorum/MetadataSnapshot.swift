@@ -9,9 +9,9 @@ import Syscalls
 ///
 /// The file is Kafka's: `<end offset>-<epoch>.checkpoint`, record batches with a header and a
 /// footer around them. One without its footer, or with a bad checksum, is none.
-enum MetadataSnapshot {
+package enum MetadataSnapshot {
     /// A snapshot's name says all that is needed to choose one.
-    struct Name: Comparable, CustomStringConvertible {
+    package struct Name: Comparable, CustomStringConvertible {
         /// The offset after the last record that the snapshot holds.
         let end: Offset
         /// The epoch of that record.
@@ -37,14 +37,14 @@ enum MetadataSnapshot {
         }
 
         /// The path of the file.
-        var path: String { "\(MetadataLog.directory)/\(self)" }
+        package var path: String { "\(MetadataLog.directory)/\(self)" }
 
         /// The end as Raft names it.
         var position: LogPosition {
             LogPosition(epoch: Epoch(rawValue: epoch.rawValue), offset: LogOffset(end))
         }
 
-        init(_ position: LogPosition) {
+        package init(_ position: LogPosition) {
             self.init(
                 end: Offset(position.offset), epoch: LeaderEpoch(rawValue: position.epoch.rawValue))
         }
@@ -91,10 +91,10 @@ enum MetadataSnapshot {
     }
 
     /// What a snapshot holds.
-    struct Contents {
-        var image: MetadataImage
+    package struct Contents {
+        package var image: MetadataImage
         /// The offset from which the log goes on.
-        let end: Offset
+        package let end: Offset
         /// Nil if the voters are not records.
         let membership: Membership?
 
@@ -173,7 +173,7 @@ enum MetadataSnapshot {
 
 extension Membership {
     /// No voters.
-    static let none = Membership(version: 0, voters: VoterSet())
+    package static let none = Membership(version: 0, voters: VoterSet())
 }
 
 extension SnapshotHeaderRecord {

@@ -10,7 +10,7 @@ import Telemetry
 /// misses a voter sends LocateNodes to every address that it knows: those of `--join`, of the bootstrap servers, of
 /// all voters and of ``ClusterNodes``. The request says where the sender is. The response says where the receiver is,
 /// and the nodes that have called it. Apache Kafka and older versions of Strom do not offer the API.
-final class NodeLocator: Sendable {
+package final class NodeLocator: Sendable {
     private struct State {
         var routes: QuorumRoutes
         var nextSearch: Instant?
@@ -31,7 +31,7 @@ final class NodeLocator: Sendable {
     private static let searchMs: Int64 = 1_000
 
     /// Requests of the quorum may take `timeoutMs`.
-    init(
+    package init(
         peers: any PeerNetwork, identity: QuorumIdentity, own: PeerAddress?,
         servers: [PeerAddress], timeoutMs: Int64, clock: @escaping @Sendable () -> Instant,
         log: Log
@@ -45,7 +45,7 @@ final class NodeLocator: Sendable {
         state = Lock(State(routes: QuorumRoutes(timeoutMs: timeoutMs)))
     }
 
-    func contact(with end: ConnectionKey.End) -> QuorumContact? {
+    package func contact(with end: ConnectionKey.End) -> QuorumContact? {
         state.withLock { $0.routes.contact(with: end) }
     }
 
@@ -112,7 +112,7 @@ final class NodeLocator: Sendable {
     }
 
     /// Answers the search of another node.
-    func answer(_ request: LocateNodesRequest) -> LocateNodesResponse {
+    package func answer(_ request: LocateNodesRequest) -> LocateNodesResponse {
         var response = LocateNodesResponse()
         guard identity.mismatch(request.clusterId) == nil else {
             response.errorCode = ErrorCode.inconsistentClusterId.rawValue

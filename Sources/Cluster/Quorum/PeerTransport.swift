@@ -4,18 +4,18 @@ import Raft
 import Syscalls
 
 /// Sends Raft's requests over the connections of ``Peers``.
-struct PeerTransport: QuorumTransport {
-    let peers: any PeerNetwork
-    let identity: QuorumIdentity
-    let locator: NodeLocator
+package struct PeerTransport: QuorumTransport {
+    package let peers: any PeerNetwork
+    package let identity: QuorumIdentity
+    package let locator: NodeLocator
     /// The addresses of `controller.quorum.bootstrap.servers`.
-    let bootstrapServers: [PeerAddress]
+    package let bootstrapServers: [PeerAddress]
     /// How long a request may take; Raft does not wait longer either.
-    let timeoutMs: Int64
+    package let timeoutMs: Int64
     /// What the requests say about this node.
-    var sender: @Sendable () -> QuorumSender? = { nil }
+    package var sender: @Sendable () -> QuorumSender? = { nil }
     /// Learns how a node has answered a request: with this error for all of it, or with none.
-    var answered: @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }
+    package var answered: @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }
 
     func send(
         _ request: OutgoingRequest, _ completion: @escaping @Sendable (QuorumAnswer) -> Void

@@ -4,12 +4,12 @@ import Raft
 ///
 /// Two voters are worse than one: the metadata could not be changed while either is down. So the
 /// quorum grows to three voters at once, as soon as two more nodes have the metadata.
-enum QuorumGrowth {
+package enum QuorumGrowth {
     /// The next change, or nil for none.
     ///
     /// `followers` have fetched the metadata a moment ago. `controllers` are the nodes that can vote, with
     /// their addresses. The leader makes one change after the other.
-    static func next(
+    package static func next(
         of membership: Membership, followers: [ReplicaKey],
         controllers: [NodeID: [VoterEndpoint]]
     ) -> RaftRequest? {
@@ -24,5 +24,5 @@ enum QuorumGrowth {
     }
 
     /// The number of voters that a quorum grows to.
-    static let size = 3
+    package static let size = 3
 }

@@ -2,8 +2,8 @@ import KafkaProtocol
 import Syscalls
 
 /// What came of the last request of the quorum to a node.
-struct QuorumContact: Equatable, Sendable {
-    enum Outcome: Equatable {
+package struct QuorumContact: Equatable, Sendable {
+    package enum Outcome: Equatable {
         case answered
         case failed(PeerFailure)
         /// The node has refused the request for another reason than the epoch or the leader.
@@ -12,9 +12,9 @@ struct QuorumContact: Equatable, Sendable {
         case namesOwnID
     }
 
-    let addresses: [PeerAddress]
+    package let addresses: [PeerAddress]
     /// Nil until the first request has ended.
-    let outcome: Outcome?
+    package let outcome: Outcome?
 
     /// Whether the node may be somewhere else.
     var isLost: Bool {

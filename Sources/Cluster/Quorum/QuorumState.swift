@@ -7,14 +7,14 @@ import Syscalls
 ///
 /// The format is Kafka's, one line of JSON. Version 0 belongs to level 0 of `kraft.version`;
 /// version 1 also has the directory id of the node that got the vote.
-struct QuorumState: Equatable {
+package struct QuorumState: Equatable {
     let election: ElectionState
     let version: Int16
 
     /// The file's name, in the metadata log's directory.
-    static let fileName = "quorum-state"
+    package static let fileName = "quorum-state"
 
-    init(_ election: ElectionState, version: Int16) {
+    package init(_ election: ElectionState, version: Int16) {
         self.election = election
         self.version = version
     }
@@ -27,7 +27,7 @@ struct QuorumState: Equatable {
     }
 
     /// Writes the file together with others.
-    func store(with files: inout Replacements) throws(Errno) {
+    package func store(with files: inout Replacements) throws(Errno) {
         try files.add("\(MetadataLog.directory)/\(Self.fileName)", Array(json.utf8))
     }
 

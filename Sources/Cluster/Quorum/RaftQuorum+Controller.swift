@@ -73,7 +73,7 @@ extension RaftQuorum: MetadataQuorum {
 extension RaftQuorum {
     /// The snapshot of the leader with which the log begins, if it took the place of records from
     /// `next` on that this node has not replayed.
-    func installedSnapshot(behind next: Offset) throws(ClusterError) -> MetadataSnapshot.Contents? {
+    package func installedSnapshot(behind next: Offset) throws(ClusterError) -> MetadataSnapshot.Contents? {
         guard log.startOffset > next else { return nil }
         do throws(Errno) {
             for name in try MetadataSnapshot.all(on: log.disk) {
@@ -90,7 +90,7 @@ extension RaftQuorum {
     /// Reads the committed records from `start` on, in order; each with its offset and epoch.
     ///
     /// - Returns: the offset after the last committed record, the log's own control records included.
-    func readCommitted(
+    package func readCommitted(
         from start: Offset, _ body: (MetadataRecord, Offset, LeaderEpoch) -> Void
     ) throws(ClusterError) -> Offset {
         var next = start
@@ -109,7 +109,7 @@ extension MetadataLog {
     /// Shows everything from `start` on, committed or not.
     ///
     /// - Returns: the end of the log.
-    func forEach(
+    package func forEach(
         from start: Offset, _ body: (MetadataBatches.Item) -> Void
     ) throws(ClusterError) -> Offset {
         var next = start

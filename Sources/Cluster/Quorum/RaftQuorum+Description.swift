@@ -5,13 +5,13 @@ import Syscalls
 
 extension RaftQuorum {
     /// The node that leads, as far as this one knows.
-    var leaderID: Int32? { state.withLock { $0.node.leadership.leader?.rawValue } }
+    package var leaderID: Int32? { state.withLock { $0.node.leadership.leader?.rawValue } }
 
     /// The world's time, as last told.
-    var wallTime: Timestamp { state.withLock { $0.wallTime } }
+    package var wallTime: Timestamp { state.withLock { $0.wallTime } }
 
     /// Whether there are voters beside this node.
-    var hasOtherVoters: Bool {
+    package var hasOtherVoters: Bool {
         state.withLock { !$0.node.voters.isOnly($0.node.local.key) }
     }
 
@@ -19,7 +19,7 @@ extension RaftQuorum {
     ///
     /// The log hears of a commit later than the node: a broker that did not wait for that would take its newest
     /// partitions for those of another cluster.
-    func isCaughtUp(within milliseconds: Int64) -> Bool {
+    package func isCaughtUp(within milliseconds: Int64) -> Bool {
         wait(milliseconds) {
             let committed = state.withLock { $0.node.isCaughtUp ? $0.node.highWatermark : nil }
             return committed.map { Offset($0) <= log.highWatermark } ?? false
@@ -27,19 +27,19 @@ extension RaftQuorum {
     }
 
     /// Whether enough voters run for a majority, as far as this node knows.
-    var canHaveMajority: Bool { state.withLock { $0.node.canHaveMajority } }
+    package var canHaveMajority: Bool { state.withLock { $0.node.canHaveMajority } }
 
     /// Has this node take part in no more elections.
     ///
     /// - Returns: whether it was the leader, and another voter can succeed it.
-    func retire() -> Bool {
+    package func retire() -> Bool {
         let wasLeader = state.withLock { $0.node.isLeader }
         step(.retire, mayWait: true)
         return wasLeader && hasOtherVoters
     }
 
     /// Whether another node leads after ``retire()``, or none can.
-    var hasHandedOver: Bool {
+    package var hasHandedOver: Bool {
         state.withLock { state in
             !state.node.isLeader
                 && (state.node.leadership.leader != nil || !state.node.canHaveMajority)
@@ -56,7 +56,7 @@ extension RaftQuorum {
     }
 
     /// What this node knows without asking the leader.
-    var view: QuorumView {
+    package var view: QuorumView {
         state.withLock { state in
             QuorumView(
                 leaderID: state.node.leadership.leader?.rawValue,
@@ -70,7 +70,7 @@ extension RaftQuorum {
     /// The state of the quorum as this node knows it.
     ///
     /// Only the leader knows the other nodes' logs.
-    func describe(now: Timestamp) -> QuorumDescription {
+    package func describe(now: Timestamp) -> QuorumDescription {
         let moment = Moment(clock())
         let node = state.withLock { $0.node }
         func time(_ then: Moment?) -> Timestamp {

@@ -64,7 +64,7 @@ extension RaftQuorum {
     }
 
     /// Whether the disk has refused the leader's records for so long.
-    func isRefused(forMs milliseconds: Int64) -> Bool {
+    package func isRefused(forMs milliseconds: Int64) -> Bool {
         let since = state.withLock { $0.refusedSince }
         return since.map { clock().milliseconds(since: $0) >= milliseconds } ?? false
     }
@@ -151,7 +151,7 @@ extension RaftQuorum {
     /// Writes a snapshot of a committed image, and removes what lies before the previous snapshot.
     ///
     /// The previous one and the log behind it say the same, in case the new one is damaged.
-    func snapshot(_ image: MetadataImage, now: Timestamp) throws(Errno) {
+    package func snapshot(_ image: MetadataImage, now: Timestamp) throws(Errno) {
         let end = image.offset.advanced(by: 1)
         // The image is empty, or older than a snapshot that the leader has sent.
         guard end > log.startOffset else { return }

@@ -6,48 +6,48 @@ import Syscalls
 
 extension RaftQuorum {
     /// What a quorum needs to know of its broker.
-    struct Dependencies: Sendable {
-        let clusterID: String
+    package struct Dependencies: Sendable {
+        package let clusterID: String
         /// This node as the others should know it.
-        let local: Voter
+        package let local: Voter
         /// The voters as long as the log names none.
-        let membership: Membership
-        let settings: RaftSettings
+        package let membership: Membership
+        package let settings: RaftSettings
         /// Whether the data directory was created by this start.
-        let isNew: Bool
+        package let isNew: Bool
         /// Whether this node begins as the only voter if all bootstrap servers are new.
-        let formsQuorum: Bool
+        package let formsQuorum: Bool
         /// Whether Apache Kafka has written the log.
-        let isOfKafka: Bool
-        let clock: @Sendable () -> Instant
-        let transport: any QuorumTransport
-        let admission: Admission
+        package let isOfKafka: Bool
+        package let clock: @Sendable () -> Instant
+        package let transport: any QuorumTransport
+        package let admission: Admission
         /// Has ``RaftQuorum/tick(mayWait:)`` called at that time; nil for never.
-        let wake: @Sendable (Instant?) -> Void
-        let threads: Bool
+        package let wake: @Sendable (Instant?) -> Void
+        package let threads: Bool
         /// Does the work of both lines at a time of its own choice; nil outside of simulations.
-        let later: WorkLine.Later?
+        package let later: WorkLine.Later?
     }
 
     /// What was found on the disk when the quorum was opened.
-    struct Opened {
-        let quorum: RaftQuorum
+    package struct Opened {
+        package let quorum: RaftQuorum
         /// The records that are known to be committed.
-        var image: MetadataImage
+        package var image: MetadataImage
         /// The offset after them.
-        let next: Offset
+        package let next: Offset
         /// Topics that were deleted since the snapshot.
-        let deleted: Set<Uuid>
+        package let deleted: Set<Uuid>
         /// A snapshot was damaged: another one is needed before the one that is left is damaged too.
-        let needsSnapshot: Bool
+        package let needsSnapshot: Bool
         /// The epoch in which this node already leads, because it is the only voter.
-        let epoch: LeaderEpoch?
+        package let epoch: LeaderEpoch?
     }
 
     /// Opens the log and replays it.
     ///
     /// The only voter of a quorum then leads in a new epoch. It is durable once `replacements` are placed and the log is synced.
-    static func open(
+    package static func open(
         _ dependencies: Dependencies, _ files: MetadataFiles, seed: UInt64,
         adding replacements: inout Replacements, now: Timestamp
     ) throws(ClusterError) -> Opened {
@@ -130,7 +130,7 @@ extension RaftQuorum {
         }
     }
 
-    static func reading<Result>(
+    package static func reading<Result>(
         _ body: () throws(Errno) -> Result
     ) throws(ClusterError) -> Result {
         do throws(Errno) {

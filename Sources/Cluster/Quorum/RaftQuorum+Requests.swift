@@ -6,7 +6,7 @@ extension RaftQuorum {
     /// Answers a request of another node, or of a client.
     ///
     /// `reply` is called once, on any thread, and must not wait.
-    func receive(_ request: RaftRequest, _ reply: @escaping @Sendable (RaftReply) -> Void) {
+    package func receive(_ request: RaftRequest, _ reply: @escaping @Sendable (RaftReply) -> Void) {
         step(mayWait: false) { state in
             state.lastRequest += 1
             let id = RequestID(rawValue: state.lastRequest)

@@ -21,21 +21,21 @@ import Syscalls
 /// - `RaftQuorum+Controller`: appends of the controller, committed records
 /// - `RaftQuorum+Requests`: requests of other nodes, and to them
 /// - `RaftQuorum+Description`: the state for operators
-final class RaftQuorum: Sendable {
+package final class RaftQuorum: Sendable {
     let clusterID: String
-    let log: MetadataLog
-    let clock: @Sendable () -> Instant
+    package let log: MetadataLog
+    package let clock: @Sendable () -> Instant
     let transport: any QuorumTransport
     /// Has ``tick(mayWait:)`` called at that time; nil for never.
     let wake: @Sendable (Instant?) -> Void
-    let admission: Admission
+    package let admission: Admission
     let logWork: WorkLine
-    let decisions: WorkLine
-    let state: Lock<State>
+    package let decisions: WorkLine
+    package let state: Lock<State>
 
     /// What the lock holds.
-    struct State {
-        var node: RaftNode
+    package struct State {
+        package var node: RaftNode
         /// The record batches or snapshot bytes of the leader's last reply; the next task may need them.
         var payload: [UInt8] = []
         var replies: [RequestID: @Sendable (RaftReply) -> Void] = [:]
@@ -47,7 +47,7 @@ final class RaftQuorum: Sendable {
         /// The election state that the disk did not take, and when it is written again.
         var unsaved: (election: ElectionState, retryAt: Moment)?
         /// Since when the disk has refused what the leader sends; nil if it has taken the last records.
-        var refusedSince: Instant?
+        package var refusedSince: Instant?
         /// The number of leaders that this node has seen.
         var elections: Int64 = 0
         /// The world's time, as last told.
@@ -75,7 +75,7 @@ final class RaftQuorum: Sendable {
     /// Passes an event to the node, and starts what follows from it.
     ///
     /// `mayWait` says whether the calling thread may wait for the disk.
-    func step(_ event: RaftEvent, mayWait: Bool) {
+    package func step(_ event: RaftEvent, mayWait: Bool) {
         step(mayWait: mayWait) { _ in event }
     }
 
@@ -98,24 +98,24 @@ final class RaftQuorum: Sendable {
     }
 
     /// Tells the observer of all decisions from now on.
-    func tell(_ observer: any QuorumObserver) {
+    package func tell(_ observer: any QuorumObserver) {
         state.withLock { $0.observer = observer }
     }
 
     /// Ends the threads and closes the log; everything is on the disk on return.
     ///
     /// - Returns: whether the next start may trust the log without looking through it.
-    func close() -> Bool {
+    package func close() -> Bool {
         logWork.stop()
         decisions.stop()
         return log.close()
     }
 
     /// Returns when the observer knows everything that is decided.
-    func finishDecisions() { decisions.finish() }
+    package func finishDecisions() { decisions.finish() }
 
     /// Tells the node the time.
-    func tick(mayWait: Bool) {
+    package func tick(mayWait: Bool) {
         retrySave(mayWait: mayWait)
         step(.tick, mayWait: mayWait)
     }
@@ -175,7 +175,7 @@ extension Ready {
 }
 
 /// Learns what the quorum has decided: one call after the other, on threads that may wait.
-protocol QuorumObserver: AnyObject, Sendable {
+package protocol QuorumObserver: AnyObject, Sendable {
     /// This node's controller may append in the epoch; nil if it must not append any more.
     func quorumLeads(in epoch: LeaderEpoch?)
 
@@ -223,7 +223,7 @@ extension RaftQuorum.State {
 // MARK: - Values of both worlds
 
 extension Moment {
-    init(_ instant: Instant) { self.init(rawValue: instant.nanoseconds / 1_000_000) }
+    package init(_ instant: Instant) { self.init(rawValue: instant.nanoseconds / 1_000_000) }
 }
 
 extension Instant {
@@ -231,9 +231,9 @@ extension Instant {
 }
 
 extension Offset {
-    init(_ offset: LogOffset) { self.init(rawValue: offset.rawValue) }
+    package init(_ offset: LogOffset) { self.init(rawValue: offset.rawValue) }
 }
 
 extension LogOffset {
-    init(_ offset: Offset) { self.init(rawValue: offset.rawValue) }
+    package init(_ offset: Offset) { self.init(rawValue: offset.rawValue) }
 }

@@ -4,7 +4,7 @@ import Syscalls
 ///
 /// A thread that may wait does the work itself. For all others a thread of the line's own does it,
 /// which starts with the first such work.
-final class WorkLine: Sendable {
+package final class WorkLine: Sendable {
     fileprivate struct State {
         var work: [@Sendable () -> Void] = []
         /// A thread does the first piece of work, or is about to.
@@ -36,7 +36,7 @@ final class WorkLine: Sendable {
     /// Adds work.
     ///
     /// If `mayWait` is true, it may be done on return, and the caller may have done work of others.
-    func add(mayWait: Bool, _ work: @escaping @Sendable () -> Void) {
+    package func add(mayWait: Bool, _ work: @escaping @Sendable () -> Void) {
         enqueue(work)
         proceed(mayWait: mayWait)
     }

@@ -3,11 +3,11 @@ import LogEngine
 import Syscalls
 
 /// What the checkpoints of a data directory say of its logs when a broker starts.
-struct KnownLogs: Sendable {
+package struct KnownLogs: Sendable {
     /// Whether the broker was stopped in order.
     let isClean: Bool
     /// Whether the checkpoint of starts has rows, be they of logs that were deleted.
-    let hasStarts: Bool
+    package let hasStarts: Bool
     private var recoveryPoints: OffsetCheckpoint
     private var highWatermarks: OffsetCheckpoint
     private var logStarts: OffsetCheckpoint
@@ -17,7 +17,7 @@ struct KnownLogs: Sendable {
     ///
     /// Where there is no log at all, somebody has emptied the directory while a broker ran, which has written
     /// checkpoints after that. They are removed, so that they say nothing about the logs that come now.
-    init(isClean: Bool, from disk: any Disk) throws(Errno) {
+    package init(isClean: Bool, from disk: any Disk) throws(Errno) {
         self.isClean = isClean
         let names = try disk.list("").map(\.name)
         if !names.contains(where: { TopicPartition(directoryName: $0) != nil }) {
@@ -53,7 +53,7 @@ struct KnownLogs: Sendable {
     }
 
     /// What is known of a partition's log.
-    func history(of partition: TopicPartition) -> LogHistory {
+    package func history(of partition: TopicPartition) -> LogHistory {
         LogHistory(
             isClean: isClean, recoveryPoint: recoveryPoints.offsets[partition] ?? .zero,
             highWatermark: highWatermarks.offsets[partition] ?? .zero,
@@ -62,7 +62,7 @@ struct KnownLogs: Sendable {
     }
 
     /// Forgets a partition: what is known is of another log.
-    mutating func forget(_ partition: TopicPartition) {
+    package mutating func forget(_ partition: TopicPartition) {
         recoveryPoints.offsets[partition] = nil
         highWatermarks.offsets[partition] = nil
         logStarts.offsets[partition] = nil
@@ -71,23 +71,23 @@ struct KnownLogs: Sendable {
 }
 
 /// What is known of a log from before it is opened.
-struct LogHistory: Sendable {
-    let isClean: Bool
-    let recoveryPoint: Offset
-    let highWatermark: Offset
+package struct LogHistory: Sendable {
+    package let isClean: Bool
+    package let recoveryPoint: Offset
+    package let highWatermark: Offset
     let logStart: Offset
     /// How far it was compacted; nil where that is not known.
     let cleanedTo: Offset?
 
     /// That of a log which begins now.
-    static let none = LogHistory(
+    package static let none = LogHistory(
         isClean: true, recoveryPoint: .zero, highWatermark: .zero, logStart: .zero,
         cleanedTo: nil)
 
     /// How the log is to be recovered: with `sync` all below the high watermark was promised too.
     ///
     /// `tierEnd` is where the log begins if it has no files.
-    func plan(isSync: Bool, tierEnd: Offset = .zero) -> RecoveryPlan {
+    package func plan(isSync: Bool, tierEnd: Offset = .zero) -> RecoveryPlan {
         var plan = RecoveryPlan(
             isClean: isClean, recoveryPoint: recoveryPoint,
             promised: isSync ? max(recoveryPoint, highWatermark) : recoveryPoint,

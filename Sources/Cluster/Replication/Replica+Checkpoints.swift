@@ -4,11 +4,11 @@ import Syscalls
 
 extension Replica {
     /// What the checkpoints of the data directory hold of a log, but for its start.
-    struct CheckpointRow: Sendable {
-        let partition: TopicPartition
-        let recoveryPoint: Offset
+    package struct CheckpointRow: Sendable {
+        package let partition: TopicPartition
+        package let recoveryPoint: Offset
         /// What is below it was committed, and is on the disk.
-        let highWatermark: Offset
+        package let highWatermark: Offset
     }
 
     /// Writes down what only memory holds of the log: indexes, epochs, producers.
@@ -18,7 +18,7 @@ extension Replica {
     ///
     /// - Returns: what the checkpoints are to hold; nil where there is nothing on the disk to tell of.
     @discardableResult
-    func checkpoint() -> CheckpointRow? {
+    package func checkpoint() -> CheckpointRow? {
         let (checkpoint, sync) = state.withLock { state in
             let checkpoint = state.isOnline ? state.log?.takeCheckpoint() : nil
             state.isBeingWritten = checkpoint != nil
@@ -43,10 +43,10 @@ extension Replica {
     }
 
     /// What the checkpoints are to hold by now; nil as for ``checkpoint()``.
-    var checkpointRow: CheckpointRow? { state.withLock { $0.checkpointRow(of: partition) } }
+    package var checkpointRow: CheckpointRow? { state.withLock { $0.checkpointRow(of: partition) } }
 
     /// What the checkpoint of starts is to hold by now.
-    var checkpointStart: Offset { state.withLock { $0.checkpointStart } }
+    package var checkpointStart: Offset { state.withLock { $0.checkpointStart } }
 }
 
 extension Replica.State {

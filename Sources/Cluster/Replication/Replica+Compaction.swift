@@ -28,7 +28,7 @@ extension Replica: LogHolder {
     }
 
     /// How much compaction has to do; nil where it has nothing to do with this log.
-    func dirtiness(now: Timestamp) -> Dirtiness? {
+    package func dirtiness(now: Timestamp) -> Dirtiness? {
         let (cleanedTo, stableEnd) = compactionBounds
         guard let stableEnd else { return nil }
         // What the disk refuses here shows where it is read for a client.
@@ -40,7 +40,7 @@ extension Replica: LogHolder {
     /// One thread at a time.
     ///
     /// - Returns: whether it is compacted further than before.
-    func compact(
+    package func compact(
         now: Timestamp, within limits: CompactionLimits, purgeLimit: () -> Offset,
         progress: @escaping (Int) -> Bool
     ) -> Bool {
@@ -82,5 +82,5 @@ extension Replica: LogHolder {
     }
 
     /// How far the log was compacted; nil where it never was.
-    var cleanedTo: Offset? { state.withLock { $0.cleanedTo } }
+    package var cleanedTo: Offset? { state.withLock { $0.cleanedTo } }
 }

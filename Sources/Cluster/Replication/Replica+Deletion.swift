@@ -10,7 +10,7 @@ extension Replica {
     /// The records are gone for readers on return. They stay gone once ``isStartDurable(at:)``.
     ///
     /// - Returns: the new start.
-    func deleteRecords(before offset: Offset?) throws(ReplicaError) -> Offset {
+    package func deleteRecords(before offset: Offset?) throws(ReplicaError) -> Offset {
         let (start, loops) = try state.withLock { state throws(ReplicaError) in
             try state.checkLeading()
             try state.raiseStart(to: offset ?? state.highWatermark)
@@ -49,7 +49,7 @@ extension Replica {
     }
 
     /// The start of the log is on the disk, in its checkpoint.
-    func startIsDurable(at start: Offset) {
+    package func startIsDurable(at start: Offset) {
         let loops = state.withLock { state in
             guard state.durableStart < start else { return [LoopWatch]() }
             state.durableStart = start
@@ -59,7 +59,7 @@ extension Replica {
     }
 
     /// Takes the replica out of service for ever: its topic was deleted.
-    func endService() {
+    package func endService() {
         let loops = state.withLock { state in
             state.service = .deleted
             state.log?.abandon()
@@ -72,7 +72,7 @@ extension Replica {
     /// Lets go of the log, after ``endService()``.
     ///
     /// - Returns: whether checkpoints may tell of it.
-    func retire() -> Bool {
+    package func retire() -> Bool {
         state.withLock { state in
             defer {
                 state.log = nil

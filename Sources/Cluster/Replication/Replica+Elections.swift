@@ -6,7 +6,7 @@ import Syscalls
 /// What the controller needs to know of a replica before it chooses a leader.
 extension Replica {
     /// Where the log ends; nil if the partition has a leader, under which that may change.
-    var leaderlessReport: LogReport? {
+    package var leaderlessReport: LogReport? {
         let key = PartitionKey(self)
         return state.withLock { state in
             guard !state.isLeading, !state.isFollowing else { return nil }
@@ -18,14 +18,14 @@ extension Replica {
     }
 
     /// What the controller must know if the log has a newer epoch than the one in which it is to lead.
-    func report(ifAheadOf epoch: LeaderEpoch) -> LogReport? {
+    package func report(ifAheadOf epoch: LeaderEpoch) -> LogReport? {
         let key = PartitionKey(self)
         let report = state.withLock { $0.report(of: key, .ahead) }
         return report.lastEpoch > epoch ? report : nil
     }
 
     /// Whether this leader must propose its in-sync set, so that it may commit without the former members.
-    var mustConfirmInSync: Bool { state.withLock { $0.mustConfirmInSync } }
+    package var mustConfirmInSync: Bool { state.withLock { $0.mustConfirmInSync } }
 }
 
 extension Replica.State {

@@ -11,7 +11,7 @@ extension Replica {
     /// A fetch that the leader rejects, or that finds the follower's log to differ, says nothing.
     ///
     /// - Returns: when the in-sync set may change: the follower has caught up, or is to replace this leader.
-    func note(
+    package func note(
         fetchBy follower: Int32, brokerEpoch: Int64, at offset: Offset, _ request: ReadRequest,
         now: Instant
     ) -> NextProposal? {
@@ -62,16 +62,16 @@ extension Replica {
     // MARK: The in-sync set
 
     /// Whether the in-sync set may have to change with time.
-    var mayChangeInSync: Bool {
+    package var mayChangeInSync: Bool {
         state.withLock { !$0.inSync.followerIDs.isEmpty || $0.isRecovering }
     }
 
     /// A change of the in-sync set that the controller is asked for.
-    struct InSyncProposal: Sendable {
-        let leaderEpoch: LeaderEpoch
-        let partitionEpoch: Int32
-        let members: [InSyncSet.Member]
-        let recoveryState: Int8
+    package struct InSyncProposal: Sendable {
+        package let leaderEpoch: LeaderEpoch
+        package let partitionEpoch: Int32
+        package let members: [InSyncSet.Member]
+        package let recoveryState: Int8
     }
 
     /// Decides which change of the in-sync set is due; nil for none.
@@ -79,7 +79,7 @@ extension Replica {
     /// A follower leaves the set after it was behind for `longestLagMs`. One that is eligible joins it
     /// when it has caught up. A leader whose log is out of service leaves it to the other members (ST3).
     /// A proposal without an answer is made again. Each one says that an unclean election is over.
-    func proposeInSync(
+    package func proposeInSync(
         longestLagMs: Int64, now: Instant, isEligible: @Sendable (InSyncSet.Member) -> Bool
     ) -> InSyncProposal? {
         state.withLock { state in
@@ -98,7 +98,7 @@ extension Replica {
     }
 
     /// What became of a proposal.
-    enum InSyncAnswer {
+    package enum InSyncAnswer {
         /// The set and the partition epoch that are in force.
         case confirmed([Int32], partitionEpoch: Int32)
         case rejected
@@ -107,12 +107,12 @@ extension Replica {
     }
 
     /// When the in-sync set is to be looked at again.
-    enum NextProposal { case now, withNextImage }
+    package enum NextProposal { case now, withNextImage }
 
     /// Takes the controller's answer to the proposal of an epoch.
     ///
     /// - Returns: whether another follower can join.
-    func answer(_ answer: InSyncAnswer, to proposal: InSyncProposal) -> NextProposal? {
+    package func answer(_ answer: InSyncAnswer, to proposal: InSyncProposal) -> NextProposal? {
         let (next, loops) = state.withLock { state -> (NextProposal?, [LoopWatch]) in
             guard state.isLeading, state.leaderEpoch == proposal.leaderEpoch,
                 state.inSync.partitionEpoch == proposal.partitionEpoch

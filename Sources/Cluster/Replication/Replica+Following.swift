@@ -8,10 +8,10 @@ import Syscalls
 /// What a replica does while another broker leads.
 extension Replica {
     /// From where a follower fetches.
-    struct FetchPosition: Sendable, Equatable {
+    package struct FetchPosition: Sendable, Equatable {
         /// The end of the follower's log.
-        let offset: Offset
-        let startOffset: Offset
+        package let offset: Offset
+        package let startOffset: Offset
         let leaderEpoch: LeaderEpoch
         /// The epoch of the last record; -1 for none.
         let lastEpoch: LeaderEpoch
@@ -21,14 +21,14 @@ extension Replica {
     /// From where to fetch in an epoch; nil if the replica does not follow in it.
     ///
     /// The leader takes the offset for the end of what is stored here: see ``hasStored(_:)``.
-    func fetchPosition(in epoch: LeaderEpoch) -> FetchPosition? {
+    package func fetchPosition(in epoch: LeaderEpoch) -> FetchPosition? {
         state.withLock { $0.fetchPosition(in: epoch) }
     }
 
     /// What a leader says of its log with each fetch.
-    struct LeaderPosition: Sendable {
-        let highWatermark: Offset
-        let startOffset: Offset
+    package struct LeaderPosition: Sendable {
+        package let highWatermark: Offset
+        package let startOffset: Offset
         var purge = PurgeMark.none
     }
 
@@ -37,7 +37,7 @@ extension Replica {
     ///
     /// - Returns: the end of the log, if records were appended; the next fetch waits until they are on the disk.
     /// - Throws: ``ReplicaError/notLeader(leader:epoch:)`` if the replica does not follow in the epoch any more.
-    func append(
+    package func append(
         fetched bytes: ArraySlice<UInt8>, from offset: Offset, in epoch: LeaderEpoch,
         _ leader: LeaderPosition, now: Timestamp
     ) throws(ReplicaError) -> Offset? {

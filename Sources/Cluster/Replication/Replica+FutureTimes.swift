@@ -4,7 +4,7 @@ import Syscalls
 
 extension Replica {
     /// The timestamp after `time` for which retention by age keeps the whole log; nil where there is none.
-    func timestampKeepingLog(after time: Timestamp) -> Timestamp? {
+    package func timestampKeepingLog(after time: Timestamp) -> Timestamp? {
         let view = state.withLock { state -> LogView? in
             let configuration = state.configuration
             guard state.isOnline, state.isLeading, configuration.retentionMs >= 0,

@@ -13,7 +13,7 @@ extension Replica {
     ///
     /// They get this leader's epoch. Offsets may be missing before them; batches that are there already are passed
     /// over. `epoch` is the one in which the fetch began: the log may have been truncated since.
-    func append(
+    package func append(
         mirrored frame: inout MutableRawSpan, at range: Range<Int>, from start: Offset,
         in epoch: LeaderEpoch, now: Timestamp
     ) throws(ReplicaError) {
@@ -28,7 +28,7 @@ extension Replica {
     }
 
     /// Has a mirror end at `end`, although the other cluster has no record left before it.
-    func skip(to end: Offset, in epoch: LeaderEpoch, now: Timestamp) throws(ReplicaError) {
+    package func skip(to end: Offset, in epoch: LeaderEpoch, now: Timestamp) throws(ReplicaError) {
         let last = end.advanced(by: -1)
         var batch = emptyBatch(at: last)
         var bytes = batch.mutableBytes

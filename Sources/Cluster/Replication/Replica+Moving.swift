@@ -20,14 +20,14 @@ extension Replica {
     }
 
     /// How far a copy is.
-    struct CopyStatus: Sendable {
-        let byteCount: Int64
+    package struct CopyStatus: Sendable {
+        package let byteCount: Int64
         /// How many records it lacks.
-        let lag: Int64
+        package let lag: Int64
     }
 
     /// How far the copy is; nil if there is none.
-    var copyStatus: CopyStatus? {
+    package var copyStatus: CopyStatus? {
         state.withLock { state in
             state.copy.map { copy in
                 CopyStatus(
@@ -40,7 +40,7 @@ extension Replica {
     /// Begins to copy the log to the directory with these files.
     ///
     /// `mark` prepares the place of the copy, while the partition's name cannot go to another topic.
-    func beginCopy(
+    package func beginCopy(
         in files: OpenFiles, now: Timestamp, mark: () throws(Errno) -> Void
     ) throws(LogError) {
         let ground = state.withLock {
@@ -65,7 +65,7 @@ extension Replica {
     ///
     /// - Returns: how many bytes they have; 0 if the copy has everything.
     /// - Throws: ``LogError/outOfService`` if the copy is of no use any more.
-    func copyNext(now: Timestamp) throws(LogError) -> Int {
+    package func copyNext(now: Timestamp) throws(LogError) -> Int {
         let ground = state.withLock { state in state.nextToCopy }
         guard let (view, position) = ground else { throw .outOfService }
         let batches = try view.batches(toCopyFrom: position)
@@ -80,7 +80,7 @@ extension Replica {
     }
 
     /// Makes the copy durable as far as it goes.
-    func syncCopy(on disk: any Disk) throws(LogError) {
+    package func syncCopy(on disk: any Disk) throws(LogError) {
         guard let work = state.withLock({ $0.copy?.log.takeSyncWork() }) else { return }
         do throws(Errno) { try work.run(on: disk) } catch { throw .disk(error) }
         state.withLock { _ = $0.copy?.log.synced(work) }
@@ -90,7 +90,7 @@ extension Replica {
     ///
     /// The caller sees to it that nobody syncs or compacts the log, or writes a checkpoint. `giveUp` takes the name
     /// of the old log's directory away.
-    func replaceLogByCopy(
+    package func replaceLogByCopy(
         now: Timestamp, _ giveUp: () throws(Errno) -> Void
     ) throws(LogError) {
         let loops = try state.withLock { state throws(LogError) in
@@ -123,7 +123,7 @@ extension Replica {
     }
 
     /// Gives the copy up; `discard` removes its files, unless the partition's name may be another topic's by now.
-    func dropCopy(_ discard: () -> Void) {
+    package func dropCopy(_ discard: () -> Void) {
         state.withLock { state in
             state.copy?.log.abandon()
             state.copy = nil

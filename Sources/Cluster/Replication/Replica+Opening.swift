@@ -8,7 +8,7 @@ extension Replica {
     /// Opens what lies on the disk of the partition; it leads only once it is told to.
     ///
     /// A log that cannot be opened leaves a replica that answers each request with the reason (ST9).
-    convenience init(
+    package convenience init(
         opening partition: TopicPartition, of topicID: Uuid, configuration: TopicConfiguration,
         files: OpenFiles, syncs: SyncQueue, history: LogHistory, tierEnd: Offset = .zero,
         now: Timestamp
@@ -29,7 +29,7 @@ extension Replica {
     }
 
     /// A replica whose log cannot be opened, for this reason; `files` are those of its data directory, if any.
-    convenience init(
+    package convenience init(
         unopened partition: TopicPartition, of topicID: Uuid, configuration: TopicConfiguration,
         files: OpenFiles? = nil, syncs: SyncQueue, because error: LogError
     ) {

@@ -10,7 +10,7 @@ import Syscalls
 /// Nobody counts as in sync with it. So appends and syncs do not move the high watermark, and only
 /// ``commit(to:)`` does.
 extension Replica {
-    convenience init(
+    package convenience init(
         ofQuorum log: sending PartitionLog, topicID: Uuid, partition: TopicPartition,
         configuration: TopicConfiguration, syncs: SyncQueue, highWatermark: Offset
     ) {
@@ -24,16 +24,16 @@ extension Replica {
     }
 
     /// The epochs of the records, oldest first.
-    var epochs: [EpochHistory.Entry] { state.withLock { $0.log?.epochs.entries ?? [] } }
+    package var epochs: [EpochHistory.Entry] { state.withLock { $0.log?.epochs.entries ?? [] } }
 
     /// Raises the high watermark, at most to the end of the log.
-    func commit(to offset: Offset) {
+    package func commit(to offset: Offset) {
         let loops = state.withLock { state in state.commit(to: min(offset, state.endOffset)) }
         tell(loops)
     }
 
     /// Appends a batch that has its offset and epoch; it is in the page cache on return.
-    func append(
+    package func append(
         quorumBatch batch: RawSpan, header: RecordBatchHeader, now: Timestamp
     ) throws(ReplicaError) {
         try state.withLock { state throws(ReplicaError) in
@@ -52,14 +52,14 @@ extension Replica {
     /// Removes the records from `offset` on.
     ///
     /// The caller waits for the disk. Until then no other thread can read the log.
-    func cutQuorumLog(to offset: Offset, now: Timestamp) throws(LogError) {
+    package func cutQuorumLog(to offset: Offset, now: Timestamp) throws(LogError) {
         try changeEnd { _, log throws(LogError) in try log.truncate(to: offset, now: now) }
     }
 
     /// Removes all records.
     ///
     /// The log is empty at `offset` then.
-    func restartQuorumLog(at offset: Offset, now: Timestamp) throws(LogError) {
+    package func restartQuorumLog(at offset: Offset, now: Timestamp) throws(LogError) {
         try changeEnd { _, log throws(LogError) in try log.restart(at: offset, now: now) }
     }
 }

@@ -8,7 +8,7 @@ import Syscalls
 /// A log whose opening or truncation has found no room or no descriptor (ST4, ST5).
 extension Replica {
     /// Whether ``reopen(on:tierEnd:now:clearPlace:)`` is due.
-    var isInterrupted: Bool { state.withLock { $0.isInterrupted } }
+    package var isInterrupted: Bool { state.withLock { $0.isInterrupted } }
 
     /// Has the loop told when a log that this broker leads no longer waits for its place.
     ///
@@ -26,7 +26,7 @@ extension Replica {
     /// `clearPlace` sets aside the directory of another topic. The caller waits for the disk.
     ///
     /// - Returns: what has to be done before this broker can lead.
-    func reopen(
+    package func reopen(
         on broker: Int32, tierEnd: Offset = .zero, now: Timestamp,
         clearPlace: () throws(Errno) -> Void = {}
     ) throws(LogError) -> Truncation? {

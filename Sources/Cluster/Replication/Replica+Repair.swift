@@ -6,7 +6,7 @@ import Syscalls
 /// Batches that are damaged on this broker's disk, and sound on another's.
 extension Replica {
     /// The offset of a damaged batch that somebody has come upon; nil if there is none, or no other copy.
-    var damagedOffset: Offset? {
+    package var damagedOffset: Offset? {
         state.withLock { state in
             guard state.isOnline, state.isShared else { return nil }
             for case .corruptBatch(let offset)? in [state.unreadable, state.compactionFailure] {
@@ -29,7 +29,7 @@ extension Replica {
     /// The caller waits for the disk.
     ///
     /// - Returns: whether it was replaced.
-    func repair(with bytes: [UInt8]) throws(LogError) -> Bool {
+    package func repair(with bytes: [UInt8]) throws(LogError) -> Bool {
         guard let view = state.withLock({ $0.isOnline ? $0.log?.view() : nil }) else {
             return false
         }

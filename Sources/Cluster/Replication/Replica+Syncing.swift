@@ -76,7 +76,7 @@ extension Replica: Syncable {
     }
 
     /// Has the log's next sync make the names in these directories durable too.
-    func noteNames(in directories: [String]) {
+    package func noteNames(in directories: [String]) {
         state.withLock { $0.log?.noteNames(in: directories) }
     }
 
@@ -91,7 +91,7 @@ extension Replica: Syncable {
     }
 
     /// Calls the observer after each sync, whoever requested the sync.
-    func tellAdvances(to observer: any ReplicaObserver) {
+    package func tellAdvances(to observer: any ReplicaObserver) {
         state.withLock { $0.observer = observer }
     }
 }

@@ -7,7 +7,7 @@ import Syscalls
 /// What the object store holds of the partition.
 extension Replica {
     /// Takes over what the metadata log says of the object store; `log` is nil if this broker has none.
-    func follow(tierOf image: PartitionImage, isTiered: Bool, _ log: TieredLog?) {
+    package func follow(tierOf image: PartitionImage, isTiered: Bool, _ log: TieredLog?) {
         state.withLock { $0.follow(image, isTiered: isTiered, log) }
     }
 
@@ -43,7 +43,7 @@ extension Replica {
     // MARK: The leader's rounds
 
     /// A step that is due in the object store.
-    enum TierStep {
+    package enum TierStep {
         case round(TierRound, LeaderEpoch)
         /// The controller is to be asked for a new pointer.
         case ask(TierCopying.Proposal)
@@ -55,7 +55,7 @@ extension Replica {
     private static let confirmationMs: Int64 = 60_000
 
     /// Begins what is due.
-    func takeTierStep(at now: Instant, trustedTime: Timestamp) -> TierStep? {
+    package func takeTierStep(at now: Instant, trustedTime: Timestamp) -> TierStep? {
         let (step, last) = state.withLock { ($0.takeTierStep(at: now), $0.tier?.lastRound) }
         guard case .round(let round, _)? = step else { return step }
         guard round.isDue(now: trustedTime, after: last?.isSettled == true ? last?.basis : nil)
@@ -69,7 +69,7 @@ extension Replica {
     }
 
     /// Does the step ``TierStep/confirm(_:_:from:)``; the caller may wait for the object store.
-    func confirm(
+    package func confirm(
         _ pointer: TierPointer, from start: Offset, in log: TieredLog, at now: Instant,
         restMs: (Int) -> Int64
     ) throws(ObjectStoreError) {
@@ -89,14 +89,14 @@ extension Replica {
     }
 
     /// Whether the controller has not decided about a pointer yet.
-    var awaitsTierPointer: Bool {
+    package var awaitsTierPointer: Bool {
         state.withLock { $0.tier?.copying.isProposing ?? false }
     }
 
     /// Ends a round.
     ///
     /// - Returns: what the controller is to be asked for.
-    func end(
+    package func end(
         _ result: Result<TierPointer?, TierFailure>, in epoch: LeaderEpoch, at now: Instant,
         restMs: (Int) -> Int64
     ) -> TierCopying.Proposal? {
@@ -122,7 +122,7 @@ extension Replica {
     }
 
     /// The epoch of the partition that this broker knows.
-    var partitionEpoch: Int32 { state.withLock { $0.inSync.partitionEpoch } }
+    package var partitionEpoch: Int32 { state.withLock { $0.inSync.partitionEpoch } }
 }
 
 extension ReplicaTier {
@@ -143,7 +143,7 @@ extension ReplicaTier {
 
 extension Replica.State {
     /// Whether the object store has records of the partition, or is to get some.
-    var isTiered: Bool { configuration.remoteStorageEnable || tier?.pointer != nil }
+    package var isTiered: Bool { configuration.remoteStorageEnable || tier?.pointer != nil }
 
     fileprivate mutating func follow(_ image: PartitionImage, isTiered: Bool, _ log: TieredLog?) {
         if tier == nil, isTiered && log != nil || image.tier != nil {

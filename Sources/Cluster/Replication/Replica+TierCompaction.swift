@@ -6,10 +6,10 @@ import Syscalls
 /// The leader compacts the partition in the object store.
 extension Replica {
     /// Whether that is this broker's task.
-    var compactsInTier: Bool { state.withLock { $0.compactsInTier } }
+    package var compactsInTier: Bool { state.withLock { $0.compactsInTier } }
 
     /// The next compaction, if the object store has new records.
-    func tierCompaction(at instant: Instant, now: Timestamp) -> TierCompaction? {
+    package func tierCompaction(at instant: Instant, now: Timestamp) -> TierCompaction? {
         state.withLock { state in
             guard state.compactsInTier, let tier = state.tier, let log = tier.log,
                 let pointer = tier.pointer,
@@ -28,18 +28,18 @@ extension Replica {
     }
 
     /// Notes that a compaction is not due, so that nobody reads the manifest again to find that out.
-    func putOff(_ compaction: TierCompaction, until time: Timestamp) {
+    package func putOff(_ compaction: TierCompaction, until time: Timestamp) {
         state.withLock {
             $0.tier?.nextCompaction = (time, compaction.pointer, compaction.configuration)
         }
     }
 
     /// Has the next round put compacted segments into the manifest.
-    func offer(_ part: CompactedPart, begunAt: Instant) {
+    package func offer(_ part: CompactedPart, begunAt: Instant) {
         state.withLock { $0.tier?.copying.offer(part, begunAt: begunAt) }
     }
 
-    func failTierCompaction(begunAt: Instant, at now: Instant) {
+    package func failTierCompaction(begunAt: Instant, at now: Instant) {
         state.withLock { $0.tier?.copying.failCompaction(begunAt: begunAt, at: now) }
     }
 }

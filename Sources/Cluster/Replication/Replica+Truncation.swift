@@ -7,7 +7,7 @@ import Syscalls
 /// Records that a follower removes because its leader does not have them.
 extension Replica {
     /// Where a follower parts from the leader of its epoch (KIP-101, KIP-279).
-    enum Divergence: Sendable {
+    package enum Divergence: Sendable {
         /// The leader's log ends the epoch there.
         case epoch(EpochEnd)
         /// The leader has no records near the follower's end; its log starts there.
@@ -18,22 +18,22 @@ extension Replica {
         case tiered(end: Offset, ProducerStates?)
 
         /// Whether the follower gets again all that counts of the records that it removes.
-        var isPurge: Bool {
+        package var isPurge: Bool {
             if case .purged = self { true } else { false }
         }
     }
 
     /// A truncation that would remove committed records, although no unclean election has given them up.
-    struct Refusal {
-        let leader: Int32
-        let records: Range<Offset>
-        let report: LogReport
+    package struct Refusal {
+        package let leader: Int32
+        package let records: Range<Offset>
+        package let report: LogReport
     }
 
     /// Why the replica must not follow its leader; nil if it may.
     ///
     /// A topic with `unclean.leader.election.enable` has given up such records in advance.
-    func refusal(of divergence: Divergence, from position: FetchPosition) -> Refusal? {
+    package func refusal(of divergence: Divergence, from position: FetchPosition) -> Refusal? {
         guard !divergence.isPurge else { return nil }
         let key = PartitionKey(self)
         return state.withLock { state in
@@ -56,7 +56,7 @@ extension Replica {
     /// The records that a truncation removes from the end; nil for none.
     ///
     /// The view must be given up before the truncation, which would otherwise copy what it keeps.
-    func records(
+    package func records(
         cutAt divergence: Divergence, from position: FetchPosition
     ) -> (view: LogView, start: Offset)? {
         state.withLock { state in
@@ -72,7 +72,7 @@ extension Replica {
     ///
     /// - Returns: whether the checkpoint of compaction is one of them.
     @discardableResult
-    func prepareTruncation(at divergence: Divergence, from position: FetchPosition) -> Bool {
+    package func prepareTruncation(at divergence: Divergence, from position: FetchPosition) -> Bool {
         state.withLock { state in
             guard state.isStill(at: position), let log = state.log else { return false }
             let end = state.end(after: divergence)
@@ -86,7 +86,7 @@ extension Replica {
     /// The caller may wait for the disk, and writes no checkpoint of the log meanwhile.
     ///
     /// - Returns: the offsets that were removed below the high watermark, if any.
-    func truncate(
+    package func truncate(
         at divergence: Divergence, from position: FetchPosition, now: Timestamp
     ) throws(LogError) -> Range<Offset>? {
         var lost: Range<Offset>?

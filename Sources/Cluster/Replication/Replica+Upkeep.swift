@@ -13,7 +13,7 @@ extension Replica {
     ///
     /// - Returns: what has to be done before this broker can lead.
     @discardableResult
-    func applyPartitionChange(
+    package func applyPartitionChange(
         _ image: PartitionImage, on broker: Int32, _ configuration: TopicConfiguration
     ) -> Truncation? {
         let beginning = state.withLock { state in
@@ -66,7 +66,7 @@ extension Replica {
     }
 
     /// Takes the log out of service.
-    func fail(_ error: LogError) {
+    package func fail(_ error: LogError) {
         let loops = state.withLock { state in
             if state.isOnline { state.service = .failed(error) }
             return state.takeWatchers()
@@ -111,14 +111,14 @@ extension Replica.State {
 
 extension Replica {
     /// Whether a round of upkeep may find something to do here, or to tell the operator.
-    var isInUse: Bool {
+    package var isInUse: Bool {
         state.withLock { state in
             state.hasPast || state.trouble != state.reportedFault
         }
     }
 
     /// Forgets producers that were not heard of for so long (I-8).
-    func expireProducers(after milliseconds: Int64, now: Timestamp) {
+    package func expireProducers(after milliseconds: Int64, now: Timestamp) {
         state.withLock { state in
             guard state.isOnline else { return }
             state.log?.expireProducers(after: milliseconds, now: now)
@@ -130,7 +130,7 @@ extension Replica {
     /// The lock is not held while files are opened, nor for many removals at once.
     ///
     /// - Returns: whether a call after the next sync has more to remove.
-    func applyRetention(now: Timestamp) -> Bool {
+    package func applyRetention(now: Timestamp) -> Bool {
         let ground = state.withLock { state in
             state.isOnline
                 ? state.log.map {
@@ -180,7 +180,7 @@ extension Replica {
     /// Closes the log in order; all of it is on the disk, and nothing is taken any more.
     ///
     /// - Returns: whether the next start may trust the log without looking through it.
-    func close() -> Bool {
+    package func close() -> Bool {
         state.withLock { state in
             guard let log = state.log else { return state.isOnline }
             guard state.isOnline else { return false }
@@ -207,7 +207,7 @@ extension Replica {
     /// for a log whose beginning a snapshot holds.
     ///
     /// What is closed here goes with the next call, when the name of its successor is on the disk.
-    func trim(to offset: Offset, now: Timestamp) {
+    package func trim(to offset: Offset, now: Timestamp) {
         state.withLock { state in
             guard state.isOnline, let log = state.log, offset <= state.highWatermark else { return }
             do throws(LogError) {
@@ -223,7 +223,7 @@ extension Replica {
     }
 
     /// Removes the files of segments that went a while ago.
-    func removeExpiredFiles(now: Timestamp, from disk: any Disk) {
+    package func removeExpiredFiles(now: Timestamp, from disk: any Disk) {
         let files = state.withLock { state in
             state.isOnline ? state.log?.takeExpiredFiles(now: now) ?? [] : []
         }
@@ -236,7 +236,7 @@ extension Replica {
 
 extension Replica {
     /// What has gone wrong, or right again, since this was asked last.
-    func takeFault() -> Fault? {
+    package func takeFault() -> Fault? {
         state.withLock { state in
             let trouble = state.trouble
             guard trouble != state.reportedFault else { return nil }

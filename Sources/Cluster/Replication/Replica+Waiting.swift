@@ -71,7 +71,7 @@ extension Replica {
     }
 
     /// What has become of a batch that was appended here.
-    enum BatchFate {
+    package enum BatchFate {
         /// It is committed, and on this broker's disk whatever the topic's durability.
         case durable
         case underWay
@@ -80,7 +80,7 @@ extension Replica {
     }
 
     /// What has become of a batch; while that is open the loop is told when something has moved.
-    func fate(of batch: AppendedBatch, tell mailbox: Mailbox<LoopEvent>) -> BatchFate {
+    package func fate(of batch: AppendedBatch, tell mailbox: Mailbox<LoopEvent>) -> BatchFate {
         let fate: BatchFate = state.withLock { state in
             guard state.isOnline, state.isLeading, state.leaderEpoch == batch.leaderEpoch else {
                 return .lost

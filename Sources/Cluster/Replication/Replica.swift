@@ -29,17 +29,17 @@ import Syscalls
 package final class Replica: Sendable {
     package let topicID: Uuid
     package let partition: TopicPartition
-    let syncs: SyncQueue
-    let state: Lock<State>
+    package let syncs: SyncQueue
+    package let state: Lock<State>
     /// Changes with everything that a follower may be told.
     package let news: ChangeCount
 
     /// What the lock holds.
     ///
     /// The compiler would copy all of it for some reads, on the way of each record.
-    struct State: ~Copyable {
+    package struct State: ~Copyable {
         /// Nil where it failed to open.
-        var log: PartitionLog?
+        package var log: PartitionLog?
         /// The files of the data directory that it is in; nil if it is in none.
         var files: OpenFiles?
         /// The copy of the log while it moves to another data directory.
@@ -47,16 +47,16 @@ package final class Replica: Sendable {
         /// What was known of a log that failed to open; the checkpoints go on saying it.
         var unopened: LogHistory?
         /// The partition's part in the object store; nil where it has none.
-        var tier: ReplicaTier?
+        package var tier: ReplicaTier?
         /// Records before it were deleted, as the checkpoint says or clients have asked for since.
         var recordedStart = Offset.zero
-        var service = Service.online
+        package var service = Service.online
         /// A checkpoint is writing to the log's directory, without the lock.
-        var isBeingWritten = false
+        package var isBeingWritten = false
         var role = Role.following(leader: -1, epoch: .none)
         var configuration: TopicConfiguration
         /// Who must have a record before it is committed; nobody for the metadata log, where Raft decides.
-        var inSync = InSyncSet()
+        package var inSync = InSyncSet()
         /// With fewer members in sync acks=all is rejected, and nothing is committed.
         var minInsyncReplicas = 1
         /// Whether the leader was elected from outside the in-sync set, and the controller waits to hear that it leads.
@@ -84,11 +84,11 @@ package final class Replica: Sendable {
         /// The log as it was opened; one that is still so has nothing to write when it is closed.
         var opened = Extent()
         /// See ``AbandonedHistory``.
-        var isOfAbandonedHistory = false
+        package var isOfAbandonedHistory = false
         /// Whether the last append found no room on the disk.
         var isFull = false
         /// Whether one has found none since ``DiskWatch`` has looked.
-        var wasRefused = false
+        package var wasRefused = false
         /// The first error of a reader who came to a batch that cannot be read; nil where nobody has.
         var unreadable: LogError?
         /// What the operator was told last.
@@ -147,7 +147,7 @@ package final class Replica: Sendable {
     }
 
     /// Whether the log can be used.
-    enum Service {
+    package enum Service {
         case online
         /// Nothing goes: the disk refused, or what lies on it is damaged.
         case failed(LogError)
@@ -161,7 +161,7 @@ package final class Replica: Sendable {
         }
 
         /// Why the log is out of service, unless it was deleted.
-        var failure: LogError? {
+        package var failure: LogError? {
             switch self {
             case .failed(let error), .interrupted(let error): error
             case .online, .deleted: nil
@@ -188,7 +188,7 @@ package final class Replica: Sendable {
     }
 
     /// The files of the data directory that it is in; nil if it is in none.
-    var files: OpenFiles? { state.withLock { $0.files } }
+    package var files: OpenFiles? { state.withLock { $0.files } }
 
     /// The newest epoch of the partition that this broker knows.
     package var leaderEpoch: LeaderEpoch { state.withLock { $0.leaderEpoch } }
@@ -231,7 +231,7 @@ package final class Replica: Sendable {
     }
 
     /// Why the log is out of service, if it is.
-    var failure: LogError? { state.withLock { $0.service.failure } }
+    package var failure: LogError? { state.withLock { $0.service.failure } }
 
     /// How the replica stands now.
     package var status: Status {
@@ -255,13 +255,13 @@ extension Replica.State {
     }
 
     /// The end of what may be told of: the log's own, but for what it holds.
-    var endOffset: Offset { log?.writtenEnd ?? .zero }
+    package var endOffset: Offset { log?.writtenEnd ?? .zero }
 
     var isOnline: Bool {
         if case .online = service { true } else { false }
     }
 
-    var isLeading: Bool {
+    package var isLeading: Bool {
         if case .leading = role { true } else { false }
     }
 

@@ -4,16 +4,16 @@ import Syscalls
 import Telemetry
 
 /// Logs the faults of replicas, each once.
-final class ReplicaFaultLog: Sendable {
+package final class ReplicaFaultLog: Sendable {
     let log: Log
     private let reported = Lock(ReportedFaults())
 
-    init(to log: Log) {
+    package init(to log: Log) {
         self.log = log
     }
 
     /// Reports once that a log failed or cannot grow, and that it can be used again.
-    func logFault(of replica: Replica) {
+    package func logFault(of replica: Replica) {
         guard let fault = replica.takeFault(),
             reported.withLock({ $0.note(fault, of: replica.partition) })
         else { return }
@@ -27,7 +27,7 @@ final class ReplicaFaultLog: Sendable {
 
     /// Reports partitions whose oldest records have a timestamp in the future; each once, and of many the
     /// first ones.
-    func keptByTimestamps(_ timestamps: [TopicPartition: Timestamp]) {
+    package func keptByTimestamps(_ timestamps: [TopicPartition: Timestamp]) {
         let new = reported.withLock { $0.note(kept: Set(timestamps.keys)) }
         for partition in new.prefix(BrokerLog.mostLines) {
             log.warning(

@@ -7,11 +7,11 @@ import Syscalls
 /// What a replica knows of its partition in the object store.
 ///
 /// The replica's lock guards it.
-final class ReplicaTier {
+package final class ReplicaTier {
     /// Nil if this broker was started without the object store.
     let log: TieredLog?
     /// What the object store holds, as the metadata log says; nil for nothing.
-    var pointer: TierPointer?
+    package var pointer: TierPointer?
     /// Records before it were deleted.
     var deletedBefore: Offset
     /// The store has shown this broker the segments up to here: the leader may write to another one by mistake.

@@ -54,7 +54,7 @@ package final class Replicas: Sendable {
         table.withLock { table in table.byTopic.values.reduce(0) { $0 + $1.count } }
     }
 
-    func add(_ replica: Replica) {
+    package func add(_ replica: Replica) {
         table.withLock { table in
             table.byTopic[replica.topicID, default: [:]][replica.partition.partition.rawValue] =
                 replica
@@ -63,11 +63,11 @@ package final class Replicas: Sendable {
     }
 
     /// The replicas of a topic, in no order.
-    func all(of topic: Uuid) -> [Replica] {
+    package func all(of topic: Uuid) -> [Replica] {
         table.withLock { table in table.byTopic[topic].map { Array($0.values) } ?? [] }
     }
 
-    func remove(_ replica: Replica) {
+    package func remove(_ replica: Replica) {
         table.withLock { table in
             table.noteChange()
             table.byTopic[replica.topicID]?[replica.partition.partition.rawValue] = nil

@@ -19,7 +19,7 @@ package final class ReplicationThrottle: Sendable {
         }
     }
 
-    init() {}
+    package init() {}
 
     /// Whether bytes may be copied now, at a rate in bytes per second.
     package func allows(rate: Int64, at now: Instant) -> Bool {

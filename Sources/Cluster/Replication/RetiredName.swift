@@ -5,9 +5,9 @@ import LogEngine
 /// The name that a partition's directory gets when no topic uses it any more.
 ///
 /// As in Kafka it is `<topic>-<partition>.<topic id>` with a suffix.
-struct RetiredName: CustomStringConvertible {
+package struct RetiredName: CustomStringConvertible {
     /// The suffix tells what happens to the directory.
-    enum Kind: String {
+    package enum Kind: String {
         /// The topic was deleted, and the directory will be removed.
         case deleted = "-delete"
         /// No topic is known for it. It stays until somebody removes it.
@@ -18,11 +18,11 @@ struct RetiredName: CustomStringConvertible {
         case moved = "-moved"
     }
 
-    let partition: TopicPartition
-    let topicID: Uuid
-    let kind: Kind
+    package let partition: TopicPartition
+    package let topicID: Uuid
+    package let kind: Kind
 
-    var description: String {
+    package var description: String {
         "\(Self.stem(of: partition)).\(topicID)\(kind.rawValue)"
     }
 
@@ -30,7 +30,7 @@ struct RetiredName: CustomStringConvertible {
     ///
     /// A file system takes 255 bytes, of which 30 are for the rest. A longer one is cut, and ends in the
     /// checksum of the whole: two topics whose names begin alike must not be taken for each other.
-    static func stem(of partition: TopicPartition) -> String {
+    package static func stem(of partition: TopicPartition) -> String {
         let whole = partition.description
         guard whole.utf8.count > longestStem else { return whole }
         let bytes = Array(whole.utf8)
@@ -42,10 +42,10 @@ struct RetiredName: CustomStringConvertible {
     private static let longestStem = 225
 
     /// The ``stem(of:)`` in the name of a deleted partition's directory; nil for any other directory.
-    static func stem(ofDeleted directory: String) -> String? { stem(in: directory, .deleted) }
+    package static func stem(ofDeleted directory: String) -> String? { stem(in: directory, .deleted) }
 
     /// The ``stem(of:)`` in the name of a directory; nil if its name is of another kind.
-    static func stem(in directory: String, _ kind: Kind) -> String? {
+    package static func stem(in directory: String, _ kind: Kind) -> String? {
         guard directory.hasSuffix(kind.rawValue), let dot = directory.lastIndex(of: ".")
         else { return nil }
         return String(directory[..<dot])

@@ -7,14 +7,14 @@ import Syscalls
 ///
 /// A thread runs a ``TierRound``. Then the controller is asked to take the new pointer. Its answer may be lost, so only
 /// the next images tell what has become of it.
-struct TierCopying {
+package struct TierCopying {
     /// A pointer that the controller is to take.
-    struct Proposal: Sendable {
+    package struct Proposal: Sendable {
         /// Nil if nothing is to be left in the object store.
-        let pointer: TierPointer?
+        package let pointer: TierPointer?
         /// What it replaces.
         let previous: TierPointer?
-        let leaderEpoch: LeaderEpoch
+        package let leaderEpoch: LeaderEpoch
         var askedAt: Instant
     }
 
@@ -38,7 +38,7 @@ struct TierCopying {
     /// What a longer round has uploaded may be swept before the metadata log refers to it: see ``ObjectStorage/OrphanSweep``.
     private static let longestMs = OrphanSweep.grace / 2
     /// The same for a compaction, which a round follows.
-    static let longestCompactionMs = OrphanSweep.grace / 3
+    package static let longestCompactionMs = OrphanSweep.grace / 3
 
     /// Begins a round, unless the last one has not ended, or it `rests` after a failure.
     mutating func begin(at now: Instant, rests: Bool = true) -> Bool {

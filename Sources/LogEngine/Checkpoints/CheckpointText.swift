@@ -1,6 +1,6 @@
 /// The text of Kafka's checkpoint files: a line with the version 0, one with the number of rows,
 /// and a line for each row, its fields divided by a blank.
-enum CheckpointText {
+package enum CheckpointText {
     /// The rows as text.
     static func text(of rows: some Collection<String>) -> [UInt8] {
         var text = "0\n\(rows.count)\n"
@@ -12,7 +12,7 @@ enum CheckpointText {
     }
 
     /// The fields of each row; nil where the text is anything but whole.
-    static func rows(of bytes: [UInt8], fields: Int) -> [[Substring]]? {
+    package static func rows(of bytes: [UInt8], fields: Int) -> [[Substring]]? {
         guard let text = String(validating: bytes, as: UTF8.self), text.hasSuffix("\n") else {
             return nil
         }

@@ -4,14 +4,14 @@ import Syscalls
 /// Which batches of a range belong to transactions that were aborted.
 ///
 /// The markers in the log tell it. What was aborted in the part that was compacted before is gone.
-struct AbortedBatches {
+package struct AbortedBatches {
     /// One behind the other.
     private var ranges: [ProducerID: [Range<Offset>]] = [:]
     /// Transactions whose marker was not met yet, with their first offsets.
     private var open: [ProducerID: Offset] = [:]
 
     /// Begins with transactions that are known to be aborted, in the order of their markers.
-    init(_ known: [AbortedTransaction] = []) {
+    package init(_ known: [AbortedTransaction] = []) {
         for row in known {
             ranges[row.producerID, default: []].append(row.firstOffset..<row.lastOffset)
         }
@@ -37,7 +37,7 @@ struct AbortedBatches {
     }
 
     /// Whether the records of a batch were taken back.
-    func contains(_ header: RecordBatchHeader) -> Bool {
+    package func contains(_ header: RecordBatchHeader) -> Bool {
         guard header.isTransactional, !header.isControl, let ranges = ranges[header.producerID]
         else { return false }
         // There may be as many as there are batches: each is looked for by halves.

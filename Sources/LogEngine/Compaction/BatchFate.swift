@@ -3,7 +3,7 @@ import KafkaProtocol
 import Syscalls
 
 /// Decides batch by batch, in the order of the log, what compaction leaves of it.
-struct BatchFate {
+package struct BatchFate {
     private let now: Int64
     /// The time from which tombstones that are compacted now may go.
     private let horizon: Int64
@@ -17,7 +17,7 @@ struct BatchFate {
     /// The leader epoch of the batch before; nothing can be before the first one.
     private var epoch = LeaderEpoch(rawValue: 0)
 
-    init(
+    package init(
         _ configuration: TopicConfiguration, now: Timestamp, mappedEnd: Offset,
         purgeLimit: Offset = Offset(rawValue: .max)
     ) {
@@ -47,7 +47,7 @@ struct BatchFate {
     ///
     /// A marker goes when no batch of its transaction is left, and its horizon is over. A tombstone
     /// is given its horizon only in a round that has removed everything older of its key.
-    mutating func judge(_ header: RecordBatchHeader, isAborted: Bool) -> Records {
+    package mutating func judge(_ header: RecordBatchHeader, isAborted: Bool) -> Records {
         let isOver =
             header.attributes.hasDeleteHorizon && header.baseTimestamp <= now
             && header.lastOffset < purgeLimit
@@ -73,7 +73,7 @@ struct BatchFate {
 
     /// What stays of an index of aborted transactions: a row goes no later than its marker, since
     /// readers leave out all of a producer from the row's offset to the marker.
-    mutating func takeRows(
+    package mutating func takeRows(
         from rows: [AbortedTransaction]
     ) -> GrowingList<AbortedTransaction> {
         defer { unspentMarkers = [] }

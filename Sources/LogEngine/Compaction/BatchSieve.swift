@@ -4,17 +4,17 @@ import KafkaProtocol
 /// Learns the newest offset of each key in a range, and then leaves older records out of batches.
 ///
 /// Memory: the table of keys, a batch, and that batch expanded.
-struct BatchSieve {
+package struct BatchSieve {
     private var latest: LatestOffsets
     private let memory: CompactionMemory
     private let firstDirty: Offset
     /// All records before it are in the table, or were compacted before.
-    private(set) var end: Offset
+    package private(set) var end: Offset
     /// Whether a key has found no room; ``end`` is its offset.
-    private(set) var isFull = false
+    package private(set) var isFull = false
 
     /// `random` makes the table's places unguessable.
-    init(
+    package init(
         from firstDirty: Offset, to end: Offset, within limits: CompactionLimits,
         random: inout some RandomNumberGenerator
     ) {
@@ -28,7 +28,7 @@ struct BatchSieve {
     }
 
     /// Notes the keys of the next batch that was not aborted.
-    mutating func note(_ batch: borrowing RecordBatch) throws(LogError) {
+    package mutating func note(_ batch: borrowing RecordBatch) throws(LogError) {
         let (header, memory) = (batch.header, memory)
         guard header.lastOffset >= firstDirty, !header.isControl else { return }
         defer { memory.endBatch() }
@@ -47,7 +47,7 @@ struct BatchSieve {
     /// Finds what is left of a batch; `rewritten` holds it if it has changed.
     ///
     /// A batch that `stays` is left without records instead of being removed.
-    func sift(
+    package func sift(
         _ batch: borrowing RecordBatch, _ records: BatchFate.Records, stays: Bool,
         into rewritten: inout ByteBuffer
     ) throws(LogError) -> SiftedBatch {

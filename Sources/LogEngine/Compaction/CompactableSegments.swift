@@ -69,7 +69,7 @@ package struct CompactableSegments: Sendable {
 }
 
 extension Int64 {
-    func subtractingSaturated(_ other: Int64) -> Int64 {
+    package func subtractingSaturated(_ other: Int64) -> Int64 {
         let (difference, overflows) = subtractingReportingOverflow(other)
         return overflows ? .min : difference
     }

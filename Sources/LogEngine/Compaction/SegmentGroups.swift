@@ -1,9 +1,9 @@
 import KafkaProtocol
 
 /// Puts neighbouring segments together that make one segment when they are compacted.
-enum SegmentGroups {
+package enum SegmentGroups {
     /// Each group takes at most `bytes` before it is compacted, and its offsets fit in one index.
-    static func groups<Segment>(
+    package static func groups<Segment>(
         of segments: [Segment], bytes: Int,
         extent: (Segment) -> (offsets: Range<Offset>, byteCount: Int)
     ) -> [[Segment]] {

@@ -7,7 +7,7 @@ package struct ProducerState: Equatable, Sendable {
     /// The epoch of the coordinator that wrote its last marker; -1 before any.
     package internal(set) var coordinatorEpoch: Int32 = -1
     /// Where the transaction that it has open begins in this log.
-    package internal(set) var transactionStart: Offset?
+    package var transactionStart: Offset?
     package internal(set) var batches = RecentBatches()
     /// When it last wrote, by the broker's clock.
     package internal(set) var lastWrite: Timestamp

@@ -22,13 +22,13 @@ package struct ProducerStates: Equatable, Sendable {
     package static let limit = 10_000
 
     /// What is known of each producer.
-    package internal(set) var producers: [ProducerID: ProducerState] = [:]
+    package var producers: [ProducerID: ProducerState] = [:]
     /// The transactions that are open, in order of their first offsets.
-    package internal(set) var open: [OpenTransaction] = []
+    package var open: [OpenTransaction] = []
     /// Those that have ended, and whose marker was not yet below the high watermark.
     package internal(set) var ended: [EndedTransaction] = []
     /// All that lies before it has been taken in.
-    package internal(set) var end: Offset
+    package var end: Offset
 
     /// Knows nothing yet; the first batch may stand at `start`.
     package init(from start: Offset = .zero) {

@@ -12,7 +12,7 @@ package struct FileSlice: Sendable {
         self.init(file: file, offset: offset, count: count, lease: nil)
     }
 
-    init(file: any DiskFile, offset: Int, count: Int, lease: ReaderLease?) {
+    package init(file: any DiskFile, offset: Int, count: Int, lease: ReaderLease?) {
         self.file = file
         self.offset = offset
         self.count = count
@@ -21,4 +21,4 @@ package struct FileSlice: Sendable {
 }
 
 /// Held by all who read a log: when its only owner is the log, nobody does.
-final class ReaderLease: Sendable {}
+package final class ReaderLease: Sendable {}

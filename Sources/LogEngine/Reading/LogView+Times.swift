@@ -16,7 +16,7 @@ package struct TimedOffset: Equatable, Sendable {
 
 extension TimedOffset? {
     /// Whether a record with this timestamp and offset would be a better answer to the question for the largest one.
-    func isBeaten(by timestamp: Int64, at offset: Offset) -> Bool {
+    package func isBeaten(by timestamp: Int64, at offset: Offset) -> Bool {
         map { (timestamp, $0.offset) > ($0.timestamp.rawValue, offset) } ?? (timestamp >= 0)
     }
 }
@@ -62,7 +62,7 @@ extension LogView {
     /// The first record with the largest timestamp of those before `end`.
     ///
     /// The index of a segment also counts records that were deleted, and batches that compaction has emptied.
-    func latestRecord(
+    package func latestRecord(
         before end: Offset, _ limit: Int, _ memory: Decompression.Memory
     ) throws(LogError) -> TimedOffset? {
         var bounds: [(segment: SegmentReader, timestamp: Int64)] = []

@@ -9,11 +9,11 @@ package struct LogView: Sendable {
     package let startOffset: Offset
     /// The offset after the last record.
     package let endOffset: Offset
-    let closed: [ClosedSegment]
+    package let closed: [ClosedSegment]
     let active: ActiveSegment?
     /// How many segments the log had removed by then.
     let removals: Int
-    let lease: ReaderLease
+    package let lease: ReaderLease
 
     /// The same view without the records before `offset`.
     package func starting(at offset: Offset) -> LogView {
@@ -31,7 +31,7 @@ package struct LogView: Sendable {
     }
 
     /// Where the closed segment stands that holds `offset`, or the first after it.
-    func firstClosed(holding offset: Offset) -> Int {
+    package func firstClosed(holding offset: Offset) -> Int {
         var low = 0
         var high = closed.count
         while low < high {
@@ -91,7 +91,7 @@ package struct LogView: Sendable {
     }
 
     /// The first batch that holds `offset` or a later one, in whichever segment.
-    func batch(
+    package func batch(
         at offset: Offset
     ) throws(LogError) -> (segment: SegmentReader, header: RecordBatchHeader, position: Int)? {
         var next = offset
@@ -107,7 +107,7 @@ package struct LogView: Sendable {
     }
 
     /// All segments that reach beyond `offset`, in order.
-    func segments(after offset: Offset) -> [SegmentReader] {
+    package func segments(after offset: Offset) -> [SegmentReader] {
         closed.filter { $0.endOffset > offset }.map { SegmentReader($0) }
             + [active].compactMap { $0 }.filter { $0.endOffset > offset }
             .map { SegmentReader($0) }

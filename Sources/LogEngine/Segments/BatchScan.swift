@@ -3,19 +3,19 @@ import KafkaProtocol
 import Syscalls
 
 /// Goes through whole batches of a segment, and checks each: its place, its shape, its checksum.
-struct BatchScan: ~Copyable {
+package struct BatchScan: ~Copyable {
     private let file: any DiskFile
     private let limit: Int
     private var buffer: ByteBuffer
     private var bufferStart: Int
     /// Where the next batch begins.
-    private(set) var position: Int
+    package private(set) var position: Int
     /// Where in the buffer the batch lies that was given last.
     private var found = 0..<0
 
     private static let chunk = 1 << 18
 
-    init(_ file: any DiskFile, from position: Int, to limit: Int) {
+    package init(_ file: any DiskFile, from position: Int, to limit: Int) {
         self.file = file
         self.limit = limit
         self.position = position
@@ -28,7 +28,7 @@ struct BatchScan: ~Copyable {
     /// Where the log is dense, it must begin at `offset`.
     ///
     /// - Returns: nil at the limit, and where no such batch begins.
-    mutating func next(
+    package mutating func next(
         notBelow offset: Offset, isDense: Bool
     ) throws(Errno) -> RecordBatchHeader? {
         guard limit - position >= RecordBatchHeader.byteCount else { return nil }
@@ -50,7 +50,7 @@ struct BatchScan: ~Copyable {
     }
 
     /// The batch that was given last.
-    var batch: RawSpan {
+    package var batch: RawSpan {
         @_lifetime(borrow self)
         get { buffer.bytes.extracting(found) }
     }

@@ -4,12 +4,12 @@ import Syscalls
 /// A segment that is not appended to any more.
 ///
 /// Its indexes are read when they are needed.
-final class ClosedSegment: Sendable {
-    let baseOffset: Offset
+package final class ClosedSegment: Sendable {
+    package let baseOffset: Offset
     /// The offset after the last record.
-    let endOffset: Offset
-    let size: Int
-    let file: SegmentFile
+    package let endOffset: Offset
+    package let size: Int
+    package let file: SegmentFile
     private let offsetFile: SegmentFile
     private let timeFile: SegmentFile
     let transactions: TransactionIndex
@@ -18,7 +18,7 @@ final class ClosedSegment: Sendable {
 
     /// The segment whose files lie in `directory`; `aborted` are the rows of its `.txnindex`, where
     /// they are known, and `mayHaveAborted` says whether there can be any.
-    init(
+    package init(
         baseOffset: Offset, endOffset: Offset, size: Int, file: SegmentFile, directory: String,
         files: OpenFiles, indexInterval: Int, mayHaveAborted: Bool = false,
         aborted: GrowingList<AbortedTransaction>? = nil, abortedAreTrue: Bool = false

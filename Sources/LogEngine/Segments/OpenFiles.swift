@@ -9,7 +9,7 @@ package final class OpenFiles: Sendable {
     /// The disk that the files are on.
     package let disk: any Disk
     /// How many bytes a file can have.
-    let largestFile: Int
+    package let largestFile: Int
     /// What logs of the disk hold of their files' ends.
     let buffers = WriteBuffers()
     /// Up to so many bytes behind its recovery point a log keeps nothing else on the disk: a start reads them
@@ -65,7 +65,7 @@ package final class OpenFiles: Sendable {
     }
 
     /// Opens a file of a log; where no descriptor is free, others give up theirs that need not be open.
-    func open(_ path: String, _ mode: OpenMode) throws(Errno) -> any DiskFile {
+    package func open(_ path: String, _ mode: OpenMode) throws(Errno) -> any DiskFile {
         do throws(Errno) {
             return try disk.open(path, mode)
         } catch {

@@ -1,7 +1,7 @@
 import Syscalls
 
 /// A file of a segment, open while it is in use.
-final class SegmentFile: Sendable {
+package final class SegmentFile: Sendable {
     private struct State {
         var path: String
         var file: (any DiskFile)?
@@ -21,12 +21,12 @@ final class SegmentFile: Sendable {
     private let state: Lock<State>
     private let files: OpenFiles
 
-    init(_ path: String, in files: OpenFiles) {
+    package init(_ path: String, in files: OpenFiles) {
         state = Lock(State(path: path))
         self.files = files
     }
 
-    var path: String { state.withLock { $0.path } }
+    package var path: String { state.withLock { $0.path } }
 
     /// Where it stands among the open files; theirs alone.
     var place: Int {
@@ -38,7 +38,7 @@ final class SegmentFile: Sendable {
     ///
     /// A file that a reader has opened is opened again for its first writer. A pinned one never is: its
     /// path may be that of another file.
-    func opened(_ mode: OpenMode = .write) throws(Errno) -> any DiskFile {
+    package func opened(_ mode: OpenMode = .write) throws(Errno) -> any DiskFile {
         let known = state.withLock { state in
             state.wasUsed = true
             return state.file(for: mode)
@@ -95,7 +95,7 @@ final class SegmentFile: Sendable {
     }
 
     /// Closes the file for good: from now on its path may be that of another log's file.
-    func abandon() {
+    package func abandon() {
         state.withLock { $0.isAbandoned = true }
         close()
     }

@@ -2,7 +2,7 @@ import KafkaProtocol
 import Syscalls
 
 /// A segment as one reader sees it: finds batches by offset, position and time.
-struct SegmentReader {
+package struct SegmentReader {
     enum Source {
         case active(ActiveSegment)
         case closed(ClosedSegment)
@@ -11,7 +11,7 @@ struct SegmentReader {
     let source: Source
     let baseOffset: Offset
     let endOffset: Offset
-    let size: Int
+    package let size: Int
 
     init(_ segment: ActiveSegment) {
         source = .active(segment)
@@ -20,7 +20,7 @@ struct SegmentReader {
         size = segment.size
     }
 
-    init(_ segment: ClosedSegment) {
+    package init(_ segment: ClosedSegment) {
         source = .closed(segment)
         baseOffset = segment.baseOffset
         endOffset = segment.endOffset
@@ -126,7 +126,7 @@ struct SegmentReader {
     ///
     /// - Throws: ``LogError/corruptBatch(at:)`` where the segment's batches break off before: what
     ///   comes behind must not be taken for what follows.
-    func batch(
+    package func batch(
         at offset: Offset
     ) throws(LogError) -> (header: RecordBatchHeader, position: Int)? {
         var brokenAt: Offset?

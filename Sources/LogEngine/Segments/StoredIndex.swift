@@ -120,7 +120,7 @@ struct StoredIndex<Entry: IndexEntry>: Sendable {
 
 extension Array {
     /// How many elements there are for which `isEarly` holds; they stand first.
-    func partitioningIndex(_ isEarly: (Element) -> Bool) -> Int {
+    package func partitioningIndex(_ isEarly: (Element) -> Bool) -> Int {
         var low = 0
         var high = count
         while low < high {

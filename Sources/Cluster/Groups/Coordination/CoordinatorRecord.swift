@@ -5,7 +5,7 @@ import LogEngine
 import Syscalls
 
 /// A record of `__consumer_offsets`: a fact about a group; nil is its tombstone.
-enum CoordinatorRecord {
+package enum CoordinatorRecord {
     case offset(group: String, TopicPartition, CommittedOffset?)
     case classicGroup(String, GroupMetadataValue?)
     case consumerGroup(String, ConsumerGroupRecord)
@@ -15,7 +15,7 @@ enum CoordinatorRecord {
 
 extension CoordinatorRecord {
     /// Adds the record to a batch.
-    func append(to batch: inout RecordBatchBuilder, now: Timestamp) {
+    package func append(to batch: inout RecordBatchBuilder, now: Timestamp) {
         var key = ByteWriter(capacity: 64)
         var value = ByteWriter(capacity: 64)
         if encode(&key, &value) {
@@ -134,7 +134,7 @@ extension CoordinatorRecord {
 
 extension CoordinatorRecord {
     /// Reads a record; nil for kinds that this version does not keep (share and streams groups).
-    init?(key: RawSpan, value: RawSpan?) throws(MalformedMessage) {
+    package init?(key: RawSpan, value: RawSpan?) throws(MalformedMessage) {
         var reader = ByteReader(key, budget: ByteReader.budget(forFrameOf: key.byteCount))
         let type = reader.read(Int16.self)
         switch type {

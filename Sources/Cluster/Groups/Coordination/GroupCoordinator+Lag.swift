@@ -6,7 +6,7 @@ package struct GroupPosition: Sendable {
     package let partition: TopicPartition
     package let committed: CommittedOffset
 
-    static func isInOrder(_ left: GroupPosition, _ right: GroupPosition) -> Bool {
+    package static func isInOrder(_ left: GroupPosition, _ right: GroupPosition) -> Bool {
         (left.group, left.partition) < (right.group, right.partition)
     }
 }
@@ -20,7 +20,7 @@ extension GroupCoordinator {
 
 extension OffsetsPartition {
     /// What the groups of this partition have committed.
-    func positions() throws(GroupError) -> [GroupPosition] {
+    package func positions() throws(GroupError) -> [GroupPosition] {
         try read { state in
             state.offsets.groups.flatMap { group in
                 state.offsets[group].map { partition, committed in

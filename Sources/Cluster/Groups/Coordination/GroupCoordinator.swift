@@ -4,13 +4,13 @@ import Telemetry
 
 /// The groups that this broker coordinates: those of the partitions of `__consumer_offsets` that it leads.
 package final class GroupCoordinator: Sendable {
-    let settings: GroupConfiguration
+    package let settings: GroupConfiguration
     private let memory: MemoryLedger
     private let log: Log
-    let matches = TopicMatches()
+    package let matches = TopicMatches()
     private let partitions = CoordinatedPartitions<OffsetsPartition>(of: TopicName.consumerOffsets)
 
-    init(settings: GroupConfiguration, memory: MemoryLedger, log: Log) {
+    package init(settings: GroupConfiguration, memory: MemoryLedger, log: Log) {
         self.settings = settings
         self.memory = memory
         self.log = log
@@ -39,12 +39,12 @@ package final class GroupCoordinator: Sendable {
     package var all: [OffsetsPartition] { partitions.all }
 
     /// When a group has something to do, unless something happens before.
-    var nextDeadline: Instant {
+    package var nextDeadline: Instant {
         all.reduce(.distantFuture) { min($0, $1.nextDeadline) }
     }
 
     /// Takes on the partitions that a new image has this broker lead, and drops those that it does not.
-    func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
+    package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
         let (settings, memory, log) = (settings, memory, log)
         partitions.follow(image, on: node, replicas) { replica, _ in
             OffsetsPartition(replica: replica, settings: settings, memory: memory, log: log)
@@ -52,15 +52,15 @@ package final class GroupCoordinator: Sendable {
     }
 
     /// Whether there is something to load that was not tried yet.
-    var mustLoad: Bool { partitions.mustLoad }
+    package var mustLoad: Bool { partitions.mustLoad }
 
     /// Loads what was taken on.
     ///
     /// - Returns: what is new of those that could not be.
-    func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
+    package func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
 
     /// Forgets the offsets of topics that are gone.
-    func forget(topics: Set<String>, wallTime: Timestamp) {
+    package func forget(topics: Set<String>, wallTime: Timestamp) {
         guard !topics.isEmpty else { return }
         for partition in all {
             partition.forget(topics: topics, wallTime: wallTime)

@@ -2,7 +2,7 @@ import KafkaProtocol
 import Syscalls
 
 /// What regular expressions match, remembered until the topics change: each is matched once for all groups.
-final class TopicMatches: Sendable {
+package final class TopicMatches: Sendable {
     private let state = Lock(State())
 
     private struct State {
@@ -20,7 +20,7 @@ final class TopicMatches: Sendable {
     /// The topics of the image whose whole name the expression matches; nil if it is none.
     ///
     /// Internal topics are matched like any other, as in Kafka. The lock is free while the names are looked through.
-    func topics(matching regex: String, in image: MetadataImage) -> Set<String>? {
+    package func topics(matching regex: String, in image: MetadataImage) -> Set<String>? {
         let known = state.withLock { state in
             state.version == image.topicsVersion ? state.found[regex] : nil
         }

@@ -30,7 +30,7 @@ package struct AclTable: Sendable {
     package private(set) var edition = Edition()
 
     /// About what all of them take, in bytes.
-    private(set) var byteCount = 0
+    package private(set) var byteCount = 0
 
     /// Stands for one state of the table.
     package final class Edition: Sendable {}
@@ -222,7 +222,7 @@ extension String {
 
 extension Acl {
     /// About what it takes, in bytes.
-    var byteCount: Int {
+    package var byteCount: Int {
         768 + 2 * (pattern.name.keptByteCount + principal.keptByteCount + host.keptByteCount)
     }
 

@@ -21,7 +21,7 @@ package struct BrokerImage: Sendable, Equatable {
     package var isUsable: Bool { !isFenced && !isInControlledShutdown }
 
     /// Whether Apache Kafka runs there: it knows none of Strom's features.
-    var isOfKafka: Bool { !features.contains { $0.name.hasPrefix("strom.") } }
+    package var isOfKafka: Bool { !features.contains { $0.name.hasPrefix("strom.") } }
 
     /// The endpoint of a listener.
     package func endpoint(named name: String) -> Endpoint? {
@@ -66,7 +66,7 @@ package struct SupportedFeature: Sendable, Hashable {
     /// Which records the metadata log may hold.
     package static let metadataVersion = "metadata.version"
     /// From this level on brokers name their data directories (3.7-IV2).
-    static let metadataVersionWithDirectories: Int16 = 17
+    package static let metadataVersionWithDirectories: Int16 = 17
     /// Which protocols groups may speak: 1 has KIP-848.
     package static let groupVersion = "group.version"
 
@@ -96,7 +96,7 @@ package struct SupportedFeature: Sendable, Hashable {
     ]
 
     /// What Apache Kafka finalizes and Strom does not have; a takeover takes them back.
-    static let onlyOfKafka = ["share.version", "streams.version"]
+    package static let onlyOfKafka = ["share.version", "streams.version"]
 
     /// How the quorum names its voters: at level 1 they are records of the metadata log (KIP-853).
     ///
@@ -113,7 +113,7 @@ package struct SupportedFeature: Sendable, Hashable {
 
 extension [SupportedFeature] {
     /// The versions of a feature; 0 alone where it is not known.
-    func versions(of name: String) -> ClosedRange<Int16> {
+    package func versions(of name: String) -> ClosedRange<Int16> {
         first { $0.name == name }?.versions ?? 0...0
     }
 }

@@ -52,7 +52,7 @@ extension ConfigResource {
 
 extension ClientQuotaRecord {
     /// The entity and the new value, in words for the log.
-    var words: (entity: String, quota: String) {
+    package var words: (entity: String, quota: String) {
         let parts = entity.map { "\($0.entityType) \($0.entityName ?? "(default)")" }
         return (parts.joined(separator: ", "), remove ? key : "\(key)=\(value)")
     }

@@ -59,7 +59,7 @@ package struct ClientQuotas: Sendable {
         repeating: 0, count: QuotaKey.allCases.count * QuotaRank.allCases.count)
 
     /// About what all of them take, in bytes.
-    private(set) var byteCount = 0
+    package private(set) var byteCount = 0
 
     package init() {}
 

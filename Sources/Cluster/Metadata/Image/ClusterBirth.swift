@@ -6,15 +6,15 @@ import KafkaProtocol
 ///
 /// It is a tag of the record that finalizes ``SupportedFeature/clusterVersion``: one of the first records of a new
 /// cluster, or that of the upgrade of an older one. It never changes.
-struct ClusterBirth: Equatable, Sendable {
-    let id: Uuid
+package struct ClusterBirth: Equatable, Sendable {
+    package let id: Uuid
     /// The offset of that record.
-    let offset: Offset
+    package let offset: Offset
 }
 
 extension ClusterBirth {
     /// Reads the fields of a message; nil if they have no mark.
-    init?(id: Uuid, offset: Int64) {
+    package init?(id: Uuid, offset: Int64) {
         guard !id.isZero else { return nil }
         self.init(id: id, offset: Offset(rawValue: offset))
     }
@@ -24,7 +24,7 @@ extension ClusterBirth {
 
 extension FeatureLevelRecord {
     /// The level of a feature, with the mark if the feature is the one that bears it.
-    init(name: String, level: Int16, birth mark: ClusterBirth?) {
+    package init(name: String, level: Int16, birth mark: ClusterBirth?) {
         self.init(name: name, level: level)
         guard let mark, name == SupportedFeature.clusterVersion else { return }
         birth.id = mark.id

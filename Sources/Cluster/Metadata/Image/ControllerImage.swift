@@ -37,7 +37,7 @@ extension ControllerImage {
 }
 
 extension RegisterControllerRecord {
-    init(_ controller: ControllerImage) {
+    package init(_ controller: ControllerImage) {
         self.init()
         controllerId = controller.id
         incarnationId = controller.incarnation

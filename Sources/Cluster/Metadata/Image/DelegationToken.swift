@@ -72,7 +72,7 @@ extension DelegationToken {
     }
 
     /// The token as the metadata log has it.
-    var record: MetadataRecord {
+    package var record: MetadataRecord {
         var record = DelegationTokenRecord()
         record.tokenId = id
         record.owner = owner.description

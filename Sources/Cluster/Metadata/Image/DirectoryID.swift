@@ -3,14 +3,14 @@ package import Bytes
 /// The ids of data directories that have a meaning of their own (KIP-858).
 extension Uuid {
     /// The replica is in a directory that the metadata does not name: it is from before brokers named them.
-    static let unnamedDirectory = Uuid.zero
+    package static let unnamedDirectory = Uuid.zero
     /// The broker chooses a directory for the replica.
     static let unassignedDirectory = Uuid(high: 0, low: 1)
     /// The records of the replica are gone with their directory.
     package static let lostDirectory = Uuid(high: 0, low: 2)
 
     /// Whether Kafka uses it for directories that are not known: none of a broker has it.
-    var isReservedForDirectories: Bool { high == 0 && low < 100 }
+    package var isReservedForDirectories: Bool { high == 0 && low < 100 }
 }
 
 extension PartitionImage {
@@ -22,7 +22,7 @@ extension PartitionImage {
     }
 
     /// The same with a broker's replica in another directory.
-    func with(_ directory: Uuid, on broker: Int32) -> PartitionImage {
+    package func with(_ directory: Uuid, on broker: Int32) -> PartitionImage {
         guard let place = replicas.firstIndex(of: broker) else { return self }
         var next = self
         while next.directories.count < replicas.count { next.directories.append(.unnamedDirectory) }
@@ -33,14 +33,14 @@ extension PartitionImage {
 
 extension MetadataImage {
     /// The directory of a broker's new replica: its only one, or one that it will choose.
-    func directoryOfNewReplica(on broker: Int32) -> Uuid {
+    package func directoryOfNewReplica(on broker: Int32) -> Uuid {
         let directories = brokers[broker]?.directories ?? []
         guard directories.count < 2 else { return .unassignedDirectory }
         return directories.first ?? .unnamedDirectory
     }
 
     /// Whether the directory of a broker's replica works, as far as is known.
-    func hasDirectory(of partition: PartitionImage, on broker: Int32) -> Bool {
+    package func hasDirectory(of partition: PartitionImage, on broker: Int32) -> Bool {
         let directory = partition.directory(on: broker)
         guard !directory.isReservedForDirectories else { return directory != .lostDirectory }
         let online = brokers[broker]?.directories ?? []

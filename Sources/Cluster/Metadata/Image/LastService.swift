@@ -4,9 +4,9 @@ import KafkaMessages
 /// The last incarnation of a broker that the controller has unfenced.
 ///
 /// Each of its data directories stored its epoch before that, so one with an older epoch is a backup.
-struct LastService: Sendable, Equatable {
-    let epoch: Int64
-    let directories: [Uuid]
+package struct LastService: Sendable, Equatable {
+    package let epoch: Int64
+    package let directories: [Uuid]
 }
 
 extension MetadataImage {

@@ -5,27 +5,27 @@ import Configuration
 /// Eligible leaders (KIP-966) are safe only if the controller and all leaders go by the same value. So the value in
 /// force is a config of all brokers, which outranks their settings. A note beside it says that a controller has copied
 /// it from its settings; without the note it is an administrator's.
-struct LeastInSync: Equatable {
-    static let name = "min.insync.replicas"
+package struct LeastInSync: Equatable {
+    package static let name = "min.insync.replicas"
     /// The name of the note among the facts of ``ConfigResource/cluster``.
-    static let noteName = "strom.min.insync.replicas.origin"
+    package static let noteName = "strom.min.insync.replicas.origin"
 
-    let value: Int
+    package let value: Int
     /// The node whose settings gave it; nil if it stays whatever the settings say.
-    let origin: Int32?
+    package let origin: Int32?
 
     /// The note: the node and the value, so that it says nothing of a value that came another way.
-    var note: String? { origin.map { "\($0):\(value)" } }
+    package var note: String? { origin.map { "\($0):\(value)" } }
 
     /// What the settings of a node say, or the default.
-    init(settingsOf configuration: BrokerConfiguration) {
+    package init(settingsOf configuration: BrokerConfiguration) {
         let given = BrokerLayers(given: configuration.layers.given)
         value = TopicConfiguration(overrides: [:], broker: given).minInsyncReplicas
         origin = configuration.nodeID
     }
 
     /// Nil if the metadata has no value.
-    init?(in image: MetadataImage) {
+    package init?(in image: MetadataImage) {
         guard let text = image.overrides(of: .allBrokers)[Self.name] else { return nil }
         let layers = BrokerLayers(cluster: [Self.name: text])
         let value = TopicConfiguration(overrides: [:], broker: layers).minInsyncReplicas
@@ -38,7 +38,7 @@ struct LeastInSync: Equatable {
     ///
     /// Settings that name no value ask for the default only on the node that gave this one. Otherwise a node that
     /// has joined without the setting would lower it whenever it became the controller.
-    func differs(from configuration: BrokerConfiguration) -> Bool {
+    package func differs(from configuration: BrokerConfiguration) -> Bool {
         let hasSay = configuration.layers.given[Self.name] != nil || origin == configuration.nodeID
         return hasSay && value != LeastInSync(settingsOf: configuration).value
     }

@@ -7,7 +7,7 @@ import Security
 extension MetadataImage {
     /// The records that make this image from nothing, in an order in which they can be replayed:
     /// what a snapshot holds.
-    func forEachRecord<Failure: Error>(
+    package func forEachRecord<Failure: Error>(
         _ body: (MetadataRecord) throws(Failure) -> Void
     ) throws(Failure) {
         for (name, level) in features.sorted(by: { $0.key < $1.key }) {
@@ -52,7 +52,7 @@ extension MetadataImage {
 // MARK: - Records from values
 
 extension FeatureLevelRecord {
-    init(name: String, level: Int16) {
+    package init(name: String, level: Int16) {
         self.init()
         self.name = name
         featureLevel = level
@@ -60,7 +60,7 @@ extension FeatureLevelRecord {
 }
 
 extension RegisterBrokerRecord {
-    init(_ broker: BrokerImage) {
+    package init(_ broker: BrokerImage) {
         self.init()
         brokerId = broker.id
         incarnationId = broker.incarnation
@@ -88,7 +88,7 @@ extension RegisterBrokerRecord {
 }
 
 extension TopicRecord {
-    init(name: String, id: Uuid) {
+    package init(name: String, id: Uuid) {
         self.init()
         self.name = name
         topicId = id
@@ -96,7 +96,7 @@ extension TopicRecord {
 }
 
 extension PartitionRecord {
-    init(_ partition: PartitionImage, index: Int32, topic: Uuid) {
+    package init(_ partition: PartitionImage, index: Int32, topic: Uuid) {
         self.init()
         partitionId = index
         topicId = topic
@@ -135,7 +135,7 @@ extension PartitionChangeRecord {
 
 extension ConfigRecord {
     /// The value of a config; nil takes it back.
-    init(_ resource: ConfigResource, name: String, value: String?) {
+    package init(_ resource: ConfigResource, name: String, value: String?) {
         self.init()
         resourceType = resource.kind.rawValue
         resourceName = resource.name
@@ -145,7 +145,7 @@ extension ConfigRecord {
 }
 
 extension AccessControlEntryRecord {
-    init(_ acl: Acl, id: Uuid) {
+    package init(_ acl: Acl, id: Uuid) {
         self.init()
         self.id = id
         resourceType = acl.pattern.type.rawValue
@@ -169,5 +169,21 @@ extension Acl {
         self.init(
             ResourcePattern(type, record.resourceName, kind), principal: record.principal,
             host: record.host, operation, permission)
+    }
+}
+
+extension ClientQuotaRecord {
+    /// The value of a quota; nil takes it back.
+    package init(_ entity: QuotaEntity, key: String, bound: Double?) {
+        self.init()
+        self.entity = entity.parts.map { part in
+            var wire = Entity()
+            wire.entityType = part.type
+            wire.entityName = part.name
+            return wire
+        }
+        self.key = key
+        value = bound ?? 0
+        remove = bound == nil
     }
 }

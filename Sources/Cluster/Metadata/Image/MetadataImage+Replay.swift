@@ -5,7 +5,7 @@ import LogEngine
 import Security
 
 /// What a record changed, for those who must act on it.
-enum MetadataChange {
+package enum MetadataChange {
     case broker(Int32)
     case topic(Uuid)
     case topicRemoved(TopicImage)
@@ -15,7 +15,7 @@ enum MetadataChange {
     case nothing
 
     /// The topics that it removes.
-    var removedTopics: [TopicImage] {
+    package var removedTopics: [TopicImage] {
         switch self {
         case .topicRemoved(let topic): [topic]
         case .several(let changes): changes.flatMap(\.removedTopics)
@@ -30,7 +30,7 @@ extension MetadataImage {
     /// A record about something that is not there changes nothing: a log that was trimmed behind a
     /// snapshot may repeat what the snapshot holds. The records of a transaction are replayed when it ends.
     @discardableResult
-    mutating func apply(_ record: MetadataRecord) -> MetadataChange {
+    package mutating func apply(_ record: MetadataRecord) -> MetadataChange {
         switch record {
         case .beginTransaction: openTransaction = []
         case .abortTransaction: openTransaction = nil

@@ -10,25 +10,25 @@ package struct MetadataImage: Sendable {
     /// The cluster's identifier, the same on all brokers (M-9).
     package let clusterID: String
     /// The offset of the last record that it holds; -1 for none.
-    package internal(set) var offset = Offset(rawValue: -1)
+    package var offset = Offset(rawValue: -1)
     /// The offset after it, or after control records of the log behind it.
-    package internal(set) var end = Offset.zero
+    package var end = Offset.zero
     /// The epoch of the metadata log in which that record was written.
-    package internal(set) var epoch = LeaderEpoch(rawValue: -1)
+    package var epoch = LeaderEpoch(rawValue: -1)
     /// The broker that decides about metadata; -1 for none.
-    package internal(set) var controllerID: Int32 = -1
+    package var controllerID: Int32 = -1
     package internal(set) var brokers: [Int32: BrokerImage] = [:]
     /// The last incarnation of each broker that has served, as far as it is known.
-    var lastServices: [Int32: LastService] = [:]
+    package var lastServices: [Int32: LastService] = [:]
     /// The nodes that can decide about metadata, as far as they have registered.
     package internal(set) var controllers: [Int32: ControllerImage] = [:]
     package internal(set) var topics = TopicTable()
     /// Changes with every topic that is created, deleted or given partitions, and with nothing else.
-    package internal(set) var topicsVersion: Int64 = -1
+    package var topicsVersion: Int64 = -1
     /// What is set, by resource and name; only what differs from the default is there.
     package private(set) var configs = ShardedTable<ConfigResource, [String: String]>()
     /// About what ``configs`` take, in bytes.
-    private(set) var configsByteCount = 0
+    package private(set) var configsByteCount = 0
     /// What clients may use.
     package internal(set) var quotas = ClientQuotas()
     /// Who may do what, where there is an authorizer.
@@ -36,13 +36,13 @@ package struct MetadataImage: Sendable {
     /// The finalized level of each feature.
     package internal(set) var features: [String: Int16] = [:]
     /// The mark of the cluster's founding; nil below level 1 of ``SupportedFeature/clusterVersion``.
-    var birth: ClusterBirth?
+    package var birth: ClusterBirth?
     /// The first producer id that was given to no broker.
     package internal(set) var nextProducerID: Int64 = 0
     /// What is only kept, so that others find it.
     package internal(set) var kept = RetainedRecords()
     /// The records of a transaction that has not ended: they count when it does (KIP-868).
-    var openTransaction: [MetadataRecord]?
+    package var openTransaction: [MetadataRecord]?
 
     /// An image of nothing.
     package init(clusterID: String) {
@@ -100,7 +100,7 @@ package struct TopicTable: Sendable {
     private var order = SortedNames()
 
     /// About what all of them take, in bytes.
-    private(set) var byteCount = 0
+    package private(set) var byteCount = 0
 
     package var count: Int { byID.count }
 

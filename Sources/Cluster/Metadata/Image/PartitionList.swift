@@ -19,7 +19,7 @@ package struct PartitionList: RandomAccessCollection, MutableCollection, Sendabl
     /// The numbers of the partitions that an earlier list lacks or has otherwise; all of them for nil.
     ///
     /// Pages that both lists share are not looked into.
-    func changed(since old: PartitionList?) -> [Int] {
+    package func changed(since old: PartitionList?) -> [Int] {
         guard let old else { return Array(indices) }
         return pages.indices.flatMap { page -> [Int] in
             guard page >= old.pages.count || pages[page] != old.pages[page] else { return [] }

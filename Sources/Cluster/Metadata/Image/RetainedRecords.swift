@@ -64,10 +64,10 @@ package struct RetainedRecords: Sendable {
     }
 
     /// About what one takes, in bytes.
-    static let recordByteCount = 512
+    package static let recordByteCount = 512
 
     /// About what they take, in bytes.
-    var byteCount: Int { records.count * Self.recordByteCount }
+    package var byteCount: Int { records.count * Self.recordByteCount }
 }
 
 extension RetainedRecords.Subject {

@@ -21,40 +21,40 @@ package struct TopicImage: Sendable, Equatable {
 /// A partition: who holds it, who leads it, in which epoch.
 package struct PartitionImage: Sendable, Equatable {
     /// The brokers that hold it, the preferred leader first.
-    package internal(set) var replicas: [Int32]
+    package var replicas: [Int32]
     /// Those that have all that was acknowledged.
-    package internal(set) var isr: [Int32]
-    package internal(set) var removing: [Int32] = []
-    package internal(set) var adding: [Int32] = []
+    package var isr: [Int32]
+    package var removing: [Int32] = []
+    package var adding: [Int32] = []
     /// -1 for none.
-    package internal(set) var leader: Int32
+    package var leader: Int32
     /// Rises with every change of the leader, and with every start of it.
     package internal(set) var leaderEpoch: LeaderEpoch
     /// Rises with every change of the partition.
     package internal(set) var partitionEpoch: Int32
     /// 1 after an unclean election, until the new leader has recovered.
-    package internal(set) var leaderRecoveryState: Int8 = 0
+    package var leaderRecoveryState: Int8 = 0
     /// The data directory on each of ``replicas``.
-    package internal(set) var directories: [Uuid]
-    package internal(set) var eligibleLeaderReplicas: [Int32] = []
-    package internal(set) var lastKnownEligibleLeaders: [Int32] = []
+    package var directories: [Uuid]
+    package var eligibleLeaderReplicas: [Int32] = []
+    package var lastKnownEligibleLeaders: [Int32] = []
     /// Those that the controller has taken from ``isr``, and without which nothing was committed since.
     ///
     /// A leader commits nothing while there are any: it first confirms the smaller set, which empties the list.
-    package internal(set) var formerMembers: [Int32] = []
+    package var formerMembers: [Int32] = []
     /// The last epoch whose leader may have lacked committed records when it was elected.
-    package internal(set) var uncleanEpoch = LeaderEpoch.none
+    package var uncleanEpoch = LeaderEpoch.none
     /// The leader that was deposed because it lacks committed records of ``formerMembers``; -1 for none.
-    package internal(set) var disputedLeader: Int32 = -1
+    package var disputedLeader: Int32 = -1
     /// Data directories that went missing with all committed records, while nobody could take over.
-    package internal(set) var missingDirectories: [Uuid] = []
+    package var missingDirectories: [Uuid] = []
     /// What the object store holds of it; nil for nothing.
-    package internal(set) var tier: TierPointer?
+    package var tier: TierPointer?
 
     /// How many replicas must be in sync for acks=all, where the topic asks for `configured`.
     ///
     /// Replicas that are still coming do not raise it: producers go on while a topic gets more of them.
-    func leastInSync(_ configured: Int) -> Int {
+    package func leastInSync(_ configured: Int) -> Int {
         min(configured, max(1, replicas.count - adding.count))
     }
 

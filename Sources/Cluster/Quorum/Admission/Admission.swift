@@ -5,15 +5,15 @@ import Syscalls
 /// What decides whose requests reach ``RaftQuorum``: one process for each node id, and one history of the metadata.
 ///
 /// `LocalBroker+Admission` asks it about each request.
-final class Admission: Sendable {
-    let history: StoredHistory
-    let refusals: NodeRefusals
-    let incarnations: Lock<Incarnations>
-    let founding: Lock<FoundingDoubt>
+package final class Admission: Sendable {
+    package let history: StoredHistory
+    package let refusals: NodeRefusals
+    package let incarnations: Lock<Incarnations>
+    package let founding: Lock<FoundingDoubt>
     private let node: Int32
     private let incarnation: Uuid
 
-    init(
+    package init(
         _ configuration: BrokerConfiguration, incarnation: Uuid, _ log: MetadataLog, isNew: Bool,
         clock: @escaping @Sendable () -> Instant, brokerLog: BrokerLog
     ) throws(ClusterError) {
@@ -28,7 +28,7 @@ final class Admission: Sendable {
     }
 
     /// What this node says about itself.
-    var sender: QuorumSender {
+    package var sender: QuorumSender {
         QuorumSender(node: node, incarnation: incarnation, history: history.current)
     }
 }

@@ -5,7 +5,7 @@ import Syscalls
 /// The first node of a cluster that has grown by `--join` knows no address. With a new disk it founds a cluster, where
 /// the clients of the old one find it. The only sign is that the old voters call it by its id. While they do, it
 /// serves no clients. A broker that has long had topics goes on: there the callers have a wrong address.
-struct FoundingDoubt: Sendable {
+package struct FoundingDoubt: Sendable {
     /// Nil if an earlier process has founded the cluster.
     private let foundedAt: Instant?
     private var lastCall: Instant?
@@ -20,7 +20,7 @@ struct FoundingDoubt: Sendable {
     /// Notes that another cluster has called this node as its voter.
     ///
     /// - Returns: whether the broker must stop serving clients now.
-    mutating func noteCall(hasTopics: Bool, at now: Instant) -> Bool {
+    package mutating func noteCall(hasTopics: Bool, at now: Instant) -> Bool {
         let isNews = lastCall == nil
         let isYoung = foundedAt.map { now.milliseconds(since: $0) <= Self.youthMs } ?? false
         guard !isNews || isYoung || !hasTopics else { return false }
@@ -31,7 +31,7 @@ struct FoundingDoubt: Sendable {
     /// Ends the doubt if the calls have ended.
     ///
     /// - Returns: whether the broker may serve clients again now.
-    mutating func expire(at now: Instant) -> Bool {
+    package mutating func expire(at now: Instant) -> Bool {
         guard let lastCall, now.milliseconds(since: lastCall) > NodeRefusals.forgottenAfterMs
         else { return false }
         self.lastCall = nil

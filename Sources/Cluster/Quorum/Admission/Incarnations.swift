@@ -6,8 +6,8 @@ import Syscalls
 /// A copy of a data directory has the node's id, directory id, log and vote. Two such processes could vote twice in an
 /// epoch, and one could acknowledge records that the other lacks. So a new incarnation is taken only when the address
 /// of the node has shown that the earlier one has ended, or when that has been silent for long enough.
-struct Incarnations: Sendable {
-    enum Verdict: Equatable {
+package struct Incarnations: Sendable {
+    package enum Verdict: Equatable {
         case accept
         /// The earlier incarnation may be alive; the sender asks again.
         case wait
@@ -40,7 +40,7 @@ struct Incarnations: Sendable {
     /// Judges a request by what is known; `registered` are the node's incarnations in the metadata.
     ///
     /// - Returns: nil if the caller must probe the node's address, and then call ``judge(_:of:after:session:at:)``.
-    mutating func hear(
+    package mutating func hear(
         _ incarnation: Uuid, of node: Int32, registered: [Uuid], at now: Instant
     ) -> Verdict? {
         var peer = peers[node] ?? Peer()
@@ -60,7 +60,7 @@ struct Incarnations: Sendable {
     /// Judges a new incarnation by the answer to the probe.
     ///
     /// `session` is that of the registered broker, if this node is the controller.
-    mutating func judge(
+    package mutating func judge(
         _ incarnation: Uuid, of node: Int32, after answer: ProbeAnswer,
         session: SessionState, at now: Instant
     ) -> Verdict {
@@ -91,7 +91,7 @@ struct Incarnations: Sendable {
     }
 
     /// Whether the incarnation was accepted because the earlier one had left the node's address.
-    func isSuccessor(_ incarnation: Uuid, of node: Int32) -> Bool {
+    package func isSuccessor(_ incarnation: Uuid, of node: Int32) -> Bool {
         peers[node].map { $0.isSuccessor && $0.accepted?.incarnation == incarnation } ?? false
     }
 }

@@ -5,7 +5,7 @@ import KafkaProtocol
 /// Raft takes two logs with the same epoch at an offset for equal up to there. That holds only while a majority
 /// keeps its disks: voters that were emptied, or restored from backups, use the same epochs and offsets for other
 /// records. So nodes compare their histories before Raft hears of a request.
-struct MetadataHistory: Equatable, Sendable {
+package struct MetadataHistory: Equatable, Sendable {
     /// What tells a batch from another one at its offset: the checksum covers its records and their time.
     struct Batch: Equatable, Sendable {
         let epoch: LeaderEpoch
@@ -20,7 +20,7 @@ struct MetadataHistory: Equatable, Sendable {
     var last: Batch?
 
     /// Why two nodes cannot be in one cluster.
-    enum Conflict: Equatable, Sendable {
+    package enum Conflict: Equatable, Sendable {
         /// They were founded apart.
         case otherCluster
         /// One has committed records that the other lacks or contradicts.

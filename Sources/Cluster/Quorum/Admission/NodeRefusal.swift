@@ -1,7 +1,7 @@
 import KafkaProtocol
 
 /// Why one node does not take the requests of another.
-enum NodeRefusal: CaseIterable, Equatable, Sendable {
+package enum NodeRefusal: CaseIterable, Equatable, Sendable {
     /// The clusters have different ids, or were founded apart.
     case otherCluster
     /// The sender has committed metadata that the receiver lacks or contradicts.
@@ -9,7 +9,7 @@ enum NodeRefusal: CaseIterable, Equatable, Sendable {
     /// Another process has the sender's node id.
     case duplicate
 
-    init(_ conflict: MetadataHistory.Conflict) {
+    package init(_ conflict: MetadataHistory.Conflict) {
         self = conflict == .otherCluster ? .otherCluster : .diverged
     }
 
@@ -19,7 +19,7 @@ enum NodeRefusal: CaseIterable, Equatable, Sendable {
         self = refusal
     }
 
-    var code: ErrorCode {
+    package var code: ErrorCode {
         switch self {
         case .otherCluster: .inconsistentClusterId
         case .diverged: .inconsistentTopicId
@@ -47,7 +47,7 @@ enum NodeRefusal: CaseIterable, Equatable, Sendable {
         }
     }
 
-    var advice: String {
+    package var advice: String {
         switch self {
         case .otherCluster:
             "A node that has lost its disk may have founded a cluster of its own: stop it, empty its data "

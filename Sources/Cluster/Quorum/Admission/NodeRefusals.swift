@@ -7,7 +7,7 @@ import Telemetry
 ///
 /// Refused nodes ask again and again. A refusal is reported when it has lasted a second, because a single one can be
 /// that of a late request from a process that has ended. The alert ends when the refusals do.
-final class NodeRefusals: Sendable {
+package final class NodeRefusals: Sendable {
     private enum Subject: Hashable {
         /// A node that this one refuses; nil if its requests do not name it.
         case sender(Int32?)
@@ -53,10 +53,10 @@ final class NodeRefusals: Sendable {
     }
 
     /// Notes that this node has refused a request.
-    func noteRefusal(of sender: Int32?, _ refusal: NodeRefusal) { note(refusal, .sender(sender)) }
+    package func noteRefusal(of sender: Int32?, _ refusal: NodeRefusal) { note(refusal, .sender(sender)) }
 
     /// Notes how another node has answered a request of the quorum; `code` is the error of the whole response.
-    func noteAnswer(of receiver: ConnectionKey.End, to request: RaftRequest, _ code: ErrorCode) {
+    package func noteAnswer(of receiver: ConnectionKey.End, to request: RaftRequest, _ code: ErrorCode) {
         let subject = Subject.receiver(receiver)
         guard let refusal = NodeRefusal(code) else {
             guard code == .none else { return }
@@ -80,7 +80,7 @@ final class NodeRefusals: Sendable {
     }
 
     /// Reports that a leader, which has not compared the histories, asks to cut committed records.
-    func noteConflict(at position: String) {
+    package func noteConflict(at position: String) {
         raise(
             NodeAlert(
                 .refusedNode, subject: "by the leader",
@@ -90,23 +90,23 @@ final class NodeRefusals: Sendable {
     }
 
     /// Whether the node has said that its metadata is not this node's: then its controller is not either.
-    func isForeign(to node: Int32) -> Bool {
+    package func isForeign(to node: Int32) -> Bool {
         let refusal = state.withLock { $0.entries[.receiver(.node(node))]?.refusal }
         return refusal == .otherCluster || refusal == .diverged
     }
 
     /// Whether a node has said that it has another cluster's id or mark.
-    var hasMetOtherCluster: Bool {
+    package var hasMetOtherCluster: Bool {
         state.withLock { $0.entries.values.contains { $0.refusal == .otherCluster } }
     }
 
     /// For how long the other nodes have said that another process has this node's id; nil if they do not.
-    var duplicateMs: Int64? {
+    package var duplicateMs: Int64? {
         state.withLock { $0.duplicate }.map { $0.last.milliseconds(since: $0.since) }
     }
 
     /// Ends the alerts of refusals that have not recurred.
-    func expire(at now: Instant) {
+    package func expire(at now: Instant) {
         let ended = state.withLock { state in
             let ended = state.entries.filter {
                 now.milliseconds(since: $0.value.last) > Self.forgottenAfterMs

@@ -2,7 +2,7 @@ import Bytes
 import KafkaMessages
 
 /// Which process is at the address of a node.
-enum ProbeAnswer: Equatable, Sendable {
+package enum ProbeAnswer: Equatable, Sendable {
     /// This incarnation of the node.
     case runs(Uuid)
     /// One that does not name its incarnation: Apache Kafka, or an older build.
@@ -16,7 +16,7 @@ enum ProbeAnswer: Equatable, Sendable {
 
 extension PeerNetwork {
     /// Asks who is at the addresses of a node; `done` is called once, on any thread, within a second.
-    func probe(
+    package func probe(
         _ node: Int32, at addresses: [PeerAddress], for purpose: ConnectionKey.Purpose,
         _ done: @escaping @Sendable (ProbeAnswer) -> Void
     ) {

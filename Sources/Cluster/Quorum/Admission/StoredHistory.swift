@@ -14,7 +14,7 @@ import Syscalls
 ///   watermarks is durable, and seconds older.
 ///
 /// A broker that is alone has neither.
-final class StoredHistory: Sendable {
+package final class StoredHistory: Sendable {
     private let log: MetadataLog
     /// Whether the node has started without a metadata log.
     private let wasEmpty: Bool
@@ -42,14 +42,14 @@ final class StoredHistory: Sendable {
     /// Compares the history of another node with this one's.
     ///
     /// With `isComplete` this node must have all records that the other knows to be committed.
-    func conflict(with other: MetadataHistory, isComplete: Bool) -> MetadataHistory.Conflict? {
+    package func conflict(with other: MetadataHistory, isComplete: Bool) -> MetadataHistory.Conflict? {
         current.conflict(with: other, completeEnd: isComplete ? log.endOffset : nil, batch: batch)
     }
 
     /// Notes that the records before `end` are committed, and have this mark.
     ///
     /// Only with `isShared` are there nodes that ask for the last batch.
-    func advance(to end: Offset, birth: ClusterBirth?, isShared: Bool) {
+    package func advance(to end: Offset, birth: ClusterBirth?, isShared: Bool) {
         guard end > current.end else { return }
         let last = isShared ? batch(at: end.advanced(by: -1)) : nil
         let disk = log.disk
@@ -74,7 +74,7 @@ final class StoredHistory: Sendable {
     /// Whether the log, which has caught up, lacks what the process before has seen committed.
     ///
     /// A snapshot does not tell. It counts as a continuation only of a log that ``Admission`` has compared.
-    var hasLostCommitted: Bool {
+    package var hasLostCommitted: Bool {
         guard let (end, checksum) = storedCommit else { return false }
         guard let batch = batch(at: end.advanced(by: -1)) else {
             return end > log.endOffset || wasEmpty
@@ -91,7 +91,7 @@ final class StoredHistory: Sendable {
     }
 
     /// Makes the mark durable, if it is not; what the disk refuses is left to the next call.
-    func storeBirth() {
+    package func storeBirth() {
         let (birth, stored) = state.withLock { ($0.history.birth, $0.storedBirth) }
         guard let birth, birth != stored else { return }
         let text = Array("\(birth.id) \(birth.offset.rawValue)\n".utf8)

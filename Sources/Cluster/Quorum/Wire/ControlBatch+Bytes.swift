@@ -9,7 +9,7 @@ extension ControlBatch {
     ///
     /// As in Kafka, the leader's first batch can have up to three records: LeaderChangeMessage,
     /// KRaftVersionRecord and VotersRecord. The first record gets the offset `base`.
-    func encoded(at base: LogOffset, now: Timestamp) -> ByteBuffer {
+    package func encoded(at base: LogOffset, now: Timestamp) -> ByteBuffer {
         var builder = RecordBatchBuilder()
         builder.header.attributes.isControl = true
         builder.header.baseOffset = Offset(rawValue: base.rawValue)

@@ -6,7 +6,7 @@ import Raft
 /// The fetches of the metadata log (KIP-595).
 extension FetchRequest: QuorumRequest {
     /// The most bytes that a node fetches at once, as in Kafka.
-    static let largestQuorumFetch: Int32 = 8 << 20
+    package static let largestQuorumFetch: Int32 = 8 << 20
 
     // MARK: Incoming
 
@@ -33,7 +33,7 @@ extension FetchRequest: QuorumRequest {
 
     /// As ``QuorumRequest/response(_:from:)``; the caller adds the records with
     /// ``KafkaMessages/FetchResponse/setRecords(_:logStart:)``.
-    static func response(_ reply: RaftReply, from identity: QuorumIdentity) -> FetchResponse {
+    package static func response(_ reply: RaftReply, from identity: QuorumIdentity) -> FetchResponse {
         guard let leadership = reply.leadership else { return refusal(reply.code) }
         var partition = FetchResponse.Responses.Partitions()
         partition.partitionIndex = MetadataPartition.index
@@ -68,7 +68,7 @@ extension FetchRequest: QuorumRequest {
         return response
     }
 
-    static func refusal(_ code: ErrorCode) -> FetchResponse {
+    package static func refusal(_ code: ErrorCode) -> FetchResponse {
         var response = FetchResponse()
         response.errorCode = code.rawValue
         return response
@@ -76,7 +76,7 @@ extension FetchRequest: QuorumRequest {
 
     // MARK: Outgoing
 
-    init(_ fetch: RaftRequest.Fetch, from identity: QuorumIdentity) {
+    package init(_ fetch: RaftRequest.Fetch, from identity: QuorumIdentity) {
         self.init()
         var partition = Topics.Partitions()
         partition.partition = MetadataPartition.index
@@ -107,7 +107,7 @@ extension FetchRequest.Topics {
 
 extension FetchResponse {
     /// Adds the records of a reply of the quorum, and the start of the leader's log.
-    mutating func setRecords(_ records: Records, logStart: LogOffset) {
+    package mutating func setRecords(_ records: Records, logStart: LogOffset) {
         responses[0].partitions[0].records = records
         responses[0].partitions[0].logStartOffset = logStart.rawValue
     }

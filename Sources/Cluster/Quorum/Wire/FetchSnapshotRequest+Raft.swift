@@ -60,7 +60,7 @@ extension FetchSnapshotRequest: QuorumRequest {
         return response
     }
 
-    static func refusal(_ code: ErrorCode) -> FetchSnapshotResponse {
+    package static func refusal(_ code: ErrorCode) -> FetchSnapshotResponse {
         var response = FetchSnapshotResponse()
         response.errorCode = code.rawValue
         return response
@@ -112,7 +112,7 @@ extension FetchSnapshotRequest: QuorumRequest {
 
 extension FetchSnapshotResponse {
     /// Adds bytes of the snapshot; `fileSize` is the size of the whole file.
-    mutating func setBytes(_ bytes: Records, fileSize: Int64) {
+    package mutating func setBytes(_ bytes: Records, fileSize: Int64) {
         topics[0].partitions[0].unalignedRecords = bytes
         topics[0].partitions[0].size = fileSize
     }

@@ -4,15 +4,15 @@ import KafkaProtocol
 import Raft
 
 /// What the messages of the quorum contain and ``RaftRequest`` does not.
-struct QuorumIdentity: Equatable, Sendable {
-    let clusterID: String
+package struct QuorumIdentity: Equatable, Sendable {
+    package let clusterID: String
     /// This node.
-    let node: NodeID
+    package let node: NodeID
     /// The listener by which the nodes of the quorum reach each other, such as `CONTROLLER`.
-    let listener: String
+    package let listener: String
 
     /// Kafka's sentence about a request with another cluster's id; nil if there is no mismatch.
-    func mismatch(_ id: String?) -> String? {
+    package func mismatch(_ id: String?) -> String? {
         guard let id, id != clusterID else { return nil }
         return "The given id \"\(id)\" doesn't match the cluster id \"\(clusterID)\""
     }
@@ -38,7 +38,7 @@ struct QuorumIdentity: Equatable, Sendable {
     /// Returns those endpoints by which the nodes of the quorum reach each other.
     ///
     /// As in Kafka, the case of a listener's name does not matter.
-    func onListener(_ endpoints: [VoterEndpoint]) -> [VoterEndpoint] {
+    package func onListener(_ endpoints: [VoterEndpoint]) -> [VoterEndpoint] {
         endpoints.filter { $0.listener.uppercased() == listener.uppercased() }
     }
 }

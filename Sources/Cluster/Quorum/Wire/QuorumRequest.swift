@@ -3,7 +3,7 @@ import KafkaProtocol
 import Raft
 
 /// A request of Kafka's protocol for ``RaftNode``.
-protocol QuorumRequest: RequestMessage where Response: QuorumResponse {
+package protocol QuorumRequest: RequestMessage where Response: QuorumResponse {
     var clusterId: String? { get set }
     /// What a node of Strom says about itself; nil for other senders, and in requests that have no place for it.
     var quorumSender: QuorumSender? { get set }
@@ -34,7 +34,7 @@ protocol QuorumRequest: RequestMessage where Response: QuorumResponse {
 }
 
 /// The response to a ``QuorumRequest``.
-protocol QuorumResponse: ResponseMessage {
+package protocol QuorumResponse: ResponseMessage {
     /// The error of the whole response.
     var errorCode: Int16 { get }
 }
@@ -49,8 +49,8 @@ extension UpdateRaftVoterResponse: QuorumResponse {}
 extension VoteResponse: QuorumResponse {}
 
 /// The response to a request that ``RaftNode`` does not receive.
-struct QuorumRefusal<Response: ResponseMessage>: Error {
-    let response: Response
+package struct QuorumRefusal<Response: ResponseMessage>: Error {
+    package let response: Response
 }
 
 extension QuorumRequest {
@@ -62,7 +62,7 @@ extension QuorumRequest {
     }
 
     /// Converts the request of another cluster; nil if it makes no sense.
-    func withoutClusterID(for identity: QuorumIdentity) -> RaftRequest? {
+    package func withoutClusterID(for identity: QuorumIdentity) -> RaftRequest? {
         var request = self
         request.clusterId = nil
         return try? request.raftRequest(for: identity)
@@ -83,11 +83,4 @@ extension RaftReply {
 extension Leadership {
     /// The leader's id on the wire; -1 if there is none.
     var leaderID: Int32 { leader?.rawValue ?? -1 }
-}
-
-extension Array {
-    /// The element of an array with one element; otherwise nil.
-    ///
-    /// The quorum has one partition, and so its messages have one topic with one partition.
-    var only: Element? { count == 1 ? self[0] : nil }
 }

@@ -3,10 +3,10 @@ import KafkaMessages
 import KafkaProtocol
 
 /// What a node of Strom says about itself in a tag of its requests; Apache Kafka and older builds skip it.
-struct QuorumSender: Equatable, Sendable {
-    let node: Int32
-    let incarnation: Uuid
-    let history: MetadataHistory
+package struct QuorumSender: Equatable, Sendable {
+    package let node: Int32
+    package let incarnation: Uuid
+    package let history: MetadataHistory
 }
 
 /// The tag with a ``QuorumSender``.

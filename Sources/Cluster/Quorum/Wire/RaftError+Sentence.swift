@@ -7,7 +7,7 @@ extension RaftError {
     ///
     /// The sentences are Kafka's, except for errors that Kafka does not have. `change` is `adding` or
     /// `removing`.
-    func sentence(on change: String) -> String? {
+    package func sentence(on change: String) -> String? {
         switch self {
         case .fencedEpoch, .unknownEpoch, .notLeader, .otherReplica, .snapshotNotFound, .notWritten:
             nil

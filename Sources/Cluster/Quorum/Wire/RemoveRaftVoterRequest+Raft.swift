@@ -21,7 +21,7 @@ extension RemoveRaftVoterRequest: QuorumRequest {
         return .removeVoter(ReplicaKey(voterId, directory: voterDirectoryId))
     }
 
-    static func response(
+    package static func response(
         _ reply: RaftReply, from identity: QuorumIdentity
     ) -> RemoveRaftVoterResponse {
         guard case .rejected(let error) = reply.content else { return refusal(.none) }

@@ -18,7 +18,7 @@ extension Uuid {
 
 extension ReplicaKey {
     /// Converts a node's and a directory's id of the wire.
-    init(_ id: Int32, directory: Uuid) {
+    package init(_ id: Int32, directory: Uuid) {
         self.init(id: NodeID(rawValue: id), directory: DirectoryID(directory))
     }
 

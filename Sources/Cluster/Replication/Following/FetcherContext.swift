@@ -4,12 +4,12 @@ import KafkaProtocol
 import Syscalls
 
 /// What all fetchers of a broker share.
-final class FetcherContext: Sendable {
+package final class FetcherContext: Sendable {
     let node: Int32
     let settings: ReplicationConfiguration
     let network: any PeerNetwork
     let clock: @Sendable () -> Instant
-    let faults: ReplicaFaultLog
+    package let faults: ReplicaFaultLog
     /// What comes to throttled replicas of this broker.
     let throttle = ReplicationThrottle()
     private let state = Lock(State())
@@ -70,9 +70,9 @@ final class FetcherContext: Sendable {
     }
 
     /// What the wall clock said last.
-    var wallTime: Timestamp { state.withLock { $0.wallTime } }
+    package var wallTime: Timestamp { state.withLock { $0.wallTime } }
 
-    func tell(_ wallTime: Timestamp) { state.withLock { $0.wallTime = wallTime } }
+    package func tell(_ wallTime: Timestamp) { state.withLock { $0.wallTime = wallTime } }
 
     /// Whether more may come to throttled replicas now.
     func allowsThrottled(at now: Instant) -> Bool {
@@ -82,18 +82,18 @@ final class FetcherContext: Sendable {
     // MARK: Work for others
 
     /// Has `body` called when there is something to truncate.
-    func whenTruncating(_ body: @escaping @Sendable () -> Void) {
+    package func whenTruncating(_ body: @escaping @Sendable () -> Void) {
         state.withLock { $0.whenTruncating = body }
     }
 
     /// Has records removed soon, on a thread that may wait.
-    func truncate(_ truncation: Truncation) {
+    package func truncate(_ truncation: Truncation) {
         postpone(truncation)
         state.withLock { $0.whenTruncating }()
     }
 
     /// Leaves a truncation to the next round of upkeep, unless one of a later epoch waits.
-    func postpone(_ truncation: Truncation) {
+    package func postpone(_ truncation: Truncation) {
         let (key, epoch) = (PartitionKey(truncation.replica), truncation.position.leaderEpoch)
         state.withLock { state in
             guard state.truncations[key]?.position.leaderEpoch ?? epoch <= epoch else { return }
@@ -102,7 +102,7 @@ final class FetcherContext: Sendable {
     }
 
     /// Takes the truncations that are to be done.
-    func takeTruncations() -> [Truncation] {
+    package func takeTruncations() -> [Truncation] {
         state.withLock { state in
             guard !state.truncations.isEmpty else { return [] }
             defer { state.truncations = [:] }

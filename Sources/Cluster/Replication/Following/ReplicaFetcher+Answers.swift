@@ -222,11 +222,11 @@ extension ReplicaFetcher {
 }
 
 /// Records that a follower has to remove, on a thread that may wait for the disk.
-struct Truncation: Sendable {
-    let replica: Replica
-    let divergence: Replica.Divergence
+package struct Truncation: Sendable {
+    package let replica: Replica
+    package let divergence: Replica.Divergence
     /// Where the log ended then.
-    let position: Replica.FetchPosition
+    package let position: Replica.FetchPosition
     /// Runs unless the disk refuses.
-    let done: @Sendable () -> Void
+    package let done: @Sendable () -> Void
 }

@@ -9,8 +9,8 @@ import Syscalls
 ///
 /// There are `num.replica.fetchers` connections to each leader, and each has its share of the partitions. The
 /// publisher of images calls it, one call at a time.
-final class ReplicaFetchers: Sendable {
-    let context: FetcherContext
+package final class ReplicaFetchers: Sendable {
+    package let context: FetcherContext
     private let listener: String?
     private let state = Lock(State())
 
@@ -27,7 +27,7 @@ final class ReplicaFetchers: Sendable {
         let number: Int
     }
 
-    init(
+    package init(
         _ configuration: BrokerConfiguration, network: PeerNetworkFactory,
         clock: @escaping @Sendable () -> Instant, faults: ReplicaFaultLog
     ) {
@@ -50,10 +50,10 @@ final class ReplicaFetchers: Sendable {
     // MARK: Images
 
     /// Takes over who is where, before the partitions of the image.
-    func follow(_ image: MetadataImage) { context.follow(image, listener: listener) }
+    package func follow(_ image: MetadataImage) { context.follow(image, listener: listener) }
 
     /// Copies a partition from its leader, as the image says; from nobody if this broker leads.
-    func follow(_ replica: Replica, _ image: PartitionImage) {
+    package func follow(_ replica: Replica, _ image: PartitionImage) {
         let key = PartitionKey(replica)
         let follows = image.hasLeader && image.leader != context.node
         let known = state.withLock { $0.places[key] }
@@ -77,7 +77,7 @@ final class ReplicaFetchers: Sendable {
     }
 
     /// Copies a partition no more.
-    func forget(_ key: PartitionKey) {
+    package func forget(_ key: PartitionKey) {
         let (place, fetcher) = state.withLock { state in
             let place = state.places.removeValue(forKey: key)?.place
             return (place, place.flatMap { state.fetchers[$0] })
@@ -91,7 +91,7 @@ final class ReplicaFetchers: Sendable {
     }
 
     /// Copies a partition again whose log was out of service; any thread may call it.
-    func resume(_ key: PartitionKey) {
+    package func resume(_ key: PartitionKey) {
         let (epoch, fetcher) = state.withLock { state in
             let known = state.places[key]
             return (known?.epoch, known.flatMap { state.fetchers[$0.place] })
@@ -100,7 +100,7 @@ final class ReplicaFetchers: Sendable {
     }
 
     /// Leaves a replica whose log is out of service out of its session, whose requests would count as its fetches.
-    func leaveOut(_ replica: Replica) {
+    package func leaveOut(_ replica: Replica) {
         let key = PartitionKey(replica)
         let fetcher = state.withLock { state in
             state.places[key].flatMap { state.fetchers[$0.place] }
@@ -113,7 +113,7 @@ final class ReplicaFetchers: Sendable {
     }
 
     /// Fetches what was added since the last call.
-    func begin() {
+    package func begin() {
         let changed = state.withLock { state in
             defer { state.changed = [] }
             return state.changed.compactMap { state.fetchers[$0] }
@@ -122,14 +122,14 @@ final class ReplicaFetchers: Sendable {
     }
 
     /// Leaves out the partitions whose disks cannot store records, and no others; any thread may call it.
-    func withhold(_ keys: Set<PartitionKey>) {
+    package func withhold(_ keys: Set<PartitionKey>) {
         let all = state.withLock {
             $0.fetchers.values.sorted { ($0.leader, $0.number) < ($1.leader, $1.number) }
         }
         for fetcher in all { fetcher.withhold(keys) }
     }
 
-    func stop() {
+    package func stop() {
         let all = state.withLock { state in
             defer { state.fetchers = [:] }
             return Array(state.fetchers.values)
@@ -148,12 +148,12 @@ final class ReplicaFetchers: Sendable {
 }
 
 extension PartitionKey {
-    init(_ replica: Replica) {
+    package init(_ replica: Replica) {
         self.init(topic: replica.topicID, partition: replica.partition.partition.rawValue)
     }
 
     /// Which of so many fetchers has the partition: partitions of a topic take turns.
-    func share(of count: Int) -> Int {
+    package func share(of count: Int) -> Int {
         Int((topic.low &+ UInt64(partition)) % UInt64(count))
     }
 }

@@ -8,7 +8,7 @@ import Syscalls
 ///
 /// A follower joins only by a recent fetch that came after the last change of the partition. What it had before says
 /// nothing: it may have been taken out because its disk or its process has failed.
-struct InSyncSet: Sendable {
+package struct InSyncSet: Sendable {
     /// The brokers that the controller has confirmed, this one included.
     private(set) var members: [Int32] = []
     /// The version of the partition's state that ``members`` belongs to.
@@ -133,7 +133,7 @@ struct InSyncSet: Sendable {
     }
 
     /// How many records each follower lacks that has fetched in this epoch.
-    func lags(leaderEnd: Offset) -> [(follower: Int32, records: Int)] {
+    package func lags(leaderEnd: Offset) -> [(follower: Int32, records: Int)] {
         followers.compactMap { follower in
             follower.end.map { (follower.id, $0.distance(to: leaderEnd)) }
         }

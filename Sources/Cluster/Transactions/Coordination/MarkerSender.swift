@@ -54,9 +54,9 @@ package protocol MarkerSender {
 /// image in force.
 package struct LocalMarkerSender: MarkerSender {
     /// Returns the image in force.
-    let image: () -> MetadataImage
-    let replicas: Replicas
-    let groups: GroupCoordinator
+    package let image: () -> MetadataImage
+    package let replicas: Replicas
+    package let groups: GroupCoordinator
 
     package func deliver(_ order: MarkerOrder, now: Timestamp) -> MarkerDelivery {
         let index = order.partition.partition.rawValue

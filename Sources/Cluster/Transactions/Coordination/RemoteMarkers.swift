@@ -5,9 +5,9 @@ import Syscalls
 /// An order is asked about in each round until its fate is told: ``deliver(_:to:now:)`` gives it a place in the next
 /// request to the partition's leader, ``takeRequests()`` hands out these requests, and ``note(_:of:now:)`` takes
 /// what came of them.
-struct RemoteMarkers {
+package struct RemoteMarkers {
     /// What a broker has said of a marker.
-    enum Fate {
+    package enum Fate {
         /// It is on the disk there, or it is never taken.
         case known(MarkerDelivery)
         /// It was not taken, or nobody knows.
@@ -33,7 +33,7 @@ struct RemoteMarkers {
     private var requests: [Int32: [MarkerOrder]] = [:]
 
     /// Tells what became of an order, and has it brought to the partition's leader where that is to be done.
-    mutating func deliver(_ order: MarkerOrder, to leader: Int32, now: Instant) -> MarkerDelivery {
+    package mutating func deliver(_ order: MarkerOrder, to leader: Int32, now: Instant) -> MarkerDelivery {
         var entry = entries[order] ?? Entry(stage: .idle(until: now))
         entry.isWanted = true
         let mustSend: Bool
@@ -56,7 +56,7 @@ struct RemoteMarkers {
     /// Takes the orders for each broker, at the end of a round.
     ///
     /// What nobody has asked about since the last round is forgotten: another broker coordinates it now.
-    mutating func takeRequests() -> [Int32: [MarkerOrder]] {
+    package mutating func takeRequests() -> [Int32: [MarkerOrder]] {
         guard !entries.isEmpty else { return [:] }
         for (order, entry) in entries {
             if case .underWay = entry.stage { continue }
@@ -67,7 +67,7 @@ struct RemoteMarkers {
     }
 
     /// Takes what came of an order in a request.
-    mutating func note(_ fate: Fate, of order: MarkerOrder, now: Instant) {
+    package mutating func note(_ fate: Fate, of order: MarkerOrder, now: Instant) {
         guard var entry = entries[order] else { return }
         entry.isWanted = true
         switch fate {

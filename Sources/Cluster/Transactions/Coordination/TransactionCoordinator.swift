@@ -9,11 +9,11 @@ package final class TransactionCoordinator: Sendable {
     let settings: TransactionSettings
     private let memory: MemoryLedger
     /// What wakes whoever drives the markers.
-    let driver: Mailbox<LoopEvent>
+    package let driver: Mailbox<LoopEvent>
     private let partitions = CoordinatedPartitions<TransactionsPartition>(
         of: TopicName.transactionState)
 
-    init(settings: TransactionSettings, memory: MemoryLedger) throws(Errno) {
+    package init(settings: TransactionSettings, memory: MemoryLedger) throws(Errno) {
         self.settings = settings
         self.memory = memory
         driver = try Mailbox()
@@ -39,7 +39,7 @@ package final class TransactionCoordinator: Sendable {
     package var all: [TransactionsPartition] { partitions.all }
 
     /// Takes on the partitions that a new image has this broker lead, and drops those that it does not.
-    func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
+    package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
         let version = image.features[SupportedFeature.transactionVersion, default: 0]
         let (settings, memory, driver) = (settings, memory, driver)
         partitions.follow(image, on: node, replicas) { replica, epoch in
@@ -51,12 +51,12 @@ package final class TransactionCoordinator: Sendable {
     }
 
     /// Whether there is something to load that was not tried yet.
-    var mustLoad: Bool { partitions.mustLoad }
+    package var mustLoad: Bool { partitions.mustLoad }
 
     /// Loads what was taken on.
     ///
     /// - Returns: what is new of those that could not be.
-    func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
+    package func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
 
     /// Ends what is decided, as far as it can now; one caller at a time.
     ///

@@ -1,7 +1,7 @@
 import Configuration
 
 /// What a broker was told about transactions.
-struct TransactionSettings: Sendable {
+package struct TransactionSettings: Sendable {
     var maxTimeoutMs: Int64 = 900_000
     var idExpirationMs: Int64 = 604_800_000
     /// The most partitions of one transaction: each change of it writes them all.
@@ -10,7 +10,7 @@ struct TransactionSettings: Sendable {
     init() {}
 
     /// The settings that a broker was given.
-    init(_ configuration: BrokerConfiguration) {
+    package init(_ configuration: BrokerConfiguration) {
         maxTimeoutMs = configuration.transactions.maxTimeoutMs
         idExpirationMs = configuration.transactions.idExpirationMs
         maxPartitions = configuration.transactions.maxPartitions

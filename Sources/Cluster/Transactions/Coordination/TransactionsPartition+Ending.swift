@@ -45,10 +45,10 @@ extension TransactionsPartition {
     }
 
     /// Whether something is being ended.
-    var isEnding: Bool { state.withLock { !$0.ending.isEmpty } }
+    package var isEnding: Bool { state.withLock { !$0.ending.isEmpty } }
 
     /// Has ``drive(with:now:)`` called.
-    func callDriver() {
+    package func callDriver() {
         driver.post(.advanced(ObjectIdentifier(replica)))
     }
 

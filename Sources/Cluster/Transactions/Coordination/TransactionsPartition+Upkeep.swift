@@ -3,7 +3,7 @@ import Syscalls
 
 extension TransactionsPartition {
     /// Aborts what is open for longer than its producer asked for (T-14).
-    func abortOverdue(
+    package func abortOverdue(
         nextProducerID: () -> ProducerID?, now: Instant, wallTime: Timestamp
     ) {
         let overdue = state.withLock { state in
@@ -33,7 +33,7 @@ extension TransactionsPartition {
     /// Forgets transactional ids that have rested for long (T-18).
     ///
     /// There may be very many: producers are served between one batch of tombstones and the next.
-    func forgetExpired(now: Timestamp) {
+    package func forgetExpired(now: Timestamp) {
         let expired = expiredIDs(now)
         for start in stride(from: 0, to: expired.count, by: Self.tombstonesPerBatch) {
             let end = min(start + Self.tombstonesPerBatch, expired.count)
