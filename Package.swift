@@ -33,64 +33,50 @@ let layers: [(target: String, imports: [String])] = [
             "Web", "Encoding", "Scheduling",
         ]
     ),
-    (
-        "LogEngine",
-        [
-            "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "ObjectStorage",
-            "Encoding", "Scheduling",
-        ]
-    ),
-    (
-        "KafkaClient",
-        [
-            "Bytes", "Syscalls", "Security", "KafkaProtocol", "KafkaMessages", "EventLoop", "TLS",
-            "Scheduling",
-        ]
-    ),
-    (
-        "Cluster",
-        [
-            "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages",
-            "EventLoop", "ObjectStorage", "LogEngine", "KafkaClient", "Raft", "Security", "TLS",
-            "CRE2", "Encoding", "Scheduling",
-        ]
-    ),
-    ("Authorization", ["Syscalls", "Telemetry", "Security", "Configuration", "Cluster"]),
-    (
-        "KafkaGateway",
-        [
-            "Text", "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol",
-            "KafkaMessages",
-            "EventLoop", "LogEngine", "Security", "Cluster", "OAuth", "Encoding", "Scheduling",
-            "Authorization",
-        ]
-    ),
-    (
-        "GatewayNetwork",
-        [
-            "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop",
-            "LogEngine", "Security", "Cluster", "TLS", "KafkaGateway", "Scheduling",
-        ]
-    ),
-    (
-        "Admin",
-        [
-            "Text", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop",
-            "ObjectStorage",
-            "LogEngine",
-            "Cluster", "GatewayNetwork", "CHttp",
-        ]
-    ),
-    (
-        "Server",
-        [
-            "Text", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "TLS", "OAuth",
-            "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine",
-            "KafkaClient", "Cluster", "GatewayNetwork", "KafkaGateway", "Admin", "Scheduling",
-            "Authorization",
-        ]
-    ),
+    ("LogEngine", ["Encoding", "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol"]),
+    ("LogTier", ["Bytes", "Syscalls", "Scheduling", "Configuration", "KafkaProtocol", "ObjectStorage", "LogEngine"]),
+    ("SegmentDump", ["Encoding", "Bytes", "Syscalls", "KafkaProtocol", "LogEngine"]),
+    ("KafkaClient", ["Bytes", "Syscalls", "Scheduling", "Security", "TLS", "KafkaProtocol", "KafkaMessages"]),
+    ("ClusterAlerts", ["Syscalls", "Telemetry"]),
+    ("ClusterMetadata", ["Encoding", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "KafkaProtocol", "KafkaMessages", "LogEngine", "CRE2"]),
+    ("ClusterPeers", ["Bytes", "Syscalls", "Security", "TLS", "KafkaProtocol", "KafkaMessages", "EventLoop"]),
+    ("ClusterController", ["Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "KafkaProtocol", "KafkaMessages", "LogEngine", "ClusterMetadata"]),
+    ("ClusterReplication", ["Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine", "LogTier", "ClusterAlerts", "ClusterMetadata", "ClusterPeers"]),
+    ("ClusterRaft", ["Encoding", "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "Raft", "KafkaProtocol", "KafkaMessages", "LogEngine", "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterReplication"]),
+    ("ClusterCoordination", ["Bytes", "Syscalls", "Scheduling", "KafkaProtocol", "LogEngine", "ClusterMetadata", "ClusterReplication"]),
+    ("ClusterGroups", ["Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterReplication", "ClusterCoordination"]),
+    ("ClusterTransactions", ["Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterReplication", "ClusterCoordination", "ClusterGroups"]),
+    ("ClusterBroker", ["Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS", "Raft", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine", "LogTier", "KafkaClient", "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterController", "ClusterReplication", "ClusterRaft", "ClusterCoordination", "ClusterGroups", "ClusterTransactions"]),
+    ("Authorization", ["Syscalls", "Telemetry", "Security", "Configuration", "ClusterMetadata"]),
+    ("KafkaGateway", ["Encoding", "Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine", "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterController", "ClusterReplication", "ClusterRaft", "ClusterCoordination", "ClusterGroups", "ClusterTransactions", "ClusterBroker", "Authorization"]),
+    ("GatewayNetwork", ["Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS", "KafkaProtocol", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterBroker", "KafkaGateway"]),
+    ("Admin", ["Text", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop", "ObjectStorage", "LogEngine", "ClusterMetadata", "ClusterController", "ClusterReplication", "ClusterRaft", "ClusterBroker", "GatewayNetwork", "CHttp"]),
+    ("Server", ["Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine", "KafkaClient", "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterRaft", "ClusterBroker", "Authorization", "KafkaGateway", "GatewayNetwork", "Admin"]),
 ]
+
+/// The targets that are not in `Sources/NAME`.
+let folders = [
+    "LogTier": "LogEngine/Tier",
+    "SegmentDump": "LogEngine/Dump",
+    "ClusterAlerts": "Cluster/Alerts",
+    "ClusterMetadata": "Cluster/Metadata",
+    "ClusterPeers": "Cluster/Peers",
+    "ClusterController": "Cluster/Controller",
+    "ClusterReplication": "Cluster/Replication",
+    "ClusterRaft": "Cluster/Quorum",
+    "ClusterCoordination": "Cluster/Coordination",
+    "ClusterGroups": "Cluster/Groups",
+    "ClusterTransactions": "Cluster/Transactions",
+    "ClusterBroker": "Cluster/Broker",
+    "GatewayNetwork": "KafkaGateway/Network",
+]
+
+/// The targets in a folder of `Sources`.
+func targets(in folder: String) -> [String] {
+    layers.map(\.target).filter { (folders[$0] ?? $0).split(separator: "/")[0] == folder }
+}
+
+let (logEngine, cluster) = (targets(in: "LogEngine"), targets(in: "Cluster"))
 
 /// What lies outside the package, and the one layer that may import it.
 let outside: [String: [Target.Dependency]] = [
@@ -116,33 +102,31 @@ let strict: [SwiftSetting] = [
 let withoutRegex = SwiftSetting.unsafeFlags(
     ["-Xfrontend", "-disable-implicit-string-processing-module-import"])
 
-func dependencies(_ names: String...) -> [Target.Dependency] {
-    names.map { .target(name: $0) }
+/// The names of the folders `LogEngine` and `Cluster` stand for all targets in them.
+func dependencies(_ names: [String]) -> [Target.Dependency] {
+    names.flatMap { $0 == "LogEngine" ? logEngine : $0 == "Cluster" ? cluster : [$0] }
+        .map { .target(name: $0) }
 }
 
 /// Targets whose release builds do not check that accesses to a variable do not overlap.
 ///
 /// Debug builds do, and the tests run them. The checks took an eighth of a request's instructions.
-let uncheckedTargets = [
-    "Authorization", "EventLoop", "LogEngine", "Cluster", "KafkaGateway", "GatewayNetwork",
-]
+let uncheckedTargets = ["Authorization", "EventLoop", "KafkaGateway", "GatewayNetwork"] + logEngine + cluster
 let unchecked = SwiftSetting.unsafeFlags(
     ["-enforce-exclusivity=unchecked"], .when(configuration: .release))
 
 /// Folders of a target that are not its sources.
-///
-/// The gateway's sockets are a target above its APIs.
-let excluded = ["KafkaMessages": ["Schema"], "KafkaGateway": ["Network"]]
+let excluded = ["KafkaMessages": ["Schema"], "KafkaGateway": ["Network"], "LogEngine": ["Tier", "Dump"]]
 
 /// Targets that are optimized for size, like the commands: a broker runs none of their code for each record.
-let smallTargets = ["Web", "OAuth", "KafkaClient", "Admin", "Server"]
+let smallTargets = ["SegmentDump", "ClusterController", "ClusterRaft", "Web", "OAuth", "KafkaClient", "Admin", "Server"]
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
 let libraries = layers.map { layer in
     Target.target(
         name: layer.target,
         dependencies: layer.imports.map { .target(name: $0) } + (outside[layer.target] ?? []),
-        path: layer.target == "GatewayNetwork" ? "Sources/KafkaGateway/Network" : nil,
+        path: folders[layer.target].map { "Sources/\($0)" },
         exclude: excluded[layer.target] ?? [],
         // Optimized in debug builds too: thousands of Raft's seeds are part of every test run, and passwords
         // are hashed thousands of times.
@@ -184,11 +168,11 @@ let standIn = Context.environment["STAND_IN"].map { path in
 let programs: [Target] = [
     .executableTarget(
         name: "strom",
-        dependencies: dependencies(
+        dependencies: dependencies([
             "Admin", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage",
             "KafkaClient",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
-            "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes", "Encoding")
+            "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes", "Encoding"])
             + [.product(name: "ArgumentParser", package: "swift-argument-parser")],
         swiftSettings: strict + [small, withoutRegex],
         linkerSettings: [
@@ -214,13 +198,13 @@ let programs: [Target] = [
                 .when(configuration: .release)),
         ] + (standIn.map { [$0] } ?? [])),
     .executableTarget(
-        name: "MessageCompiler", dependencies: dependencies("Syscalls"), swiftSettings: strict),
+        name: "MessageCompiler", dependencies: dependencies(["Syscalls"]), swiftSettings: strict),
     .executableTarget(
         name: "Microbenchmarks",
-        dependencies: dependencies(
+        dependencies: dependencies([
             "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "KafkaMessages",
             "KafkaProtocol", "EventLoop",
-            "Configuration", "Security", "Telemetry", "Syscalls", "Bytes", "CAllocations"),
+            "Configuration", "Security", "Telemetry", "Syscalls", "Bytes", "CAllocations"]),
         swiftSettings: strict),
 ]
 
@@ -228,10 +212,10 @@ let programs: [Target] = [
 let simulation: [Target] = [
     .target(
         name: "Simulation",
-        dependencies: dependencies(
+        dependencies: dependencies([
             "Server", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage", "Raft",
             "Configuration",
-            "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes"),
+            "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes"]),
         path: "Tests/Simulation",
         // Optimized in debug builds too: hundreds of seeds are part of every test run.
         swiftSettings: strict + [.unsafeFlags(["-O"])])
@@ -328,7 +312,7 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
 
 let tests = testTargets.map { test in
     Target.testTarget(
-        name: test.target, dependencies: test.imports.map { .target(name: $0) },
+        name: test.target, dependencies: dependencies(test.imports),
         exclude: test.exclude, swiftSettings: strict)
 }
 

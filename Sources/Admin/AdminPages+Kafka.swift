@@ -1,4 +1,7 @@
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import ClusterReplication
 import GatewayNetwork
 import KafkaProtocol
 import LogEngine

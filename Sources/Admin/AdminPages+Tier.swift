@@ -1,4 +1,4 @@
-import Cluster
+import ClusterBroker
 import KafkaProtocol
 import LogEngine
 import ObjectStorage

@@ -1,4 +1,7 @@
-package import Cluster
+package import ClusterBroker
+import ClusterMetadata
+import ClusterRaft
+import ClusterReplication
 import Configuration
 package import GatewayNetwork
 import KafkaProtocol

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 package import Security
 
 /// What the ACLs of one image let a client do.

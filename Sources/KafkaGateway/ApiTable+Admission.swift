@@ -1,5 +1,6 @@
 import Authorization
-import Cluster
+import ClusterBroker
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import Security

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterPeers
 import KafkaMessages
 import KafkaProtocol
 

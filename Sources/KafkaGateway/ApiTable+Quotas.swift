@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 import KafkaProtocol
 import Syscalls
 import Telemetry

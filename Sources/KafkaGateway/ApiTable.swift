@@ -1,5 +1,7 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterMetadata
 internal import Configuration
 internal import KafkaMessages
 package import KafkaProtocol

@@ -1,5 +1,6 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterController
 import Configuration
 import EventLoop
 import GatewayNetwork

@@ -1,5 +1,8 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterCoordination
+import ClusterGroups
+import ClusterReplication
 import KafkaGateway
 import KafkaProtocol
 import LogEngine

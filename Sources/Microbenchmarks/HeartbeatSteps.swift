@@ -1,4 +1,7 @@
-import Cluster
+import ClusterBroker
+import ClusterCoordination
+import ClusterGroups
+import ClusterReplication
 import KafkaGateway
 import KafkaMessages
 import KafkaProtocol

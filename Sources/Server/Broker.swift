@@ -1,6 +1,8 @@
 import Admin
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterMetadata
+import ClusterPeers
 import Configuration
 import EventLoop
 import GatewayNetwork

@@ -1,5 +1,6 @@
 import Bytes
-package import Cluster
+package import ClusterBroker
+package import ClusterMetadata
 import Configuration
 package import LogEngine
 import Syscalls

@@ -1,5 +1,5 @@
 import Bytes
-import Cluster
+import ClusterRaft
 import Configuration
 import LogEngine
 

@@ -1,4 +1,5 @@
-package import Cluster
+package import ClusterBroker
+import ClusterMetadata
 import Configuration
 import LogEngine
 package import Syscalls

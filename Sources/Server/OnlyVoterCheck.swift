@@ -1,4 +1,4 @@
-import Cluster
+import ClusterRaft
 import Configuration
 import KafkaMessages
 import LogEngine

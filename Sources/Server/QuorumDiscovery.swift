@@ -1,4 +1,4 @@
-import Cluster
+import ClusterPeers
 package import Configuration
 import KafkaClient
 import KafkaMessages

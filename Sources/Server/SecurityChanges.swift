@@ -1,4 +1,6 @@
-import Cluster
+import ClusterAlerts
+import ClusterBroker
+import ClusterPeers
 import Configuration
 import GatewayNetwork
 import KafkaGateway

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterPeers
 import Configuration
 import KafkaClient
 import KafkaGateway

@@ -1,5 +1,7 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import LogEngine

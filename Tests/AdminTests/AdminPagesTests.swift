@@ -1,6 +1,7 @@
 import Admin
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterController
 import Configuration
 import EventLoop
 import GatewayNetwork

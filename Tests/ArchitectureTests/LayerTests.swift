@@ -13,7 +13,9 @@ import Testing
         let layers = try Repository.layers()
         #expect(layers.last?.target == "Server")
         for (target, allowed) in layers {
-            for file in try Repository.sources(of: target) {
+            let files = try Repository.sources(of: target)
+            #expect(!files.isEmpty, "\(target) has no sources")
+            for file in files {
                 for module in file.imports where !allowed.contains(module) {
                     #expect(mayImport(target, module), "\(file.path) imports \(module)")
                 }
@@ -44,7 +46,7 @@ import Testing
 
     @Test func `every test file stands where its source stands`() throws {
         let sources = Set(try Repository.swiftFiles(under: "Sources").map(\.path))
-        for target in try Repository.layers().map(\.target) + ["strom", "MessageCompiler"] {
+        for target in try Repository.folders(under: "Sources") {
             for test in try Repository.swiftFiles(under: "Tests/\(target)Tests")
             where test.path.hasSuffix("Tests.swift") {
                 let source = test.path

@@ -41,13 +41,20 @@ enum Repository {
             }
     }
 
-    /// The sources of a layer.
-    ///
-    /// The gateway's folder holds two: the APIs, and the sockets above them.
+    /// The folder of each layer that is not in `Sources/NAME`, as the manifest has it.
+    static func layerFolders() throws -> [String: String] {
+        let rows = try text("Package.swift").matches(of: /(?m)^    "(\w+)": "(\w+\/\w+)",$/)
+        return Dictionary(
+            uniqueKeysWithValues: rows.map { (String($0.output.1), "Sources/\($0.output.2)") })
+    }
+
+    /// The sources of a layer, without those of layers inside its folder.
     static func sources(of layer: String) throws -> [File] {
-        let network = "Sources/KafkaGateway/Network"
-        guard layer != "GatewayNetwork" else { return try swiftFiles(under: network) }
-        return try swiftFiles(under: "Sources/\(layer)").filter { !$0.path.hasPrefix(network) }
+        let folders = try layerFolders()
+        if let folder = folders[layer] { return try swiftFiles(under: folder) }
+        return try swiftFiles(under: "Sources/\(layer)").filter { file in
+            !folders.values.contains { file.path.hasPrefix("\($0)/") }
+        }
     }
 
     static func swiftFiles(under folder: String) throws -> [File] {

@@ -6,7 +6,7 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
 
 struct AuthorizerTests {
     private let authorizer: Authorizer

@@ -1,5 +1,9 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import ClusterPeers
+import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine

@@ -1,5 +1,5 @@
 import Bytes
-import Cluster
+import ClusterMetadata
 import EventLoop
 import KafkaGateway
 import KafkaMessages

@@ -1,5 +1,7 @@
 internal import Bytes
-package import Cluster
+package import ClusterBroker
+import ClusterMetadata
+import ClusterPeers
 internal import KafkaMessages
 internal import Syscalls
 

@@ -3,6 +3,7 @@ import Configuration
 import Foundation
 import KafkaProtocol
 import LogEngine
+import SegmentDump
 import Simulation
 import Syscalls
 import Testing

@@ -1,4 +1,4 @@
-import Telemetry
+package import Telemetry
 
 /// What a node tells its operator: lines of the log, and alerts for `strom cluster status`.
 ///

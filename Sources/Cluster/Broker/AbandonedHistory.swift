@@ -1,3 +1,6 @@
+import ClusterMetadata
+import ClusterRaft
+import ClusterReplication
 import LogEngine
 import Syscalls
 import Telemetry

@@ -1,3 +1,7 @@
+import ClusterAlerts
+import ClusterCoordination
+import ClusterReplication
+import ClusterTransactions
 import KafkaProtocol
 import LogEngine
 import Syscalls

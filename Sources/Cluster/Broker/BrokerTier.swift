@@ -1,6 +1,10 @@
+import ClusterAlerts
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 import Syscalls
 import Telemetry

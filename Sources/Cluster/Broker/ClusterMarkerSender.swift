@@ -1,3 +1,7 @@
+import ClusterCoordination
+import ClusterMetadata
+import ClusterPeers
+import ClusterTransactions
 import EventLoop
 import KafkaMessages
 import KafkaProtocol

@@ -1,3 +1,4 @@
+import ClusterReplication
 import Syscalls
 
 /// Spreads downloads for readers evenly over time while producers write (TI10).

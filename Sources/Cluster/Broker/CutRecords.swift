@@ -1,3 +1,4 @@
+import ClusterReplication
 import KafkaProtocol
 import LogEngine
 import Syscalls

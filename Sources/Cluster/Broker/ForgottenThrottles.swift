@@ -1,3 +1,5 @@
+import ClusterAlerts
+import ClusterMetadata
 import Syscalls
 
 /// Warns of a throttle that has outlived its move, and now keeps a replica of this broker from catching up.

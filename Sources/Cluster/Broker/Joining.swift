@@ -1,3 +1,5 @@
+package import ClusterMetadata
+import ClusterRaft
 import Configuration
 import KafkaProtocol
 import Raft

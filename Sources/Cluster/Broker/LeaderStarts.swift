@@ -1,3 +1,6 @@
+import ClusterMetadata
+import ClusterPeers
+import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol

@@ -1,3 +1,4 @@
+import ClusterRaft
 import Syscalls
 
 /// The controlled shutdown: a broker hands over what it does for the cluster, as far as others can take it.

@@ -1,4 +1,9 @@
 package import Bytes
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
+import ClusterPeers
+import ClusterRaft
 import Configuration
 import KafkaProtocol
 import Raft

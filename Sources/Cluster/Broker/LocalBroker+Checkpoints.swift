@@ -1,3 +1,5 @@
+import ClusterRaft
+package import ClusterReplication
 import Configuration
 package import KafkaProtocol
 import LogEngine

@@ -1,4 +1,8 @@
 import Bytes
+import ClusterAlerts
+import ClusterMetadata
+import ClusterPeers
+import ClusterRaft
 import Configuration
 import LogEngine
 import Raft

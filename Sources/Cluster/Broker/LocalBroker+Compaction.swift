@@ -1,3 +1,5 @@
+import ClusterMetadata
+import ClusterReplication
 package import Configuration
 import KafkaProtocol
 import LogEngine

@@ -1,3 +1,4 @@
+import ClusterController
 import KafkaMessages
 import KafkaProtocol
 import Syscalls

@@ -1,4 +1,9 @@
 import Bytes
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
+import ClusterRaft
+package import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol

@@ -1,4 +1,7 @@
 import Bytes
+import ClusterMetadata
+import ClusterPeers
+import ClusterRaft
 import KafkaMessages
 package import KafkaProtocol
 import Raft

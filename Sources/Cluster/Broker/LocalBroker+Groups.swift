@@ -1,3 +1,5 @@
+package import ClusterGroups
+package import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import Syscalls

@@ -1,3 +1,6 @@
+import ClusterController
+package import ClusterMetadata
+package import ClusterReplication
 import Configuration
 import KafkaMessages
 package import KafkaProtocol

@@ -1,3 +1,6 @@
+import ClusterAlerts
+package import ClusterMetadata
+import ClusterRaft
 import Configuration
 import KafkaProtocol
 import Syscalls

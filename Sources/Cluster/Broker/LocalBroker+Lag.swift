@@ -1,4 +1,7 @@
 import Bytes
+import ClusterGroups
+import ClusterMetadata
+import ClusterReplication
 import KafkaProtocol
 package import LogEngine
 package import Syscalls

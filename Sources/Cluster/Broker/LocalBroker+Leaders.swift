@@ -1,3 +1,6 @@
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import Telemetry

@@ -1,4 +1,7 @@
 import Bytes
+import ClusterAlerts
+import ClusterMetadata
+package import ClusterReplication
 import Configuration
 package import KafkaProtocol
 import LogEngine

@@ -1,4 +1,6 @@
 import Bytes
+import ClusterMetadata
+import ClusterReplication
 import Syscalls
 
 /// How many partitions lack replicas or a leader.

@@ -1,4 +1,9 @@
 import Bytes
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
+import ClusterPeers
+import ClusterRaft
 import KafkaProtocol
 import Raft
 import Syscalls

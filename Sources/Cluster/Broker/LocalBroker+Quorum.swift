@@ -1,4 +1,10 @@
 import Bytes
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
+import ClusterPeers
+package import ClusterRaft
+import ClusterReplication
 import Configuration
 package import KafkaProtocol
 import LogEngine
@@ -141,7 +147,7 @@ extension RaftSettings {
 }
 
 extension LocalBroker: QuorumObserver {
-    func quorumLeads(in epoch: LeaderEpoch?) {
+    package func quorumLeads(in epoch: LeaderEpoch?) {
         guard let epoch else { return controller.resign() }
         var (image, next) = publisher.latest
         do throws(ClusterError) {
@@ -167,7 +173,7 @@ extension LocalBroker: QuorumObserver {
         probeBrokers(in: image)
     }
 
-    func quorumAdvanced() {
+    package func quorumAdvanced() {
         publisher.publish()
         noteHistory()
         member.note(metadataOffset: image.offset)
@@ -175,14 +181,14 @@ extension LocalBroker: QuorumObserver {
         answerController()
     }
 
-    func quorumMakesWay(because reason: String) {
+    package func quorumMakesWay(because reason: String) {
         brokerLog.log.error(
             "the metadata log cannot be written; another voter becomes the controller",
             ["reason": reason])
     }
 
     /// Keeps a copy: after a power loss this node does not know of its last commits.
-    func quorumCuts(from offset: Offset) {
+    package func quorumCuts(from offset: Offset) {
         guard let view = quorum.log.view else { return }
         let directory = reconciler.directories[0]
         let now = max(quorum.wallTime, reconciler.fetchers.context.wallTime)
@@ -197,7 +203,7 @@ extension LocalBroker: QuorumObserver {
             ])
     }
 
-    func quorumConflicts(at position: String) {
+    package func quorumConflicts(at position: String) {
         quorum.admission.refusals.noteConflict(at: position)
     }
 

@@ -1,3 +1,5 @@
+package import ClusterMetadata
+import ClusterRaft
 import Configuration
 package import KafkaMessages
 import KafkaProtocol

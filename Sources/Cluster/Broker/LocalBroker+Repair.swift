@@ -1,3 +1,7 @@
+import ClusterAlerts
+import ClusterMetadata
+import ClusterPeers
+import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol

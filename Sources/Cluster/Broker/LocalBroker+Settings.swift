@@ -1,3 +1,5 @@
+import ClusterAlerts
+package import ClusterMetadata
 package import Configuration
 import Syscalls
 import Telemetry

@@ -1,3 +1,5 @@
+import ClusterMetadata
+import ClusterRaft
 import Configuration
 import KafkaProtocol
 import Syscalls

@@ -1,8 +1,15 @@
 package import Bytes
+import ClusterAlerts
+import ClusterController
+package import ClusterMetadata
+package import ClusterPeers
+import ClusterRaft
+import ClusterReplication
 package import Configuration
 import EventLoop
 import KafkaProtocol
 package import LogEngine
+package import LogTier
 package import ObjectStorage
 package import Syscalls
 package import Telemetry

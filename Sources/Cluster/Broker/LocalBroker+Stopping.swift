@@ -1,3 +1,6 @@
+import ClusterPeers
+import ClusterRaft
+import ClusterReplication
 import LogEngine
 import Syscalls
 

@@ -1,7 +1,12 @@
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 import Syscalls
 import Telemetry

@@ -1,5 +1,8 @@
+import ClusterAlerts
+import ClusterReplication
 import Configuration
 import LogEngine
+import LogTier
 import Syscalls
 import Telemetry
 

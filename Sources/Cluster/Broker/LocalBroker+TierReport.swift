@@ -1,5 +1,7 @@
+import ClusterReplication
 import KafkaProtocol
 package import LogEngine
+import LogTier
 package import ObjectStorage
 import Syscalls
 

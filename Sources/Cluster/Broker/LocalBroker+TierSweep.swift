@@ -1,6 +1,9 @@
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
-import LogEngine
+import LogTier
 import ObjectStorage
 import Syscalls
 import Telemetry

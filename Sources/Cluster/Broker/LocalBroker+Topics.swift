@@ -1,3 +1,6 @@
+package import ClusterController
+package import ClusterMetadata
+import ClusterRaft
 import Configuration
 package import KafkaProtocol
 package import Syscalls

@@ -1,3 +1,4 @@
+package import ClusterTransactions
 import Configuration
 import EventLoop
 import KafkaProtocol

@@ -1,3 +1,6 @@
+import ClusterGroups
+import ClusterMetadata
+import ClusterTransactions
 import Configuration
 import EventLoop
 import KafkaProtocol

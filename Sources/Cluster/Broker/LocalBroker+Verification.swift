@@ -1,3 +1,7 @@
+package import ClusterCoordination
+import ClusterMetadata
+import ClusterPeers
+package import ClusterTransactions
 import KafkaMessages
 import KafkaProtocol
 package import LogEngine

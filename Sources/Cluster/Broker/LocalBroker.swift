@@ -1,4 +1,11 @@
 package import Bytes
+package import ClusterAlerts
+package import ClusterController
+package import ClusterGroups
+package import ClusterMetadata
+import ClusterRaft
+package import ClusterReplication
+package import ClusterTransactions
 package import Configuration
 package import EventLoop
 import KafkaProtocol

@@ -1,4 +1,6 @@
 package import Bytes
+import ClusterAlerts
+package import ClusterMetadata
 package import LogEngine
 import Syscalls
 

@@ -1,5 +1,8 @@
+import ClusterAlerts
+import ClusterMetadata
 import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 import Syscalls
 

@@ -1,3 +1,5 @@
+import ClusterController
+import ClusterMetadata
 import Configuration
 import Syscalls
 import Telemetry

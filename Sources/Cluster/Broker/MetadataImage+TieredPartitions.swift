@@ -1,5 +1,7 @@
+import ClusterMetadata
 import KafkaProtocol
 import LogEngine
+import LogTier
 
 extension MetadataImage {
     /// At most so many of the partitions that the object store has, and four of a topic.

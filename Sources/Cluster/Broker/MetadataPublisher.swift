@@ -1,4 +1,7 @@
 import Bytes
+import ClusterAlerts
+import ClusterMetadata
+import ClusterRaft
 import EventLoop
 import KafkaMessages
 import KafkaProtocol

@@ -1,3 +1,4 @@
+package import ClusterAlerts
 import Configuration
 import Telemetry
 

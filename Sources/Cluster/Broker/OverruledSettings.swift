@@ -1,3 +1,5 @@
+import ClusterAlerts
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import Syscalls

@@ -1,3 +1,4 @@
+import ClusterController
 import KafkaProtocol
 import Syscalls
 

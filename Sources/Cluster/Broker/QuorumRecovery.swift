@@ -1,4 +1,7 @@
 import Bytes
+import ClusterController
+package import ClusterMetadata
+import ClusterRaft
 package import Configuration
 import KafkaProtocol
 import LogEngine

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 
 /// In which of several data directories a broker opens a replica.
 enum ReplicaLocation: Equatable {

@@ -1,7 +1,14 @@
 import Bytes
+import ClusterAlerts
+import ClusterGroups
+import ClusterMetadata
+import ClusterRaft
+import ClusterReplication
+import ClusterTransactions
 import Configuration
 import KafkaProtocol
 import LogEngine
+import LogTier
 import Syscalls
 import Telemetry
 

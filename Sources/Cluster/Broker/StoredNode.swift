@@ -1,4 +1,7 @@
 import Bytes
+package import ClusterMetadata
+import ClusterRaft
+package import ClusterReplication
 package import Configuration
 import KafkaProtocol
 package import LogEngine

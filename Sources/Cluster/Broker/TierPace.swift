@@ -1,3 +1,4 @@
+import ClusterReplication
 import Syscalls
 
 /// Has the threads for the object store wait, so that together they stay below a rate.

@@ -1,3 +1,7 @@
+import ClusterController
+import ClusterMetadata
+import ClusterPeers
+import ClusterRaft
 import Configuration
 import KafkaProtocol
 import Raft

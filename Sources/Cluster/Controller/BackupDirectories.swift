@@ -1,10 +1,16 @@
-import Bytes
+package import Bytes
+import ClusterMetadata
 
 /// The broker epoch that a data directory had stored when its broker started.
 package struct StoredEpoch: Sendable, Equatable {
     /// The directory's id, and those that it had before.
     package let ids: [Uuid]
     package let brokerEpoch: Int64
+
+    package init(ids: [Uuid], brokerEpoch: Int64) {
+        self.ids = ids
+        self.brokerEpoch = brokerEpoch
+    }
 
     /// What `strom storage renew` stores: older than any incarnation.
     package static let renewed: Int64 = -1

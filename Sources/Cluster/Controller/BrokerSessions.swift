@@ -1,3 +1,4 @@
+package import ClusterMetadata
 package import KafkaProtocol
 package import Syscalls
 

@@ -1,4 +1,5 @@
 import Bytes
+package import ClusterMetadata
 import KafkaMessages
 package import Security
 package import Syscalls

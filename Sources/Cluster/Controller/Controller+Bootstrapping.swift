@@ -1,7 +1,8 @@
+package import ClusterMetadata
 import Configuration
 import KafkaMessages
 import Security
-import Syscalls
+package import Syscalls
 
 extension Controller {
     /// Writes the first records of a new cluster: its first users, and the highest levels of its features.

@@ -1,3 +1,4 @@
+package import ClusterMetadata
 package import Configuration
 import KafkaMessages
 import KafkaProtocol

@@ -1,3 +1,4 @@
+package import ClusterMetadata
 import KafkaMessages
 package import Syscalls
 

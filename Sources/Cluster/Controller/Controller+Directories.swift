@@ -1,6 +1,7 @@
-import Bytes
+package import Bytes
+package import ClusterMetadata
 package import KafkaMessages
-import KafkaProtocol
+package import KafkaProtocol
 package import Syscalls
 
 /// The data directories of brokers that have several (KIP-858).

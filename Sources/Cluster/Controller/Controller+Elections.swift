@@ -1,4 +1,5 @@
 import Bytes
+package import ClusterMetadata
 import KafkaProtocol
 package import LogEngine
 package import Syscalls

@@ -1,3 +1,4 @@
+package import ClusterMetadata
 import Configuration
 import KafkaMessages
 package import Syscalls

@@ -1,3 +1,4 @@
+package import ClusterMetadata
 package import KafkaMessages
 import KafkaProtocol
 import LogEngine

@@ -1,7 +1,8 @@
+package import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import LogEngine
-import Syscalls
+package import Syscalls
 
 extension Controller {
     /// Gives the brokers' own topics the replicas that their options ask for, as soon as there are enough brokers

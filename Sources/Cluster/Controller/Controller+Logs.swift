@@ -1,8 +1,9 @@
 import Bytes
+package import ClusterMetadata
 import Configuration
 import KafkaMessages
 import KafkaProtocol
-import Syscalls
+package import Syscalls
 
 /// Elections that the logs of the replicas decide, and leaders that a follower's log deposes.
 extension Controller {

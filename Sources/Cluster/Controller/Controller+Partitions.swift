@@ -1,3 +1,4 @@
+package import ClusterMetadata
 import KafkaProtocol
 package import Syscalls
 

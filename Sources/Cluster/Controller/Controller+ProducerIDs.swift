@@ -1,4 +1,5 @@
-import Configuration
+package import ClusterMetadata
+package import Configuration
 import KafkaMessages
 package import Syscalls
 

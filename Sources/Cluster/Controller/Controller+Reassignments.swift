@@ -1,4 +1,5 @@
 import Bytes
+package import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
 package import LogEngine

@@ -1,6 +1,7 @@
+package import ClusterMetadata
 import Configuration
 import KafkaMessages
-import Syscalls
+package import Syscalls
 
 extension Controller {
     /// Gives the cluster its ``MetadataImage/tierName``, unless it has one.

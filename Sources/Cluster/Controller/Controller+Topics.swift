@@ -1,8 +1,9 @@
 package import Bytes
+package import ClusterMetadata
 import Configuration
+import KafkaMessages
 import KafkaProtocol
 package import Syscalls
-import KafkaMessages
 
 /// A topic that is to be made.
 package struct NewTopic: Sendable {

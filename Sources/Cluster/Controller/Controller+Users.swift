@@ -1,3 +1,4 @@
+package import ClusterMetadata
 import KafkaMessages
 import Security
 package import Syscalls

@@ -1,8 +1,9 @@
 import Bytes
+package import ClusterMetadata
 package import Configuration
 import KafkaMessages
 package import KafkaProtocol
-import Syscalls
+package import Syscalls
 package import Telemetry
 
 /// Decides about metadata: checks what is asked, and appends the records that make it so.
@@ -40,6 +41,12 @@ package final class Controller: Sendable {
         package let offset: Offset
         /// What is left of the allowance under which it was taken.
         package var allowance = MutationAllowance.unbounded
+
+        package init(value: Value, offset: Offset, allowance: MutationAllowance = MutationAllowance.unbounded) {
+            self.value = value
+            self.offset = offset
+            self.allowance = allowance
+        }
     }
 
     /// A controller that goes on from `image`, all of whose records are in the quorum's log.

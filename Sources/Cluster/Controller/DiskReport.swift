@@ -1,4 +1,5 @@
-import Bytes
+package import Bytes
+package import ClusterMetadata
 package import KafkaMessages
 
 /// What a broker says of its disks in each heartbeat.
@@ -13,6 +14,13 @@ package struct DiskReport: Sendable, Equatable {
     package var failedReplicas: Set<PartitionKey> = []
     /// Whether the directory with the metadata log is troubled or doubtful.
     package var isMetadataDoubtful = false
+
+    package init(troubled: Set<Uuid> = [], doubtful: Set<Uuid> = [], failedReplicas: Set<PartitionKey> = [], isMetadataDoubtful: Bool = false) {
+        self.troubled = troubled
+        self.doubtful = doubtful
+        self.failedReplicas = failedReplicas
+        self.isMetadataDoubtful = isMetadataDoubtful
+    }
 
     /// The report of a broker whose disks work.
     package static let sound = DiskReport()

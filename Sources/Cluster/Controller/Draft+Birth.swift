@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 
 extension Draft {
     /// The cluster's mark; if it has none, a new one for the next record.

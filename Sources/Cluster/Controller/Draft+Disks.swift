@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import KafkaMessages
 
 /// Replicas that cannot store records (``DiskReport``).

@@ -1,4 +1,5 @@
 package import Bytes
+import ClusterMetadata
 package import KafkaProtocol
 
 /// What a broker tells the controller every few seconds (KIP-631).

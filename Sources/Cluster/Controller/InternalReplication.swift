@@ -9,6 +9,11 @@ package struct InternalReplication: Equatable {
     /// The topic's `min.insync.replicas`.
     package let leastInSync: Int
 
+    package init(wanted: Int, leastInSync: Int) {
+        self.wanted = wanted
+        self.leastInSync = leastInSync
+    }
+
     /// The number of replicas on so many brokers; nil if that is fewer than wanted, and writes would need all.
     package func factor(brokers: Int) -> Int? {
         if brokers >= wanted { return wanted }

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import KafkaProtocol
 
 /// Finds what a change makes of a partition, as Kafka's controller does.

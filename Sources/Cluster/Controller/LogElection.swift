@@ -1,3 +1,5 @@
+import ClusterMetadata
+
 /// Chooses a leader by the logs of the replicas, where none in sync has run without a break (KIP-966).
 ///
 /// Nothing was committed without the candidates, so each of them should have all committed records. Comparing

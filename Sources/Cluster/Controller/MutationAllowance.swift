@@ -1,3 +1,5 @@
+import ClusterMetadata
+
 /// How many partitions a request may make or delete under `controller_mutation_rate` (KIP-599).
 ///
 /// It is taken from what the client has left before the controller decides, and what was used of it

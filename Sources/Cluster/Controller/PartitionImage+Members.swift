@@ -1,12 +1,10 @@
 import Bytes
+import ClusterMetadata
 import KafkaProtocol
 
 // Which replicas of a partition count as having all committed records, and what takes that from one.
 
 extension PartitionImage {
-    /// ``leaderRecoveryState`` after an unclean election.
-    package static let isRecovering: Int8 = 1
-
     /// The epoch of the next leader.
     var nextLeaderEpoch: LeaderEpoch { LeaderEpoch(rawValue: leaderEpoch.rawValue + 1) }
 

@@ -1,3 +1,5 @@
+import ClusterMetadata
+
 /// A move of a partition to other brokers, step by step, as a plain value (KIP-455).
 ///
 /// While it runs the partition has all replicas, the new ones first; those that come and those that

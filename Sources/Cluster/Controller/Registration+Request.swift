@@ -1,3 +1,4 @@
+import ClusterMetadata
 package import KafkaMessages
 
 extension Registration {

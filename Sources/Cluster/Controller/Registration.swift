@@ -1,4 +1,5 @@
 package import Bytes
+package import ClusterMetadata
 
 /// What a broker tells of itself when it starts.
 package struct Registration: Sendable {

@@ -1,3 +1,5 @@
+import ClusterMetadata
+
 /// Chooses the brokers of new partitions, as Kafka's striped placement does.
 ///
 /// The replicas of a partition go to one rack after the other, and within a rack to one broker after the other.

@@ -1,5 +1,7 @@
-import KafkaProtocol
-import Syscalls
+package import ClusterMetadata
+package import ClusterReplication
+package import KafkaProtocol
+package import Syscalls
 
 /// A partition of a coordinators' topic, on the broker that leads it: what it coordinates lies in its log.
 package protocol CoordinatedPartition: AnyObject, Sendable {

@@ -1,6 +1,7 @@
 import Bytes
+package import ClusterReplication
 package import KafkaProtocol
-import LogEngine
+package import LogEngine
 package import Syscalls
 
 /// Why what a partition coordinates cannot be loaded.

@@ -7,4 +7,9 @@ package import KafkaProtocol
 package struct Recorded<Value: Sendable>: Sendable {
     package let value: Value
     package let goal: Offset
+
+    package init(value: Value, goal: Offset) {
+        self.value = value
+        self.goal = goal
+    }
 }

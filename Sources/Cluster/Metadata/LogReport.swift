@@ -1,6 +1,6 @@
 import Bytes
-import KafkaMessages
-import KafkaProtocol
+package import KafkaMessages
+package import KafkaProtocol
 
 /// What a broker tells the controller of a replica's log, so that the controller can choose a leader.
 package struct LogReport: Sendable, Equatable {
@@ -27,6 +27,14 @@ package struct LogReport: Sendable, Equatable {
     /// The epoch of the last batch; none in a log without batches.
     package let lastEpoch: LeaderEpoch
     package let endOffset: Offset
+
+    package init(partition: PartitionKey, leaderEpoch: LeaderEpoch, condition: Condition, lastEpoch: LeaderEpoch, endOffset: Offset) {
+        self.partition = partition
+        self.leaderEpoch = leaderEpoch
+        self.condition = condition
+        self.lastEpoch = lastEpoch
+        self.endOffset = endOffset
+    }
 
     /// Whether this log is the better one to lead: by the epoch of its last batch, then by its length.
     ///

@@ -1,4 +1,4 @@
-import Bytes
+package import Bytes
 
 /// A partition, as requests between brokers name it.
 package struct PartitionKey: Hashable, Sendable {

@@ -1,4 +1,4 @@
-import Configuration
+package import Configuration
 import KafkaProtocol
 
 /// The configuration of each topic of an image on a broker.

@@ -1,5 +1,5 @@
 import Bytes
-import KafkaMessages
+package import KafkaMessages
 import KafkaProtocol
 
 /// The versions of each API that another node offers.

@@ -1,3 +1,4 @@
+import ClusterPeers
 import Syscalls
 
 /// Where nodes have said that they are, whatever the metadata log or the settings say.

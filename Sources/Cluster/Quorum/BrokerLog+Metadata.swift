@@ -1,3 +1,4 @@
+import ClusterAlerts
 import Telemetry
 
 extension BrokerLog {

@@ -2,7 +2,7 @@ import Bytes
 package import Configuration
 package import LogEngine
 import Raft
-import Syscalls
+package import Syscalls
 
 /// The file `cluster-nodes`: the addresses of the other nodes that can vote, one in each line.
 ///
@@ -15,6 +15,12 @@ package struct ClusterNodes: Equatable {
     package var isOnlyVoter = false
     /// Where the only voter runs.
     package var own: QuorumConfiguration.Address?
+
+    package init(addresses: [QuorumConfiguration.Address] = [], isOnlyVoter: Bool = false, own: QuorumConfiguration.Address? = nil) {
+        self.addresses = addresses
+        self.isOnlyVoter = isOnlyVoter
+        self.own = own
+    }
 
     private static let fileName = "cluster-nodes"
     private static let onlyVoter = "# only voter"

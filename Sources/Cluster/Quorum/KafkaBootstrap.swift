@@ -1,6 +1,7 @@
 import Bytes
+package import ClusterMetadata
 import KafkaProtocol
-import LogEngine
+package import LogEngine
 import Syscalls
 
 /// The file that `kafka-storage format` leaves for the first start, with feature levels and users.

@@ -1,8 +1,9 @@
-import Bytes
-import KafkaMessages
-import KafkaProtocol
-import Raft
-import Syscalls
+package import Bytes
+package import ClusterMetadata
+package import KafkaMessages
+package import KafkaProtocol
+package import Raft
+package import Syscalls
 
 /// Record batches of the metadata log, and of its snapshots: being built, and being read.
 package struct MetadataBatches: ~Copyable {

@@ -1,8 +1,11 @@
-import Configuration
+package import ClusterAlerts
+package import ClusterMetadata
+package import ClusterReplication
+package import Configuration
 import KafkaProtocol
-import LogEngine
-import Raft
-import Syscalls
+package import LogEngine
+package import Raft
+package import Syscalls
 
 /// The files of the metadata that a node finds when it starts.
 package struct MetadataFiles {
@@ -22,6 +25,13 @@ package struct MetadataFiles {
         package let history: LogHistory
         package let syncs: SyncQueue
         package let brokerLog: BrokerLog
+
+        package init(files: OpenFiles, history: LogHistory, syncs: SyncQueue, brokerLog: BrokerLog) {
+            self.files = files
+            self.history = history
+            self.syncs = syncs
+            self.brokerLog = brokerLog
+        }
     }
 
     /// Opens the log, and reads the other files.

@@ -1,9 +1,11 @@
 import Bytes
+package import ClusterMetadata
+package import ClusterReplication
 import Configuration
-import KafkaProtocol
-import LogEngine
+package import KafkaProtocol
+package import LogEngine
 import Raft
-import Syscalls
+package import Syscalls
 
 /// This node's copy of the metadata log: a partition of the log engine like any other.
 ///

@@ -1,6 +1,7 @@
-import Bytes
-import KafkaProtocol
-import Raft
+package import Bytes
+package import ClusterMetadata
+package import KafkaProtocol
+package import Raft
 
 /// The replay of snapshot and log at a start.
 package struct MetadataReplay {

@@ -1,8 +1,10 @@
 import Bytes
+import ClusterAlerts
+package import ClusterMetadata
 import KafkaMessages
-import KafkaProtocol
+package import KafkaProtocol
 import LogEngine
-import Raft
+package import Raft
 import Syscalls
 
 /// A snapshot of the metadata log: the image at an offset, as the records that make it.
@@ -32,7 +34,7 @@ package enum MetadataSnapshot {
             self.init(end: Offset(rawValue: end), epoch: LeaderEpoch(rawValue: epoch))
         }
 
-        var description: String {
+        package var description: String {
             "\(padded(end.rawValue, 20))-\(padded(Int64(epoch.rawValue), 10)).checkpoint"
         }
 
@@ -49,7 +51,7 @@ package enum MetadataSnapshot {
                 end: Offset(position.offset), epoch: LeaderEpoch(rawValue: position.epoch.rawValue))
         }
 
-        static func < (left: Name, right: Name) -> Bool {
+        package static func < (left: Name, right: Name) -> Bool {
             (left.end, left.epoch) < (right.end, right.epoch)
         }
     }

@@ -1,8 +1,9 @@
-import KafkaMessages
+package import ClusterPeers
+package import KafkaMessages
 import KafkaProtocol
 import Raft
-import Syscalls
-import Telemetry
+package import Syscalls
+package import Telemetry
 
 /// Finds voters that are not at their recorded addresses.
 ///

@@ -1,6 +1,7 @@
+package import ClusterPeers
 import KafkaMessages
-import KafkaProtocol
-import Raft
+package import KafkaProtocol
+package import Raft
 import Syscalls
 
 /// Sends Raft's requests over the connections of ``Peers``.
@@ -17,7 +18,17 @@ package struct PeerTransport: QuorumTransport {
     /// Learns how a node has answered a request: with this error for all of it, or with none.
     package var answered: @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }
 
-    func send(
+    package init(peers: any PeerNetwork, identity: QuorumIdentity, locator: NodeLocator, bootstrapServers: [PeerAddress], timeoutMs: Int64, sender: @escaping @Sendable () -> QuorumSender? = { nil }, answered: @escaping @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }) {
+        self.peers = peers
+        self.identity = identity
+        self.locator = locator
+        self.bootstrapServers = bootstrapServers
+        self.timeoutMs = timeoutMs
+        self.sender = sender
+        self.answered = answered
+    }
+
+    package func send(
         _ request: OutgoingRequest, _ completion: @escaping @Sendable (QuorumAnswer) -> Void
     ) {
         switch request.request {

@@ -1,4 +1,4 @@
-import Raft
+package import Raft
 
 /// How a quorum grows out of a single voter.
 ///

@@ -1,4 +1,5 @@
-import KafkaProtocol
+package import ClusterPeers
+package import KafkaProtocol
 import Syscalls
 
 /// What came of the last request of the quorum to a node.

@@ -1,7 +1,7 @@
 import Bytes
-import LogEngine
-import Raft
-import Syscalls
+package import LogEngine
+package import Raft
+package import Syscalls
 
 /// The file `quorum-state`: the newest epoch that this node has seen, and its vote there.
 ///

@@ -1,13 +1,14 @@
 import Bytes
-import KafkaProtocol
+package import ClusterMetadata
+package import KafkaProtocol
 import LogEngine
 import Raft
-import Syscalls
+package import Syscalls
 
 extension RaftQuorum: MetadataQuorum {
-    var nextOffset: Offset { log.endOffset }
+    package var nextOffset: Offset { log.endOffset }
 
-    func append(
+    package func append(
         _ records: [MetadataRecord], at base: Offset, in epoch: LeaderEpoch, now: Timestamp
     ) throws(ClusterError) -> Offset? {
         var batch = MetadataBatches(epoch: epoch, now: now, nextOffset: base, batchLimit: .max)
@@ -65,7 +66,7 @@ extension RaftQuorum: MetadataQuorum {
         return true
     }
 
-    func requestCommit() { log.requestSync() }
+    package func requestCommit() { log.requestSync() }
 }
 
 // MARK: - Records

@@ -1,7 +1,7 @@
 import Bytes
 import KafkaProtocol
 import Raft
-import Syscalls
+package import Syscalls
 
 extension RaftQuorum {
     /// The node that leads, as far as this one knows.

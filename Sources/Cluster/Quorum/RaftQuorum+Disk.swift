@@ -1,8 +1,10 @@
 import Bytes
+package import ClusterMetadata
+import ClusterReplication
 import KafkaProtocol
 import LogEngine
 import Raft
-import Syscalls
+package import Syscalls
 
 /// The node's work on the disk. It is done on ``RaftQuorum/logWork``, except for appends.
 extension RaftQuorum {

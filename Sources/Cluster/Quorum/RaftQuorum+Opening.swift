@@ -1,8 +1,9 @@
-import Bytes
-import KafkaProtocol
-import LogEngine
-import Raft
-import Syscalls
+package import Bytes
+package import ClusterMetadata
+package import KafkaProtocol
+package import LogEngine
+package import Raft
+package import Syscalls
 
 extension RaftQuorum {
     /// What a quorum needs to know of its broker.
@@ -27,6 +28,22 @@ extension RaftQuorum {
         package let threads: Bool
         /// Does the work of both lines at a time of its own choice; nil outside of simulations.
         package let later: WorkLine.Later?
+
+        package init(clusterID: String, local: Voter, membership: Membership, settings: RaftSettings, isNew: Bool, formsQuorum: Bool, isOfKafka: Bool, clock: @escaping @Sendable () -> Instant, transport: any QuorumTransport, admission: Admission, wake: @escaping @Sendable (Instant?) -> Void, threads: Bool, later: WorkLine.Later?) {
+            self.clusterID = clusterID
+            self.local = local
+            self.membership = membership
+            self.settings = settings
+            self.isNew = isNew
+            self.formsQuorum = formsQuorum
+            self.isOfKafka = isOfKafka
+            self.clock = clock
+            self.transport = transport
+            self.admission = admission
+            self.wake = wake
+            self.threads = threads
+            self.later = later
+        }
     }
 
     /// What was found on the disk when the quorum was opened.

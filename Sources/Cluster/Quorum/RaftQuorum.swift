@@ -1,8 +1,8 @@
 import Bytes
-import KafkaProtocol
+package import KafkaProtocol
 import LogEngine
-import Raft
-import Syscalls
+package import Raft
+package import Syscalls
 
 /// The metadata quorum: ``RaftNode`` with its log, its file `quorum-state` and the network.
 ///

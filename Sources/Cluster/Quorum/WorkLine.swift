@@ -16,7 +16,7 @@ package final class WorkLine: Sendable {
     }
 
     /// Calls what it is given once, at any time after it has returned.
-    typealias Later = @Sendable (@escaping @Sendable () -> Void) -> Void
+    package typealias Later = @Sendable (@escaping @Sendable () -> Void) -> Void
 
     private let name: String
     private let hasThread: Bool

@@ -1,6 +1,6 @@
-import KafkaProtocol
-import LogEngine
-import Syscalls
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
 
 /// What the checkpoints of a data directory say of its logs when a broker starts.
 package struct KnownLogs: Sendable {

@@ -1,3 +1,4 @@
+package import ClusterMetadata
 package import EventLoop
 
 /// A loop that wants to be told when something has moved.

@@ -1,5 +1,5 @@
-import KafkaProtocol
-import LogEngine
+package import KafkaProtocol
+package import LogEngine
 import Syscalls
 
 extension Replica {

@@ -1,8 +1,8 @@
 import Configuration
 import EventLoop
-import KafkaProtocol
+package import KafkaProtocol
 package import LogEngine
-import Syscalls
+package import Syscalls
 
 extension Replica: LogHolder {
     /// Runs `body` with the log while nobody else has it; what it throws takes the log out of service

@@ -1,3 +1,4 @@
+package import ClusterMetadata
 import Configuration
 package import EventLoop
 package import KafkaProtocol

@@ -1,5 +1,6 @@
+package import ClusterMetadata
 import Configuration
-import KafkaProtocol
+package import KafkaProtocol
 import LogEngine
 import Syscalls
 

@@ -2,7 +2,7 @@ import Configuration
 import EventLoop
 package import KafkaProtocol
 import LogEngine
-import Syscalls
+package import Syscalls
 
 /// The followers of a partition that this broker leads.
 extension Replica {

@@ -1,9 +1,9 @@
 import Bytes
 import Configuration
 import EventLoop
-import KafkaProtocol
-import LogEngine
-import Syscalls
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
 
 /// What a replica does while another broker leads.
 extension Replica {
@@ -30,6 +30,12 @@ extension Replica {
         package let highWatermark: Offset
         package let startOffset: Offset
         var purge = PurgeMark.none
+
+        package init(highWatermark: Offset, startOffset: Offset, purge: PurgeMark = PurgeMark.none) {
+            self.highWatermark = highWatermark
+            self.startOffset = startOffset
+            self.purge = purge
+        }
     }
 
     /// Appends what the leader of an epoch has sent from an offset on, and takes over its high watermark and the

@@ -1,6 +1,6 @@
 import Configuration
 import LogEngine
-import Syscalls
+package import Syscalls
 
 extension Replica {
     /// The timestamp after `time` for which retention by age keeps the whole log; nil where there is none.

@@ -1,6 +1,7 @@
 import Configuration
 package import KafkaProtocol
 import LogEngine
+import LogTier
 package import Syscalls
 
 /// What can be looked up in a partition (ListOffsets).

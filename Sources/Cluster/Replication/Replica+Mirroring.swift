@@ -1,8 +1,8 @@
 import Bytes
 import Configuration
-import KafkaProtocol
+package import KafkaProtocol
 import LogEngine
-import Syscalls
+package import Syscalls
 
 /// Topics that are copied from another cluster.
 ///

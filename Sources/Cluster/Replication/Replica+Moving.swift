@@ -2,8 +2,8 @@ import Bytes
 import Configuration
 import EventLoop
 import KafkaProtocol
-import LogEngine
-import Syscalls
+package import LogEngine
+package import Syscalls
 
 /// A replica that moves to another data directory while it is used (KIP-113).
 extension Replica {

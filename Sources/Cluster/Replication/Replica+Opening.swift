@@ -1,8 +1,8 @@
-import Bytes
-import Configuration
-import KafkaProtocol
-import LogEngine
-import Syscalls
+package import Bytes
+package import Configuration
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
 
 extension Replica {
     /// Opens what lies on the disk of the partition; it leads only once it is told to.

@@ -1,6 +1,6 @@
-import KafkaProtocol
+package import KafkaProtocol
 import LogEngine
-import Syscalls
+package import Syscalls
 
 /// Tombstones and transaction markers that compaction purges while a copy of the log lacks them.
 ///

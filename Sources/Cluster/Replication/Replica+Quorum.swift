@@ -1,9 +1,9 @@
-import Bytes
-import Configuration
+package import Bytes
+package import Configuration
 import EventLoop
-import KafkaProtocol
-import LogEngine
-import Syscalls
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
 
 /// The replica of the metadata log, where Raft decides what is committed.
 ///

@@ -1,5 +1,6 @@
 package import KafkaProtocol
 package import LogEngine
+import LogTier
 import Syscalls
 
 /// What a fetch asks of a partition.

@@ -1,9 +1,10 @@
 import Bytes
+package import ClusterMetadata
 import Configuration
 package import EventLoop
-import KafkaProtocol
-import LogEngine
-import Syscalls
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
 
 /// A log whose opening or truncation has found no room or no descriptor (ST4, ST5).
 extension Replica {

@@ -1,6 +1,6 @@
 import Bytes
-import KafkaProtocol
-import LogEngine
+package import KafkaProtocol
+package import LogEngine
 import Syscalls
 
 /// Batches that are damaged on this broker's disk, and sound on another's.

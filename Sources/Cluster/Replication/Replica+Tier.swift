@@ -1,8 +1,10 @@
+package import ClusterMetadata
 import Configuration
-import KafkaProtocol
-import LogEngine
-import ObjectStorage
-import Syscalls
+package import KafkaProtocol
+package import LogEngine
+package import LogTier
+package import ObjectStorage
+package import Syscalls
 
 /// What the object store holds of the partition.
 extension Replica {

@@ -1,7 +1,8 @@
 import Configuration
 import KafkaProtocol
 import LogEngine
-import Syscalls
+package import LogTier
+package import Syscalls
 
 /// The leader compacts the partition in the object store.
 extension Replica {

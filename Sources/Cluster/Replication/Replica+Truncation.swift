@@ -1,8 +1,9 @@
+package import ClusterMetadata
 import Configuration
 import EventLoop
-import KafkaProtocol
-import LogEngine
-import Syscalls
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
 
 /// Records that a follower removes because its leader does not have them.
 extension Replica {

@@ -1,8 +1,9 @@
-import Configuration
+package import ClusterMetadata
+package import Configuration
 import EventLoop
-import KafkaProtocol
-import LogEngine
-import Syscalls
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
 
 // MARK: - Role and configuration
 

@@ -3,7 +3,7 @@ package import Configuration
 package import EventLoop
 package import KafkaProtocol
 package import LogEngine
-import Syscalls
+package import Syscalls
 
 /// A partition's copy on this broker.
 ///
@@ -116,7 +116,7 @@ package final class Replica: Sendable {
     }
 
     /// What an operator should know of a replica.
-    enum Fault: Equatable {
+    package enum Fault: Equatable {
         case outOfService(LogError)
         case full
         case unreadable(LogError)

@@ -1,5 +1,6 @@
 package import KafkaProtocol
 package import LogEngine
+import LogTier
 package import ObjectStorage
 
 /// Why a replica refused a request.

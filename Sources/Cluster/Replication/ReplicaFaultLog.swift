@@ -1,7 +1,8 @@
+import ClusterAlerts
 import KafkaProtocol
-import LogEngine
-import Syscalls
-import Telemetry
+package import LogEngine
+package import Syscalls
+package import Telemetry
 
 /// Logs the faults of replicas, each once.
 package final class ReplicaFaultLog: Sendable {

@@ -1,6 +1,7 @@
 import Configuration
 import KafkaProtocol
-import LogEngine
+package import LogEngine
+import LogTier
 import ObjectStorage
 import Syscalls
 

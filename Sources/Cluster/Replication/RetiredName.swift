@@ -1,6 +1,6 @@
-import Bytes
+package import Bytes
 import KafkaProtocol
-import LogEngine
+package import LogEngine
 
 /// The name that a partition's directory gets when no topic uses it any more.
 ///
@@ -21,6 +21,12 @@ package struct RetiredName: CustomStringConvertible {
     package let partition: TopicPartition
     package let topicID: Uuid
     package let kind: Kind
+
+    package init(partition: TopicPartition, topicID: Uuid, kind: Kind) {
+        self.partition = partition
+        self.topicID = topicID
+        self.kind = kind
+    }
 
     package var description: String {
         "\(Self.stem(of: partition)).\(topicID)\(kind.rawValue)"

@@ -1,5 +1,6 @@
-import KafkaProtocol
-import LogEngine
+package import KafkaProtocol
+package import LogEngine
+import LogTier
 import ObjectStorage
 import Syscalls
 

@@ -1,3 +1,4 @@
+package import ClusterCoordination
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls

@@ -1,5 +1,5 @@
 import Authorization
-import Cluster
+import ClusterMetadata
 import KafkaProtocol
 import Security
 

@@ -1,5 +1,5 @@
 import Bytes
-import Cluster
+import ClusterMetadata
 package import KafkaMessages
 import KafkaProtocol
 import Security

@@ -1,5 +1,4 @@
 import Bytes
-import Cluster
 package import KafkaMessages
 import KafkaProtocol
 import Security

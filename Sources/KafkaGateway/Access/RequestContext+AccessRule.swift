@@ -1,5 +1,5 @@
 import Authorization
-import Cluster
+import ClusterMetadata
 import Security
 
 extension RequestContext {

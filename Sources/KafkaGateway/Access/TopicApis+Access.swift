@@ -1,5 +1,5 @@
 import Bytes
-import Cluster
+import ClusterMetadata
 import Configuration
 package import KafkaMessages
 import KafkaProtocol

@@ -1,4 +1,3 @@
-import Cluster
 package import KafkaMessages
 import KafkaProtocol
 import Security

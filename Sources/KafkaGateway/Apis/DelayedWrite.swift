@@ -1,5 +1,4 @@
 import Bytes
-import Cluster
 import Syscalls
 
 /// What must have happened before a request can write.

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterBroker
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import Syscalls

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterController
+import ClusterMetadata
 import KafkaProtocol
 import Security
 

@@ -1,5 +1,7 @@
 import Authorization
-package import Cluster
+package import ClusterBroker
+package import ClusterMetadata
+package import ClusterReplication
 package import Configuration
 package import EventLoop
 package import OAuth
@@ -26,7 +28,7 @@ package final class LoopContext {
     private var hasJoined: Bool
     /// Whether ``image`` has the cluster's users and ACLs, and not only those of the node's last run.
     private(set) var hasMetadata: Bool
-    /// Whether others may lead the partitions of this broker, because it stood still: see ``Cluster/PauseDetector``.
+    /// Whether others may lead the partitions of this broker, because it stood still: see ``ClusterBroker/PauseDetector``.
     package private(set) var isStale = false
     /// This broker's settings in force: what it was started with, and what was changed since.
     package private(set) var configuration: BrokerConfiguration

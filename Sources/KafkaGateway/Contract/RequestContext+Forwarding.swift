@@ -1,5 +1,6 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import Syscalls

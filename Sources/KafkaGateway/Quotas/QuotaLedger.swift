@@ -1,4 +1,5 @@
-package import Cluster
+package import ClusterController
+package import ClusterMetadata
 package import Configuration
 package import Syscalls
 

@@ -1,4 +1,4 @@
-package import Cluster
+package import ClusterMetadata
 import Syscalls
 
 /// Counts the time of a loop that serving a client takes: the two steps of its requests, and

@@ -1,4 +1,4 @@
-import KafkaProtocol
+package import KafkaProtocol
 import Syscalls
 
 /// Which batches of a range belong to transactions that were aborted.

@@ -1,6 +1,6 @@
-internal import Configuration
-import KafkaProtocol
-import Syscalls
+package import Configuration
+package import KafkaProtocol
+package import Syscalls
 
 /// Decides batch by batch, in the order of the log, what compaction leaves of it.
 package struct BatchFate {
@@ -29,7 +29,7 @@ package struct BatchFate {
     }
 
     /// What becomes of a batch's records.
-    struct Records {
+    package struct Records {
         /// None is kept.
         let allGo: Bool
         /// Those without value go too: their time is over.

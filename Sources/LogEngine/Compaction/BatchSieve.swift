@@ -1,5 +1,5 @@
-import Bytes
-import KafkaProtocol
+package import Bytes
+package import KafkaProtocol
 
 /// Learns the newest offset of each key in a range, and then leaves older records out of batches.
 ///

@@ -9,6 +9,13 @@ package struct Dirtiness: Equatable, Sendable {
     /// `min.cleanable.dirty.ratio`.
     package let threshold: Double
 
+    package init(dirtyBytes: Int, totalBytes: Int, isOverdue: Bool, threshold: Double) {
+        self.dirtyBytes = dirtyBytes
+        self.totalBytes = totalBytes
+        self.isOverdue = isOverdue
+        self.threshold = threshold
+    }
+
     /// The dirty share.
     package var ratio: Double { totalBytes == 0 ? 0 : Double(dirtyBytes) / Double(totalBytes) }
 

@@ -1,4 +1,4 @@
-import KafkaProtocol
+package import KafkaProtocol
 
 /// Puts neighbouring segments together that make one segment when they are compacted.
 package enum SegmentGroups {

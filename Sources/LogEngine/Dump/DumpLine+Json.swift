@@ -1,4 +1,5 @@
 internal import KafkaProtocol
+import LogEngine
 internal import Syscalls
 
 /// A line as JSON, one object (docs/manual/log-dump.md).

@@ -1,4 +1,5 @@
 internal import KafkaProtocol
+import LogEngine
 internal import Syscalls
 
 /// A line for people.

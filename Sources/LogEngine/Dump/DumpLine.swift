@@ -1,4 +1,5 @@
 package import KafkaProtocol
+package import LogEngine
 
 /// One thing that lies in a file of a data directory: a line of `strom log dump`.
 package enum DumpLine: Sendable {

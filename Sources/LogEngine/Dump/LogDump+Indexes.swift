@@ -1,4 +1,5 @@
 import KafkaProtocol
+import LogEngine
 
 extension LogDump {
     static func dumpOffsetIndex(

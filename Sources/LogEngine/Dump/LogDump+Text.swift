@@ -1,3 +1,5 @@
+import LogEngine
+
 extension LogDump {
     static func dumpEpochs(_ bytes: [UInt8], _ emit: (DumpLine) throws -> Void) throws {
         try dumpRows(of: bytes, fields: 2, emit) { row in

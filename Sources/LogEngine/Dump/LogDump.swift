@@ -1,6 +1,6 @@
-internal import Syscalls
-
 internal import KafkaProtocol
+package import LogEngine
+internal import Syscalls
 
 /// Tells what lies in the files of a data directory, one line for each thing (docs/manual/log-dump.md).
 ///

@@ -1,5 +1,6 @@
 import Bytes
 import KafkaProtocol
+import LogEngine
 
 /// What begins at a position of a segment's file.
 enum SegmentPiece {

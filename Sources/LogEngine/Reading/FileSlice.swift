@@ -21,4 +21,6 @@ package struct FileSlice: Sendable {
 }
 
 /// Held by all who read a log: when its only owner is the log, nobody does.
-package final class ReaderLease: Sendable {}
+package final class ReaderLease: Sendable {
+    package init() {}
+}

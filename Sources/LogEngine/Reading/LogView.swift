@@ -15,6 +15,15 @@ package struct LogView: Sendable {
     let removals: Int
     package let lease: ReaderLease
 
+    package init(startOffset: Offset, endOffset: Offset, closed: [ClosedSegment], active: ActiveSegment?, removals: Int, lease: ReaderLease) {
+        self.startOffset = startOffset
+        self.endOffset = endOffset
+        self.closed = closed
+        self.active = active
+        self.removals = removals
+        self.lease = lease
+    }
+
     /// The same view without the records before `offset`.
     package func starting(at offset: Offset) -> LogView {
         LogView(

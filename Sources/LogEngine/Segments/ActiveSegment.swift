@@ -4,7 +4,7 @@ import Syscalls
 /// The segment that is being appended to.
 ///
 /// A copy of it is what a reader sees.
-struct ActiveSegment: Sendable {
+package struct ActiveSegment: Sendable {
     let baseOffset: Offset
     let file: SegmentFile
     /// The offset after the last record.

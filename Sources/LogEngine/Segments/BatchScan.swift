@@ -1,6 +1,6 @@
 import Bytes
-import KafkaProtocol
-import Syscalls
+package import KafkaProtocol
+package import Syscalls
 
 /// Goes through whole batches of a segment, and checks each: its place, its shape, its checksum.
 package struct BatchScan: ~Copyable {

@@ -1,4 +1,4 @@
-import KafkaProtocol
+package import KafkaProtocol
 import Syscalls
 
 /// A segment that is not appended to any more.

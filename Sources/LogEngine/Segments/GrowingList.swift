@@ -3,7 +3,7 @@
 /// Whoever holds a copy sees the elements that were there when it was taken, from any thread, while
 /// the owner goes on appending: an element below a copy's count is never written again. A list that
 /// was cut and grows again does so in new memory.
-@safe struct GrowingList<Element: BitwiseCopyable & Sendable>: @unchecked Sendable {
+@safe package struct GrowingList<Element: BitwiseCopyable & Sendable>: @unchecked Sendable {
     @safe private final class Memory {
         let base: UnsafeMutablePointer<Element>
         let capacity: Int

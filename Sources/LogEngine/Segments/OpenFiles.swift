@@ -1,4 +1,4 @@
-import Syscalls
+package import Syscalls
 
 /// Keeps the number of open segment files bounded, over all logs of a disk.
 ///

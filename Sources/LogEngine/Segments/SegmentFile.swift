@@ -1,4 +1,4 @@
-import Syscalls
+package import Syscalls
 
 /// A file of a segment, open while it is in use.
 package final class SegmentFile: Sendable {

@@ -1,4 +1,4 @@
-import KafkaProtocol
+package import KafkaProtocol
 import Syscalls
 
 /// A segment as one reader sees it: finds batches by offset, position and time.

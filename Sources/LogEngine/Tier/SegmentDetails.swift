@@ -1,5 +1,6 @@
 import Bytes
 import KafkaProtocol
+import LogEngine
 
 /// What stands behind the batches of a segment in the object store.
 ///

@@ -1,5 +1,6 @@
 import Bytes
 import KafkaProtocol
+import LogEngine
 import ObjectStorage
 import Syscalls
 

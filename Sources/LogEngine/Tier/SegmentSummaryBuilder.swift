@@ -1,5 +1,6 @@
 import Bytes
 import KafkaProtocol
+import LogEngine
 import Syscalls
 
 /// Collects what an object tells about its batches.

@@ -1,5 +1,6 @@
 package import Bytes
 package import KafkaProtocol
+package import LogEngine
 package import ObjectStorage
 package import Syscalls
 

@@ -1,6 +1,7 @@
 import Bytes
 package import Configuration
 package import KafkaProtocol
+package import LogEngine
 import ObjectStorage
 package import Syscalls
 

@@ -1,3 +1,4 @@
+package import LogEngine
 package import ObjectStorage
 
 /// Why work between a log and the object store failed.

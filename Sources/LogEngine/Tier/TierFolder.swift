@@ -1,5 +1,6 @@
 package import Bytes
 package import KafkaProtocol
+import LogEngine
 
 /// Where the objects of a partition are: the keys of the object store.
 package struct TierFolder: Hashable, Sendable {

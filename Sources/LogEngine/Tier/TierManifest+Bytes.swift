@@ -1,5 +1,6 @@
 import Bytes
 import KafkaProtocol
+import LogEngine
 
 /// The object of a manifest or a page; `docs/internals/tier-format.md` has the layout.
 ///

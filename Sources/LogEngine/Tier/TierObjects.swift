@@ -1,5 +1,6 @@
 import Bytes
 import KafkaProtocol
+package import LogEngine
 package import ObjectStorage
 package import Syscalls
 

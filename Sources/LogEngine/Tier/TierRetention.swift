@@ -1,5 +1,6 @@
 import Configuration
 import KafkaProtocol
+import LogEngine
 import Syscalls
 
 /// Decides which segments of the object store have expired; it is asked about them from the oldest on.

@@ -1,5 +1,6 @@
 package import Configuration
 package import KafkaProtocol
+package import LogEngine
 import ObjectStorage
 package import Syscalls
 

@@ -1,5 +1,6 @@
 import Bytes
 package import KafkaProtocol
+package import LogEngine
 package import ObjectStorage
 
 /// Which objects a manifest names, and whether the store has them; the caller waits for the object store.

@@ -1,4 +1,5 @@
 package import KafkaProtocol
+package import LogEngine
 package import Syscalls
 
 /// Records are found by their time.

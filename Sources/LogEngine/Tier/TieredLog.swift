@@ -1,5 +1,6 @@
 import Bytes
 package import KafkaProtocol
+package import LogEngine
 package import ObjectStorage
 import Syscalls
 

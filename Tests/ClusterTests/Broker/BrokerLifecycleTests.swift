@@ -2,7 +2,7 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
 
 @Suite struct BrokerLifecycleTests {
     private let start = Instant(nanoseconds: 1_000_000_000)

@@ -2,7 +2,8 @@ import EventLoop
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterReplication
 
 @Suite struct ColdReadPaceTests {
     @Test func `TI10: downloads take turns while producers write, and not when they rest`() {

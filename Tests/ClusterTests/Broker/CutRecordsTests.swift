@@ -5,7 +5,8 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterReplication
 
 @Suite struct CutRecordsTests {
     private let disk = SimulatedDisk(seed: 1)

@@ -2,7 +2,8 @@ import Bytes
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterMetadata
 
 @Suite struct DirectoryAssignmentsTests {
     @Test func `an image from before a replica was opened says nothing of its directory`() {

@@ -4,7 +4,7 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
 
 @Suite struct LocalBrokerCheckpointsTests {
     @Test func `a broker at rest lets its disk rest`() throws {

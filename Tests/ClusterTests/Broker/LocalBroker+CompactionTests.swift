@@ -4,7 +4,9 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterReplication
 
 @Suite struct LocalBrokerCompactionTests {
     /// Makes a topic with a segment that is to be compacted once its records are old enough.

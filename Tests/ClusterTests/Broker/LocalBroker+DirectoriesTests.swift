@@ -1,12 +1,15 @@
-import Configuration
 import Bytes
+import Configuration
 import KafkaProtocol
 import LogEngine
 import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct LocalBroker_DirectoriesTests {
     /// A broker with a second data directory.

@@ -4,7 +4,10 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterGroups
+@testable import ClusterReplication
 
 @Suite struct GroupLagTests {
     /// A topic of two batches, two records in the first and one in the second, ten seconds apart.

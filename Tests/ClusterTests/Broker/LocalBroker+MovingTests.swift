@@ -6,7 +6,10 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct LocalBroker_MovingTests {
     private typealias World = LocalBroker_DirectoriesTests.World

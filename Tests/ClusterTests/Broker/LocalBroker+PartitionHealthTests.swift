@@ -3,7 +3,8 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
 
 @Suite struct PartitionHealthTests {
     @Test func `partitions that lack replicas are counted by their leader, offline ones by all`()

@@ -1,7 +1,8 @@
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
 
 @Suite struct LocalBrokerQuorumTests {
     @Test func `a decision is kept until a later controller writes in its place`() throws {

@@ -1,5 +1,8 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine

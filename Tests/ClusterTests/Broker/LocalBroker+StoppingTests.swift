@@ -5,7 +5,7 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
 
 @Suite struct LocalBrokerStoppingTests {
     /// A stop that writes for each log takes minutes where there are many.

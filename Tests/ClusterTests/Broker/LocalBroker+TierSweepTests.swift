@@ -1,11 +1,13 @@
 import Configuration
-import LogEngine
+import LogTier
 import ObjectStorage
 import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
 
 @Suite struct LocalBrokerTierSweepTests {
     private static let orphan = "/AAAAAAAAAAEAAAAAAAAAAg/0/manifest-AAAAAAAAAAEAAAAAAAAAAg"

@@ -6,7 +6,11 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterAlerts
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct LocalBrokerTierTests {
     @Test func `records leave the disk, and are read from the object store, also after a restart`()

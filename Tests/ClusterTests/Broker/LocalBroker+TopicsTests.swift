@@ -2,7 +2,9 @@ import Configuration
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
 
 @Suite struct LocalBrokerTopicsTests {
     @Test(arguments: [TopicName.consumerOffsets, TopicName.transactionState])

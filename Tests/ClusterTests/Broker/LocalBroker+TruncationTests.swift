@@ -4,7 +4,9 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct LocalBroker_TruncationTests {
     /// Has the replica follow broker 2 in an epoch, and begin again at an offset.

@@ -5,7 +5,8 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterReplication
 
 @Suite struct LocalBrokerTrustedTimeTests {
     private static let hour: Int64 = 3_600_000

@@ -4,7 +4,10 @@ import KafkaProtocol
 import LogEngine
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterCoordination
+@testable import ClusterPeers
+@testable import ClusterTransactions
 
 @Suite struct LocalBrokerVerificationTests {
     private static let producer = ProducerIdentity(

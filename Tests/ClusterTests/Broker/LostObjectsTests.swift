@@ -1,7 +1,8 @@
 import Simulation
 import Testing
 
-@testable import Cluster
+@testable import ClusterAlerts
+@testable import ClusterBroker
 
 @Suite struct LostObjectsTests {
     private func problems(_ tiered: TieredBroker) -> [String] {

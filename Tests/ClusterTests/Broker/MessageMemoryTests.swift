@@ -3,7 +3,9 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
 
 /// There is memory for the messages that the settings allow, or the settings are refused.
 @Suite struct MessageMemoryTests {

@@ -5,7 +5,10 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct MetadataPublisherTests {
     /// What the checkpoint of the deleted topic still writes must not end up in the directory of the new one.

@@ -2,7 +2,9 @@ import Configuration
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterAlerts
+@testable import ClusterBroker
+@testable import ClusterMetadata
 
 @Suite struct OverruledSettingsTests {
     @Test func `settings that the brokers' own topics have outlived are named`() throws {

@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
 
 @Suite struct PauseDetectorTests {
     private func instant(_ milliseconds: Int64) -> Instant {

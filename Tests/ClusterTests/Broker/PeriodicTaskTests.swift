@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
 
 @Suite struct PeriodicTaskTests {
     private func at(_ milliseconds: Int64) -> Instant {

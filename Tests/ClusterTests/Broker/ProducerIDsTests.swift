@@ -1,7 +1,7 @@
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
 
 @Suite struct ProducerIDsTests {
     private let grant = ProducerIDs.Grant(

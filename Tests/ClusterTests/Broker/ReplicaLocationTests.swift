@@ -1,7 +1,8 @@
 import Bytes
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterMetadata
 
 @Suite struct ReplicaLocationTests {
     private let id = Uuid(high: 1, low: 1)

@@ -3,7 +3,8 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterReplication
 
 @Suite struct ReplicaReconciler_ReopeningTests {
     private func reopen(_ world: BrokerWorld) {

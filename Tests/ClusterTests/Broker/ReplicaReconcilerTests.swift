@@ -6,7 +6,10 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct ReplicaReconcilerTests {
     private func delete(_ topic: String, in world: BrokerWorld) throws {

@@ -5,7 +5,9 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterReplication
 
 @Suite struct RetiredDirectoriesTests {
     @Test func `a directory that cannot be removed is tried again only with the next checkpoints`()

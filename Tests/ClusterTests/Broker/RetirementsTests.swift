@@ -5,7 +5,10 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct RetirementsTests {
     private typealias World = LocalBroker_DirectoriesTests.World

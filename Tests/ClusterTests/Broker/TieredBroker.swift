@@ -6,7 +6,11 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterGroups
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 /// A broker with an object store, whose topic `t` keeps nothing on the disk that is there.
 final class TieredBroker {

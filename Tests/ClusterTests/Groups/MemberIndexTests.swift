@@ -1,7 +1,7 @@
 import Simulation
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
 
 @Suite struct MemberIndexTests {
     @Test(arguments: 0..<20 as Range<UInt64>)

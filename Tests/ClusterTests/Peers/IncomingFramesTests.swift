@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterPeers
 
 @Suite struct IncomingFramesTests {
     private func framed(_ body: [UInt8], size: Int? = nil) -> [UInt8] {

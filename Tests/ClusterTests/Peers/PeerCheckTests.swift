@@ -3,7 +3,7 @@ import KafkaMessages
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterPeers
 
 @Suite struct PeerCheckTests {
     /// A node that answers every vote with `number`; without an id it does not name itself.

@@ -5,7 +5,7 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterPeers
 
 @Suite struct PeersTests {
     private typealias Connection = ScriptedConnection

@@ -3,7 +3,7 @@ import KafkaMessages
 import KafkaProtocol
 import Syscalls
 
-@testable import Cluster
+@testable import ClusterPeers
 
 /// A node on the loopback interface that does with each connection what a test says.
 final class ScriptedPeer: Sendable {

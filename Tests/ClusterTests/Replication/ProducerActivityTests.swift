@@ -1,4 +1,4 @@
-import Cluster
+import ClusterReplication
 import EventLoop
 import Syscalls
 import Testing

@@ -5,7 +5,8 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterReplication
 
 @Suite struct ReplicaCheckpointsTests {
     private static let segment = "t-0/00000000000000000000.log"

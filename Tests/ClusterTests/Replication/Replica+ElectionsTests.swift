@@ -3,7 +3,8 @@ import LogEngine
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct Replica_ElectionsTests {
     @Test func `a leader commits nothing without a former member until it has confirmed its set`()

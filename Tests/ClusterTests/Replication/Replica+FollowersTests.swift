@@ -4,7 +4,7 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterReplication
 
 @Suite struct Replica_FollowersTests {
     @Test(arguments: [[1, 3], [1]] as [[Int32]])

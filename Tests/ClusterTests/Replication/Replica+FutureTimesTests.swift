@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterReplication
 
 @Suite struct ReplicaFutureTimesTests {
     @Test func `a record from the future is found where retention goes by age`() throws {

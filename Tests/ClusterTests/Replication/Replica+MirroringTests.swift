@@ -3,7 +3,7 @@ import KafkaProtocol
 import Simulation
 import Testing
 
-@testable import Cluster
+@testable import ClusterReplication
 
 @Suite struct ReplicaMirroringTests {
     /// A batch with one record at each offset.

@@ -5,7 +5,7 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterReplication
 
 @Suite struct ReplicaReadingTests {
     /// Five records, each in a segment of its own, whose indexes nobody has opened; two are more than

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterBroker
+import ClusterReplication
 import KafkaProtocol
 import LogEngine
 import Simulation

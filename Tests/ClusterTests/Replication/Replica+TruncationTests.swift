@@ -5,7 +5,8 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 /// Truncations that are interrupted, at each of their calls to the disk.
 @Suite struct Replica_TruncationTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Cluster
+@testable import ClusterReplication
 
 @Suite struct ReplicaProgressTests {
     @Test func `it grows by what is committed`() {

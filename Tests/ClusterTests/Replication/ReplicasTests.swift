@@ -1,4 +1,6 @@
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterReplication
 import Testing
 
 @Suite struct ReplicasTests {

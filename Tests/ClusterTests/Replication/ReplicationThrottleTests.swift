@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterReplication
 
 @Suite struct ReplicationThrottleTests {
     private func instant(_ milliseconds: Int64) -> Instant {

@@ -4,7 +4,8 @@ import LogEngine
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterCoordination
+@testable import ClusterTransactions
 
 /// Conversations with a transactional id: the statements T-1 … T-18 of docs/internals/kafka-semantics.md.
 @Suite struct TransactionTests {

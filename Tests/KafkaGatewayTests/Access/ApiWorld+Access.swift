@@ -1,4 +1,5 @@
-import Cluster
+import ClusterBroker
+import ClusterController
 import KafkaMessages
 import Security
 import Syscalls

@@ -1,9 +1,9 @@
-import Cluster
-import Security
 import Bytes
+import ClusterMetadata
 import Configuration
 import KafkaMessages
 import KafkaProtocol
+import Security
 import Testing
 
 @testable import KafkaGateway

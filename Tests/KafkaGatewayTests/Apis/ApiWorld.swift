@@ -1,10 +1,12 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterMetadata
 import Configuration
 import EventLoop
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import LogTier
 import Simulation
 import Syscalls
 import Telemetry

@@ -1,5 +1,5 @@
+import ClusterMetadata
 import Configuration
-import Cluster
 import KafkaMessages
 import KafkaProtocol
 import Testing

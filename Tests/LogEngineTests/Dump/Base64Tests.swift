@@ -1,4 +1,4 @@
-import LogEngine
+import SegmentDump
 import Testing
 
 struct Base64Tests {

@@ -1,4 +1,5 @@
 import LogEngine
+import SegmentDump
 import Simulation
 import Testing
 

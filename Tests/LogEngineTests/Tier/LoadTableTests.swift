@@ -2,7 +2,7 @@ import ObjectStorage
 import Syscalls
 import Testing
 
-@testable import LogEngine
+@testable import LogTier
 
 struct LoadTableTests {
     private let now = Instant(nanoseconds: 0)

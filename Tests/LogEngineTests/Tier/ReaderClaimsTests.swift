@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import LogEngine
+@testable import LogTier
 
 struct ReaderClaimsTests {
     private var claims = ReaderClaims<Int>()

@@ -1,5 +1,6 @@
 import KafkaProtocol
 import LogEngine
+import LogTier
 import Simulation
 import Syscalls
 import Testing

@@ -1,5 +1,5 @@
 import Bytes
-import LogEngine
+import LogTier
 import Simulation
 import Testing
 

@@ -5,6 +5,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogTier
 
 /// The bytes follow `docs/internals/tier-format.md`; stores hold such objects, so they must never change.
 struct TierManifest_BytesTests {

@@ -7,6 +7,7 @@ import Syscalls
 import Testing
 
 @testable import LogEngine
+@testable import LogTier
 
 struct TierManifestTests {
     /// What a pointer says, without the name of its manifest.

@@ -1,6 +1,7 @@
 import Configuration
 import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 import Simulation
 import Syscalls

@@ -2,6 +2,7 @@ import Bytes
 import Configuration
 import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 import Simulation
 import Syscalls

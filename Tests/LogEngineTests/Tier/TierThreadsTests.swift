@@ -1,4 +1,4 @@
-import LogEngine
+import LogTier
 import Syscalls
 import Testing
 

@@ -1,5 +1,6 @@
 import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 import Simulation
 import Syscalls

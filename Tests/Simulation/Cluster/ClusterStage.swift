@@ -1,4 +1,3 @@
-internal import Cluster
 internal import Syscalls
 
 /// What all nodes of a simulated cluster share: the order of events, the network, and the clocks.

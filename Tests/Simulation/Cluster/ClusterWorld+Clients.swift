@@ -1,5 +1,8 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterMetadata
+internal import ClusterPeers
 internal import KafkaGateway
 internal import KafkaMessages
 internal import KafkaProtocol

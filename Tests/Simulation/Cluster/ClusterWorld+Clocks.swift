@@ -1,4 +1,3 @@
-internal import Cluster
 internal import Syscalls
 
 /// Clocks that are wrong (RF12).

@@ -1,4 +1,6 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterMetadata
+internal import ClusterRaft
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls

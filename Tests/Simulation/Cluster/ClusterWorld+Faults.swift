@@ -1,4 +1,3 @@
-internal import Cluster
 internal import Syscalls
 
 /// What befalls the nodes.

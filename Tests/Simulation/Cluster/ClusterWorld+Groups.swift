@@ -1,4 +1,5 @@
-internal import Cluster
+internal import ClusterController
+internal import ClusterMetadata
 internal import KafkaProtocol
 internal import Syscalls
 

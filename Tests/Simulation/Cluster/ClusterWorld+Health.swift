@@ -1,5 +1,9 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterMetadata
+internal import ClusterRaft
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls

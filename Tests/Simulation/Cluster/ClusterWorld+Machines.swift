@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterPeers
 internal import Configuration
 internal import KafkaMessages
 internal import Server

@@ -1,4 +1,6 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterMetadata
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls

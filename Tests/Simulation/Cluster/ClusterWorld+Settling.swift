@@ -1,4 +1,7 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterMetadata
+internal import ClusterRaft
 internal import KafkaProtocol
 internal import Syscalls
 

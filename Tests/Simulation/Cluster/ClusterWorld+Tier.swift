@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterBroker
 package import Configuration
 internal import KafkaProtocol
 

@@ -1,4 +1,9 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterCoordination
+internal import ClusterGroups
+internal import ClusterMetadata
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls

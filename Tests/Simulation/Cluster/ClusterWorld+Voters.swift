@@ -1,4 +1,6 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterRaft
 internal import KafkaMessages
 internal import Syscalls
 

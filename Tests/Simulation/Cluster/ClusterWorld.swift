@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
 internal import Syscalls
 
 /// A cluster of whole brokers in one thread: their quorum, controllers, logs and snapshots are those of

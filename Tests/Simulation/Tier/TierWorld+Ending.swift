@@ -1,6 +1,10 @@
-internal import Cluster
+internal import ClusterAlerts
+internal import ClusterBroker
+internal import ClusterMetadata
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
+internal import LogTier
 internal import ObjectStorage
 internal import Syscalls
 

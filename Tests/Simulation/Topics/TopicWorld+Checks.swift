@@ -1,5 +1,7 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterMetadata
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 

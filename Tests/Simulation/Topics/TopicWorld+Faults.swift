@@ -1,4 +1,5 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterReplication
 internal import Configuration
 internal import KafkaProtocol
 internal import Syscalls

@@ -1,5 +1,8 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterMetadata
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterBroker
 internal import Syscalls
 
 /// What time it is. A clock that is ahead for less than a day must do no harm (ST11).

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterCoordination
 internal import KafkaProtocol
 internal import LogEngine
 

@@ -1,4 +1,7 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterCoordination
+internal import ClusterGroups
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 

@@ -1,5 +1,6 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 

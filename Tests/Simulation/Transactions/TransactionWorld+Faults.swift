@@ -1,5 +1,7 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterReplication
+internal import ClusterTransactions
 internal import Configuration
 internal import KafkaProtocol
 internal import LogEngine

@@ -1,4 +1,7 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterCoordination
+internal import ClusterReplication
+internal import ClusterTransactions
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls

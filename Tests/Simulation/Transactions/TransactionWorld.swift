@@ -1,5 +1,8 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterMetadata
+internal import ClusterTransactions
 internal import Configuration
 internal import KafkaGateway
 internal import KafkaProtocol

@@ -1,4 +1,5 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterMetadata
 internal import Configuration
 internal import EventLoop
 internal import KafkaGateway

@@ -1,4 +1,7 @@
 import Bytes
+import ClusterGroups
+import ClusterMetadata
+import ClusterRaft
 import Configuration
 import KafkaMessages
 import KafkaProtocol

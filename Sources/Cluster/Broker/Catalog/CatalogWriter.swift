@@ -1,7 +1,13 @@
 import Bytes
+import ClusterAlerts
+import ClusterController
+import ClusterGroups
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 import Syscalls
 import Telemetry

@@ -1,7 +1,10 @@
 import Bytes
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
-import LogEngine
+import LogTier
 import ObjectStorage
 import Syscalls
 import Telemetry

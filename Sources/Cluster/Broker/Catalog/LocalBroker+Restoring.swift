@@ -1,8 +1,14 @@
 import Bytes
+import ClusterController
+import ClusterCoordination
+import ClusterGroups
+package import ClusterMetadata
+import ClusterReplication
 import Configuration
 import KafkaMessages
 package import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 package import Syscalls
 

@@ -1,7 +1,10 @@
 import Bytes
+package import ClusterGroups
+import ClusterMetadata
 import Configuration
 package import KafkaProtocol
 package import LogEngine
+package import LogTier
 package import ObjectStorage
 package import Syscalls
 

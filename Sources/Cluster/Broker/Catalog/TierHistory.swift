@@ -1,6 +1,8 @@
 import Bytes
+import ClusterController
+import ClusterMetadata
 import KafkaMessages
-import LogEngine
+import LogTier
 import Syscalls
 
 /// What the metadata log says of the marks that this cluster has left in the object store.

@@ -1,3 +1,4 @@
+import ClusterAlerts
 import LogEngine
 import Telemetry
 

@@ -1,3 +1,5 @@
+import ClusterMetadata
+import ClusterReplication
 import KafkaProtocol
 import LogEngine
 import Syscalls

@@ -1,4 +1,8 @@
 import Bytes
+import ClusterController
+import ClusterMetadata
+import ClusterRaft
+import ClusterReplication
 import KafkaProtocol
 import LogEngine
 import Raft

@@ -1,4 +1,7 @@
 import Bytes
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
 import KafkaProtocol
 import LogEngine
 

@@ -1,4 +1,6 @@
 import Bytes
+import ClusterController
+import ClusterMetadata
 import LogEngine
 import Syscalls
 

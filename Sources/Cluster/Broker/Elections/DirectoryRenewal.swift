@@ -1,4 +1,6 @@
 package import Bytes
+import ClusterController
+import ClusterRaft
 package import LogEngine
 package import Syscalls
 

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import KafkaProtocol
 import Syscalls
 

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterAlerts
 package import KafkaMessages
 import KafkaProtocol
 import Syscalls

@@ -1,4 +1,6 @@
 import Bytes
+import ClusterRaft
+import ClusterReplication
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol

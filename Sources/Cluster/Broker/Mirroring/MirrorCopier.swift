@@ -1,4 +1,6 @@
 import Bytes
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 import KafkaClient
 import KafkaMessages

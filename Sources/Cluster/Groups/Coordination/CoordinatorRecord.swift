@@ -1,8 +1,8 @@
-import Bytes
-import KafkaMessages
-import KafkaProtocol
-import LogEngine
-import Syscalls
+package import Bytes
+package import KafkaMessages
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
 
 /// A record of `__consumer_offsets`: a fact about a group; nil is its tombstone.
 package enum CoordinatorRecord {

@@ -6,6 +6,12 @@ package struct GroupPosition: Sendable {
     package let partition: TopicPartition
     package let committed: CommittedOffset
 
+    package init(group: String, partition: TopicPartition, committed: CommittedOffset) {
+        self.group = group
+        self.partition = partition
+        self.committed = committed
+    }
+
     package static func isInOrder(_ left: GroupPosition, _ right: GroupPosition) -> Bool {
         (left.group, left.partition) < (right.group, right.partition)
     }

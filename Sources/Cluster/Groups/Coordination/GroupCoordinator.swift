@@ -1,6 +1,9 @@
+package import ClusterCoordination
+package import ClusterMetadata
+package import ClusterReplication
 import KafkaProtocol
-import Syscalls
-import Telemetry
+package import Syscalls
+package import Telemetry
 
 /// The groups that this broker coordinates: those of the partitions of `__consumer_offsets` that it leads.
 package final class GroupCoordinator: Sendable {

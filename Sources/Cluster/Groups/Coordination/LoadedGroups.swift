@@ -1,4 +1,5 @@
 import Bytes
+import ClusterCoordination
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

@@ -1,3 +1,4 @@
+import ClusterCoordination
 import KafkaProtocol
 import Syscalls
 

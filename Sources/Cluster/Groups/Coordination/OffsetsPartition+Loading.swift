@@ -1,4 +1,6 @@
 import Bytes
+package import ClusterCoordination
+import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
@@ -28,12 +30,12 @@ extension OffsetsPartition {
     }
 
     /// Whether the broker leads the partition no more.
-    var isClosed: Bool { state.withLock { $0.phase == .closed } }
+    package var isClosed: Bool { state.withLock { $0.phase == .closed } }
 
     /// Serves at once where the log holds nothing.
     ///
     /// - Returns: false where there is something to load.
-    func serveIfEmpty() -> Bool {
+    package func serveIfEmpty() -> Bool {
         let status = replica.status
         guard status.isOnline, status.startOffset == status.endOffset else { return false }
         state.withLock { $0.phase = .serving }

@@ -1,3 +1,4 @@
+package import ClusterCoordination
 import KafkaProtocol
 package import Syscalls
 

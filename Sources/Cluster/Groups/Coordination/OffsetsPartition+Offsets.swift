@@ -1,3 +1,5 @@
+package import ClusterCoordination
+import ClusterReplication
 import KafkaProtocol
 package import LogEngine
 package import Syscalls

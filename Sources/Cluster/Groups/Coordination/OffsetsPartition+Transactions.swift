@@ -1,3 +1,5 @@
+package import ClusterCoordination
+package import ClusterReplication
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls

@@ -1,3 +1,5 @@
+package import ClusterMetadata
+import ClusterReplication
 package import EventLoop
 import KafkaProtocol
 import Syscalls

@@ -1,4 +1,5 @@
 import Bytes
+package import ClusterReplication
 import KafkaProtocol
 import LogEngine
 import Syscalls

@@ -17,6 +17,18 @@ package struct BrokerImage: Sendable, Equatable {
     package internal(set) var isFenced: Bool
     package internal(set) var isInControlledShutdown: Bool
 
+    package init(id: Int32, incarnation: Uuid, epoch: Int64, endpoints: [Endpoint], rack: String?, directories: [Uuid], features: [SupportedFeature], isFenced: Bool, isInControlledShutdown: Bool) {
+        self.id = id
+        self.incarnation = incarnation
+        self.epoch = epoch
+        self.endpoints = endpoints
+        self.rack = rack
+        self.directories = directories
+        self.features = features
+        self.isFenced = isFenced
+        self.isInControlledShutdown = isInControlledShutdown
+    }
+
     /// Whether it can lead, and gets new partitions.
     package var isUsable: Bool { !isFenced && !isInControlledShutdown }
 

@@ -1,6 +1,6 @@
-import Bytes
+package import Bytes
 import KafkaMessages
-import KafkaProtocol
+package import KafkaProtocol
 
 /// The random mark that tells clusters with the same id apart.
 ///
@@ -10,6 +10,11 @@ package struct ClusterBirth: Equatable, Sendable {
     package let id: Uuid
     /// The offset of that record.
     package let offset: Offset
+
+    package init(id: Uuid, offset: Offset) {
+        self.id = id
+        self.offset = offset
+    }
 }
 
 extension ClusterBirth {

@@ -1,4 +1,4 @@
-import Bytes
+package import Bytes
 import KafkaMessages
 
 /// The last incarnation of a broker that the controller has unfenced.

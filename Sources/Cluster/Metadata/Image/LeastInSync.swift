@@ -1,4 +1,4 @@
-import Configuration
+package import Configuration
 
 /// The `min.insync.replicas` of all brokers as the metadata has it, and where it comes from.
 ///

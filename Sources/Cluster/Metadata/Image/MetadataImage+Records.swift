@@ -1,8 +1,8 @@
-import Bytes
+package import Bytes
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
-import Security
+package import Security
 
 extension MetadataImage {
     /// The records that make this image from nothing, in an order in which they can be replayed:

@@ -1,4 +1,4 @@
-import Bytes
+package import Bytes
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

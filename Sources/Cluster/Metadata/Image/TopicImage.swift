@@ -51,12 +51,34 @@ package struct PartitionImage: Sendable, Equatable {
     /// What the object store holds of it; nil for nothing.
     package var tier: TierPointer?
 
+    package init(replicas: [Int32], isr: [Int32], removing: [Int32] = [], adding: [Int32] = [], leader: Int32, leaderEpoch: LeaderEpoch, partitionEpoch: Int32, leaderRecoveryState: Int8 = 0, directories: [Uuid], eligibleLeaderReplicas: [Int32] = [], lastKnownEligibleLeaders: [Int32] = [], formerMembers: [Int32] = [], uncleanEpoch: LeaderEpoch = LeaderEpoch.none, disputedLeader: Int32 = -1, missingDirectories: [Uuid] = [], tier: TierPointer? = nil) {
+        self.replicas = replicas
+        self.isr = isr
+        self.removing = removing
+        self.adding = adding
+        self.leader = leader
+        self.leaderEpoch = leaderEpoch
+        self.partitionEpoch = partitionEpoch
+        self.leaderRecoveryState = leaderRecoveryState
+        self.directories = directories
+        self.eligibleLeaderReplicas = eligibleLeaderReplicas
+        self.lastKnownEligibleLeaders = lastKnownEligibleLeaders
+        self.formerMembers = formerMembers
+        self.uncleanEpoch = uncleanEpoch
+        self.disputedLeader = disputedLeader
+        self.missingDirectories = missingDirectories
+        self.tier = tier
+    }
+
     /// How many replicas must be in sync for acks=all, where the topic asks for `configured`.
     ///
     /// Replicas that are still coming do not raise it: producers go on while a topic gets more of them.
     package func leastInSync(_ configured: Int) -> Int {
         min(configured, max(1, replicas.count - adding.count))
     }
+
+    /// ``leaderRecoveryState`` after an unclean election.
+    package static let isRecovering: Int8 = 1
 
     /// Whether there is a broker that answers for it.
     package var hasLeader: Bool { leader >= 0 }

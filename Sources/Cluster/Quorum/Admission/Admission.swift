@@ -1,6 +1,8 @@
-import Bytes
-import Configuration
-import Syscalls
+package import Bytes
+package import ClusterAlerts
+package import ClusterMetadata
+package import Configuration
+package import Syscalls
 
 /// What decides whose requests reach ``RaftQuorum``: one process for each node id, and one history of the metadata.
 ///

@@ -1,4 +1,4 @@
-import Syscalls
+package import Syscalls
 
 /// Notices that a broker which is alone has taken the place of a voter of another cluster.
 ///

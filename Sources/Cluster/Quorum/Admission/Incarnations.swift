@@ -1,5 +1,6 @@
-import Bytes
-import Syscalls
+package import Bytes
+package import ClusterMetadata
+package import Syscalls
 
 /// The one process of each other node whose requests this node takes.
 ///

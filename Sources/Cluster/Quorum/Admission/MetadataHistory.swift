@@ -1,3 +1,4 @@
+import ClusterMetadata
 import KafkaProtocol
 
 /// What a node knows to be committed in the metadata log.

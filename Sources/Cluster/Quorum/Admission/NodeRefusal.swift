@@ -1,4 +1,4 @@
-import KafkaProtocol
+package import KafkaProtocol
 
 /// Why one node does not take the requests of another.
 package enum NodeRefusal: CaseIterable, Equatable, Sendable {

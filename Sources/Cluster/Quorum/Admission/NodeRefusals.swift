@@ -1,6 +1,8 @@
-import KafkaProtocol
-import Raft
-import Syscalls
+import ClusterAlerts
+package import ClusterPeers
+package import KafkaProtocol
+package import Raft
+package import Syscalls
 import Telemetry
 
 /// The nodes that this one refuses, and those that refuse it: each is reported in the log and as an alert.
@@ -61,8 +63,11 @@ package final class NodeRefusals: Sendable {
         guard let refusal = NodeRefusal(code) else {
             guard code == .none else { return }
             let wasRefused = state.withLock { state in
+                let wasRefused = state.entries.removeValue(forKey: subject) != nil
+                // A bootstrap server that never refused may be this process itself.
+                if case .server = receiver, !wasRefused { return false }
                 state.duplicate = nil
-                return state.entries.removeValue(forKey: subject) != nil
+                return wasRefused
             }
             if wasRefused { brokerLog.alerts.clear(.refusedNode, subject: subject.key) }
             return

@@ -1,4 +1,5 @@
-import Bytes
+package import Bytes
+package import ClusterPeers
 import KafkaMessages
 
 /// Which process is at the address of a node.

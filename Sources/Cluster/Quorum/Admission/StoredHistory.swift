@@ -1,5 +1,6 @@
 import Bytes
-import KafkaProtocol
+package import ClusterMetadata
+package import KafkaProtocol
 import LogEngine
 import Syscalls
 

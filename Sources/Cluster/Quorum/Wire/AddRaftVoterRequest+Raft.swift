@@ -1,4 +1,5 @@
 import Bytes
+import ClusterPeers
 import KafkaMessages
 import KafkaProtocol
 import Raft

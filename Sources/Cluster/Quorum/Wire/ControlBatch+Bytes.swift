@@ -1,8 +1,8 @@
-import Bytes
+package import Bytes
 import KafkaMessages
 import KafkaProtocol
-import Raft
-import Syscalls
+package import Raft
+package import Syscalls
 
 extension ControlBatch {
     /// Returns the batch in Kafka's format, with its length and checksum.

@@ -1,11 +1,13 @@
 import Bytes
-import KafkaMessages
+import ClusterMetadata
+package import ClusterPeers
+package import KafkaMessages
 import KafkaProtocol
-import Raft
+package import Raft
 
 /// The leader's response to a fetch of the metadata log.
 extension FetchRequest {
-    static func answer(
+    package static func answer(
         _ reply: PeerReply<FetchResponse>, to request: RaftRequest, for identity: QuorumIdentity
     ) -> QuorumAnswer {
         let response = reply.response

@@ -1,7 +1,8 @@
 import Bytes
-import KafkaMessages
-import KafkaProtocol
-import Raft
+import ClusterMetadata
+package import KafkaMessages
+package import KafkaProtocol
+package import Raft
 
 /// The fetches of the metadata log (KIP-595).
 extension FetchRequest: QuorumRequest {
@@ -10,7 +11,7 @@ extension FetchRequest: QuorumRequest {
 
     // MARK: Incoming
 
-    func raftRequest(
+    package func raftRequest(
         for identity: QuorumIdentity
     ) throws(QuorumRefusal<FetchResponse>) -> RaftRequest {
         try check(clusterId, for: identity)

@@ -1,13 +1,15 @@
 import Bytes
-import KafkaMessages
-import KafkaProtocol
-import Raft
+import ClusterMetadata
+package import ClusterPeers
+package import KafkaMessages
+package import KafkaProtocol
+package import Raft
 
 /// The fetches of a snapshot of the metadata log (KIP-630).
 extension FetchSnapshotRequest: QuorumRequest {
     // MARK: Incoming
 
-    func raftRequest(
+    package func raftRequest(
         for identity: QuorumIdentity
     ) throws(QuorumRefusal<FetchSnapshotResponse>) -> RaftRequest {
         try check(clusterId, for: identity)
@@ -30,7 +32,7 @@ extension FetchSnapshotRequest: QuorumRequest {
 
     /// As ``QuorumRequest/response(_:from:)``; the caller adds the bytes with
     /// ``KafkaMessages/FetchSnapshotResponse/setBytes(_:fileSize:)``.
-    static func response(
+    package static func response(
         _ reply: RaftReply, from identity: QuorumIdentity
     ) -> FetchSnapshotResponse {
         guard let leadership = reply.leadership else { return refusal(reply.code) }
@@ -89,7 +91,7 @@ extension FetchSnapshotRequest: QuorumRequest {
         topics = [topic]
     }
 
-    static func answer(
+    package static func answer(
         _ reply: PeerReply<FetchSnapshotResponse>, to request: RaftRequest,
         for identity: QuorumIdentity
     ) -> QuorumAnswer {

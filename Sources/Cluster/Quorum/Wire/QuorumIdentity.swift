@@ -1,7 +1,8 @@
 import Bytes
+import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
-import Raft
+package import Raft
 
 /// What the messages of the quorum contain and ``RaftRequest`` does not.
 package struct QuorumIdentity: Equatable, Sendable {
@@ -10,6 +11,12 @@ package struct QuorumIdentity: Equatable, Sendable {
     package let node: NodeID
     /// The listener by which the nodes of the quorum reach each other, such as `CONTROLLER`.
     package let listener: String
+
+    package init(clusterID: String, node: NodeID, listener: String) {
+        self.clusterID = clusterID
+        self.node = node
+        self.listener = listener
+    }
 
     /// Kafka's sentence about a request with another cluster's id; nil if there is no mismatch.
     package func mismatch(_ id: String?) -> String? {

@@ -1,6 +1,7 @@
-import KafkaMessages
-import KafkaProtocol
-import Raft
+package import ClusterPeers
+package import KafkaMessages
+package import KafkaProtocol
+package import Raft
 
 /// A request of Kafka's protocol for ``RaftNode``.
 package protocol QuorumRequest: RequestMessage where Response: QuorumResponse {

@@ -1,4 +1,5 @@
-import Bytes
+package import Bytes
+import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
 
@@ -10,7 +11,7 @@ package struct QuorumSender: Equatable, Sendable {
 }
 
 /// The tag with a ``QuorumSender``.
-protocol SenderFields {
+package protocol SenderFields {
     var nodeId: Int32 { get set }
     var incarnation: Uuid { get set }
     var birthId: Uuid { get set }
@@ -23,13 +24,13 @@ protocol SenderFields {
 }
 
 /// A request with that tag.
-protocol RequestWithSender {
+package protocol RequestWithSender {
     associatedtype Sender: SenderFields
     var sender: Sender { get set }
 }
 
 extension QuorumRequest where Self: RequestWithSender {
-    var quorumSender: QuorumSender? {
+    package var quorumSender: QuorumSender? {
         get {
             guard !sender.incarnation.isZero else { return nil }
             let last = MetadataHistory.Batch(
@@ -59,7 +60,7 @@ extension QuorumRequest where Self: RequestWithSender {
 
 /// Changes of the voters come from clients too, and have no such tag.
 extension QuorumRequest {
-    var quorumSender: QuorumSender? {
+    package var quorumSender: QuorumSender? {
         get { nil }
         set {}
     }

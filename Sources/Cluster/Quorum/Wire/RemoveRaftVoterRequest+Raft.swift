@@ -1,13 +1,14 @@
 import Bytes
-import KafkaMessages
-import KafkaProtocol
-import Raft
+package import ClusterPeers
+package import KafkaMessages
+package import KafkaProtocol
+package import Raft
 
 /// Removing a voter (KIP-853).
 extension RemoveRaftVoterRequest: QuorumRequest {
     // MARK: Incoming
 
-    func raftRequest(
+    package func raftRequest(
         for identity: QuorumIdentity
     ) throws(QuorumRefusal<RemoveRaftVoterResponse>) -> RaftRequest {
         if let sentence = identity.mismatch(clusterId) {
@@ -28,7 +29,7 @@ extension RemoveRaftVoterRequest: QuorumRequest {
         return refusal(error.code, error.sentence(on: "removing"))
     }
 
-    static func refusal(_ code: ErrorCode) -> RemoveRaftVoterResponse { refusal(code, nil) }
+    package static func refusal(_ code: ErrorCode) -> RemoveRaftVoterResponse { refusal(code, nil) }
 
     private static func refusal(
         _ code: ErrorCode, _ sentence: String?
@@ -48,7 +49,7 @@ extension RemoveRaftVoterRequest: QuorumRequest {
         voterDirectoryId = voter.directoryUuid
     }
 
-    static func answer(
+    package static func answer(
         _ reply: PeerReply<RemoveRaftVoterResponse>, to request: RaftRequest,
         for identity: QuorumIdentity
     ) -> QuorumAnswer {

@@ -1,3 +1,4 @@
+import ClusterMetadata
 import Syscalls
 
 /// The partitions that a fetcher has failed to copy lately: most such failures pass within milliseconds.

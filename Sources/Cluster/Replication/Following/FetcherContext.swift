@@ -1,7 +1,9 @@
+import ClusterMetadata
+import ClusterPeers
 import Configuration
 import EventLoop
 import KafkaProtocol
-import Syscalls
+package import Syscalls
 
 /// What all fetchers of a broker share.
 package final class FetcherContext: Sendable {

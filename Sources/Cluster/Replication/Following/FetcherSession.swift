@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import Configuration
 import KafkaMessages
 import KafkaProtocol

@@ -1,3 +1,5 @@
+import ClusterMetadata
+import ClusterPeers
 import Configuration
 import KafkaMessages
 import KafkaProtocol

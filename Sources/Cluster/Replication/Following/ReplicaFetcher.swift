@@ -1,4 +1,6 @@
 import Bytes
+import ClusterMetadata
+import ClusterPeers
 import Configuration
 import KafkaMessages
 import KafkaProtocol

@@ -1,9 +1,11 @@
 import Bytes
-import Configuration
+package import ClusterMetadata
+package import ClusterPeers
+package import Configuration
 import EventLoop
 import KafkaProtocol
 import LogEngine
-import Syscalls
+package import Syscalls
 
 /// Copies the partitions that other brokers lead to this one.
 ///

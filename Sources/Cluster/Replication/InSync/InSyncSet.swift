@@ -1,4 +1,4 @@
-import KafkaProtocol
+package import KafkaProtocol
 import Syscalls
 
 /// The brokers that must have a record before it is committed, as the leader of a partition knows them.
@@ -20,7 +20,7 @@ package struct InSyncSet: Sendable {
     private var strangers: [Follower] = []
 
     /// A broker of a proposal, with the incarnation in which it has fetched; -1 for the leader.
-    typealias Member = (id: Int32, epoch: Int64)
+    package typealias Member = (id: Int32, epoch: Int64)
 
     /// What a leader knows of another broker that holds the partition.
     private struct Follower {

@@ -1,3 +1,7 @@
+package import ClusterCoordination
+package import ClusterGroups
+package import ClusterMetadata
+package import ClusterReplication
 import KafkaProtocol
 package import LogEngine
 package import Syscalls
@@ -57,6 +61,12 @@ package struct LocalMarkerSender: MarkerSender {
     package let image: () -> MetadataImage
     package let replicas: Replicas
     package let groups: GroupCoordinator
+
+    package init(image: @escaping () -> MetadataImage, replicas: Replicas, groups: GroupCoordinator) {
+        self.image = image
+        self.replicas = replicas
+        self.groups = groups
+    }
 
     package func deliver(_ order: MarkerOrder, now: Timestamp) -> MarkerDelivery {
         let index = order.partition.partition.rawValue

@@ -1,4 +1,4 @@
-import Syscalls
+package import Syscalls
 
 /// The markers that other brokers write for the coordinators of this one, as a state machine.
 ///
@@ -31,6 +31,8 @@ package struct RemoteMarkers {
 
     private var entries: [MarkerOrder: Entry] = [:]
     private var requests: [Int32: [MarkerOrder]] = [:]
+
+    package init() {}
 
     /// Tells what became of an order, and has it brought to the partition's leader where that is to be done.
     package mutating func deliver(_ order: MarkerOrder, to leader: Int32, now: Instant) -> MarkerDelivery {

@@ -1,7 +1,10 @@
-import EventLoop
+package import ClusterCoordination
+package import ClusterMetadata
+package import ClusterReplication
+package import EventLoop
 import KafkaProtocol
 package import Syscalls
-import Telemetry
+package import Telemetry
 
 /// The transactions that this broker coordinates: those of the partitions of `__transaction_state` that
 /// it leads.

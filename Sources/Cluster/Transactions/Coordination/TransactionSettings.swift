@@ -1,4 +1,4 @@
-import Configuration
+package import Configuration
 
 /// What a broker was told about transactions.
 package struct TransactionSettings: Sendable {

@@ -1,3 +1,6 @@
+import ClusterCoordination
+import ClusterMetadata
+import ClusterReplication
 import EventLoop
 import KafkaProtocol
 import LogEngine

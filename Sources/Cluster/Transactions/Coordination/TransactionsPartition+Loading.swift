@@ -1,15 +1,17 @@
-import KafkaMessages
 import Bytes
+package import ClusterCoordination
+import ClusterReplication
+import KafkaMessages
 import KafkaProtocol
 import LogEngine
-import Syscalls
+package import Syscalls
 
 extension TransactionsPartition {
     /// Reads the log from its start to its end and makes transactions of it; then the partition serves,
     /// and what was decided before goes on.
     ///
     /// Where it cannot be read its transactions have no coordinator until it can.
-    func load(now: Instant) throws(LoadFailure) {
+    package func load(now: Instant) throws(LoadFailure) {
         do throws(LoadFailure) {
             var loaded: [String: Transaction] = [:]
             let end = try replica.replay { slice, offset throws(LoadFailure) in
@@ -27,12 +29,12 @@ extension TransactionsPartition {
     }
 
     /// Whether the broker leads the partition no more.
-    var isClosed: Bool { state.withLock { $0.phase == .closed } }
+    package var isClosed: Bool { state.withLock { $0.phase == .closed } }
 
     /// Serves at once where the log holds nothing.
     ///
     /// - Returns: false where there is something to load.
-    func serveIfEmpty() -> Bool {
+    package func serveIfEmpty() -> Bool {
         let status = replica.status
         guard status.isOnline, status.startOffset == status.endOffset else { return false }
         state.withLock { $0.phase = .serving }
@@ -40,7 +42,7 @@ extension TransactionsPartition {
     }
 
     /// Serves no more.
-    func close() {
+    package func close() {
         state.withLock { state in
             state.phase = .closed
             for id in Array(state.known.keys) { keep(nil, of: id, in: &state) }

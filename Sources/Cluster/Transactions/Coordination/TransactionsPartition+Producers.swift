@@ -1,3 +1,5 @@
+package import ClusterCoordination
+import ClusterReplication
 import Configuration
 package import KafkaProtocol
 package import LogEngine

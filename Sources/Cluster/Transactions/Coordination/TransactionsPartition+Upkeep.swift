@@ -1,5 +1,6 @@
-import KafkaProtocol
-import Syscalls
+import ClusterCoordination
+package import KafkaProtocol
+package import Syscalls
 
 extension TransactionsPartition {
     /// Aborts what is open for longer than its producer asked for (T-14).

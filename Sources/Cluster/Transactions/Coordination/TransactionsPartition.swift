@@ -1,4 +1,6 @@
 import Bytes
+import ClusterMetadata
+package import ClusterReplication
 import EventLoop
 import KafkaProtocol
 import LogEngine

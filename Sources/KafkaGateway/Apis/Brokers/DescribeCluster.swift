@@ -1,4 +1,8 @@
-import Cluster
+import ClusterAlerts
+import ClusterBroker
+import ClusterMetadata
+import ClusterPeers
+import ClusterRaft
 package import KafkaMessages
 package import KafkaProtocol
 import Security

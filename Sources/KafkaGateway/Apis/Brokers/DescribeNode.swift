@@ -1,4 +1,5 @@
-import Cluster
+import ClusterAlerts
+import ClusterBroker
 package import KafkaMessages
 package import KafkaProtocol
 

@@ -1,4 +1,8 @@
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterGroups
+import ClusterMetadata
+import ClusterTransactions
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls

@@ -1,4 +1,7 @@
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import ClusterRaft
 package import KafkaMessages
 package import KafkaProtocol
 

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 import KafkaProtocol
 
 extension ClusterError {

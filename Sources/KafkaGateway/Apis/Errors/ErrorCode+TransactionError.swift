@@ -1,4 +1,4 @@
-import Cluster
+import ClusterTransactions
 import KafkaProtocol
 
 extension TransactionError {

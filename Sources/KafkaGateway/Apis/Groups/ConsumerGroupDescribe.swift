@@ -1,5 +1,6 @@
 import Bytes
-import Cluster
+import ClusterGroups
+import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 import Security

@@ -1,5 +1,7 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterCoordination
+import ClusterGroups
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol

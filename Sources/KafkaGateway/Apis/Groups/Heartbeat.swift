@@ -1,4 +1,4 @@
-import Cluster
+import ClusterGroups
 package import KafkaMessages
 package import KafkaProtocol
 

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterCoordination
+import ClusterGroups
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls

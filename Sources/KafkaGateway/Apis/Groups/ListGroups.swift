@@ -1,4 +1,5 @@
-import Cluster
+import ClusterBroker
+import ClusterGroups
 package import KafkaMessages
 package import KafkaProtocol
 

@@ -1,5 +1,7 @@
 import Bytes
-import Cluster
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine

@@ -1,4 +1,6 @@
-import Cluster
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine

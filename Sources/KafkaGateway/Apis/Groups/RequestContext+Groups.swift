@@ -1,6 +1,8 @@
 import Authorization
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterGroups
+import ClusterMetadata
 import Configuration
 import KafkaProtocol
 import Security

@@ -1,4 +1,7 @@
-import Cluster
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol

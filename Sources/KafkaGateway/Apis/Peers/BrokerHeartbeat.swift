@@ -1,4 +1,6 @@
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 
@@ -12,7 +14,7 @@ package enum BrokerHeartbeat: Api {
     package static func begin(
         _ request: BrokerHeartbeatRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        let heartbeat = Cluster.Heartbeat(
+        let heartbeat = ClusterController.Heartbeat(
             broker: request.brokerId, epoch: request.brokerEpoch,
             metadataOffset: Offset(rawValue: request.currentMetadataOffset),
             wantsFence: request.wantFence, wantsShutdown: request.wantShutDown,

@@ -1,4 +1,6 @@
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 

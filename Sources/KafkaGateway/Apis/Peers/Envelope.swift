@@ -1,5 +1,6 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterController
 package import KafkaMessages
 package import KafkaProtocol
 import Security

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterBroker
 package import KafkaMessages
 package import KafkaProtocol
 

@@ -1,5 +1,7 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls

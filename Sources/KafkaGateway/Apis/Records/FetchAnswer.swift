@@ -1,4 +1,4 @@
-import Cluster
+import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

@@ -1,4 +1,6 @@
-import Cluster
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 import EventLoop
 import KafkaProtocol

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol

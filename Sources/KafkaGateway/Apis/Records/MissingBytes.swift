@@ -1,4 +1,4 @@
-import Cluster
+import ClusterReplication
 import KafkaProtocol
 
 /// How many bytes a fetch that waits still lacks: a running total.

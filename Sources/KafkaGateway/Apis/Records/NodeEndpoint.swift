@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 import KafkaMessages
 
 /// Where a broker is reached, as the answers to Fetch and Produce tell it beside a leader's id (KIP-951).

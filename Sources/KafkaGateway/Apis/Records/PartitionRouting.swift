@@ -1,5 +1,7 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol

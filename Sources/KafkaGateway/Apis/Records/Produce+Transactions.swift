@@ -1,4 +1,7 @@
-import Cluster
+import ClusterCoordination
+import ClusterMetadata
+import ClusterReplication
+import ClusterTransactions
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

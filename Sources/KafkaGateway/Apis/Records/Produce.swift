@@ -1,4 +1,6 @@
-import Cluster
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine

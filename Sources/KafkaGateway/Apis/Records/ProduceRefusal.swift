@@ -1,4 +1,4 @@
-import Cluster
+import ClusterReplication
 import KafkaProtocol
 import LogEngine
 

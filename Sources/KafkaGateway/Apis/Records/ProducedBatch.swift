@@ -1,5 +1,5 @@
 import Bytes
-import Cluster
+import ClusterReplication
 import Configuration
 import KafkaMessages
 import KafkaProtocol

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterReplication
 import Configuration
 import KafkaMessages
 import Syscalls

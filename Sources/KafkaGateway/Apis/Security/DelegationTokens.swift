@@ -1,4 +1,6 @@
-import Cluster
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
 import Configuration
 import KafkaMessages
 import KafkaProtocol

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 import Security

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 import KafkaProtocol
 
 /// How the brokers stand to a client, looked up once for all partitions of an answer: with 100,000

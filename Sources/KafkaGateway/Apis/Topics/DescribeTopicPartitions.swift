@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterController
+import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 

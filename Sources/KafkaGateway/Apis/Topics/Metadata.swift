@@ -1,5 +1,6 @@
 import Bytes
-import Cluster
+import ClusterController
+import ClusterMetadata
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol

@@ -1,4 +1,7 @@
-import Cluster
+import ClusterCoordination
+import ClusterMetadata
+import ClusterReplication
+import ClusterTransactions
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine

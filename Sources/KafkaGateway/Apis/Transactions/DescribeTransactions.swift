@@ -1,4 +1,4 @@
-import Cluster
+import ClusterTransactions
 package import KafkaMessages
 package import KafkaProtocol
 import LogEngine

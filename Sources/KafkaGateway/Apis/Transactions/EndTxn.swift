@@ -1,4 +1,5 @@
-import Cluster
+import ClusterCoordination
+import ClusterTransactions
 package import KafkaMessages
 package import KafkaProtocol
 

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterCoordination
+import ClusterTransactions
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol

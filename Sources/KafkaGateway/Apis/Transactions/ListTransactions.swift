@@ -1,4 +1,7 @@
-import Cluster
+import ClusterBroker
+import ClusterGroups
+import ClusterMetadata
+import ClusterTransactions
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls

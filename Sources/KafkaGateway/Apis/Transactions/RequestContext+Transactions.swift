@@ -1,4 +1,8 @@
-import Cluster
+import ClusterBroker
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
+import ClusterTransactions
 import Configuration
 import KafkaProtocol
 import LogEngine

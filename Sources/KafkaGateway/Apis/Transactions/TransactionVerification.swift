@@ -1,4 +1,7 @@
-import Cluster
+import ClusterBroker
+import ClusterCoordination
+import ClusterReplication
+import ClusterTransactions
 import Configuration
 import KafkaProtocol
 import LogEngine

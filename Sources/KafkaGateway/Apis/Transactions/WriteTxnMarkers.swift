@@ -1,4 +1,8 @@
-import Cluster
+import ClusterBroker
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
+import ClusterReplication
 import Configuration
 package import KafkaMessages
 package import KafkaProtocol

@@ -1,9 +1,9 @@
-internal import Cluster
+internal import ClusterMetadata
 internal import EventLoop
 internal import KafkaGateway
 internal import Syscalls
-internal import Telemetry
 internal import TLS
+internal import Telemetry
 
 /// Writing: replies leave in the order of their requests, memory by writev, files by sendfile.
 extension ClientConnection {

@@ -1,4 +1,4 @@
-package import Cluster
+package import ClusterMetadata
 package import Configuration
 package import EventLoop
 package import KafkaGateway

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterMetadata
 internal import EventLoop
 internal import KafkaGateway
 internal import Syscalls

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterAlerts
 import KafkaMessages
 
 extension DescribeNodeResponse {

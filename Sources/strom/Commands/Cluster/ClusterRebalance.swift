@@ -1,5 +1,5 @@
 internal import ArgumentParser
-import Cluster
+import ClusterMetadata
 
 /// `strom cluster rebalance`.
 struct ClusterRebalance: ParsableCommand {

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterMetadata
 import Configuration
 import KafkaClient
 import KafkaMessages

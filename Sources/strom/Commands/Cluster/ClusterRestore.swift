@@ -1,5 +1,6 @@
 internal import ArgumentParser
-import Cluster
+import ClusterBroker
+import ClusterMetadata
 import Configuration
 internal import Encoding
 import KafkaProtocol

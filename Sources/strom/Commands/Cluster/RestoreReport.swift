@@ -1,4 +1,5 @@
-import Cluster
+import ClusterBroker
+import ClusterGroups
 import Encoding
 import KafkaProtocol
 import LogEngine

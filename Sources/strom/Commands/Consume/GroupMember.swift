@@ -1,5 +1,5 @@
 import Bytes
-import Cluster
+import ClusterGroups
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol

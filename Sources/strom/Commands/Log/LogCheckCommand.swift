@@ -1,5 +1,4 @@
 internal import ArgumentParser
-import Cluster
 import Configuration
 import LogEngine
 import Server

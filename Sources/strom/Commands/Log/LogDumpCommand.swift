@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import LogEngine
+import SegmentDump
 import Server
 import Syscalls
 

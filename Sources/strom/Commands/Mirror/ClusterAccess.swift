@@ -1,4 +1,4 @@
-import Cluster
+import ClusterBroker
 import Configuration
 import KafkaClient
 import KafkaMessages

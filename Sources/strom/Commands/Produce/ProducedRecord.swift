@@ -1,5 +1,5 @@
 import Encoding
-import LogEngine
+import SegmentDump
 
 /// A record that is read from a line of JSON, with the fields that `strom consume --json` prints.
 struct ProducedRecord {

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-import Cluster
+import ClusterMetadata
 import LogEngine
 import Server
 import Syscalls

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 import Bytes
-import Cluster
+import ClusterBroker
 import LogEngine
 import Server
 import Syscalls

@@ -1,8 +1,9 @@
 internal import ArgumentParser
-import Cluster
+import ClusterBroker
 internal import Encoding
 import KafkaProtocol
 import LogEngine
+import LogTier
 import ObjectStorage
 import Server
 

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterGroups
+import ClusterMetadata
 import KafkaClient
 import KafkaMessages
 import Server

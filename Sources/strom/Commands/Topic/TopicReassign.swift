@@ -1,5 +1,5 @@
 internal import ArgumentParser
-import Cluster
+import ClusterMetadata
 internal import Encoding
 import KafkaClient
 import KafkaProtocol

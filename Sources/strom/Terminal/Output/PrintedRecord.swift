@@ -2,7 +2,7 @@ import Bytes
 import Encoding
 import KafkaClient
 import KafkaProtocol
-import LogEngine
+import SegmentDump
 
 /// A record as it is printed.
 struct PrintedRecord {

@@ -2,7 +2,7 @@ import LogEngine
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
 
 @Suite struct DirectoryHealthTests {
     private final class World {

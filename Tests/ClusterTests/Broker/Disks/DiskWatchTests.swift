@@ -5,7 +5,11 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterAlerts
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct DiskWatchTests {
     private typealias World = LocalBroker_DirectoriesTests.World

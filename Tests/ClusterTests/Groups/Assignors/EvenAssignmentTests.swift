@@ -2,7 +2,7 @@ import Bytes
 import Simulation
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
 
 @Suite struct EvenAssignmentTests {
     @Test(arguments: 0..<50 as Range<UInt64>)

@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
 
 @Suite struct ClassicGroupRecordsTests {
     @Test func `a group that was loaded knows its members`() throws {

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterGroups
 import Syscalls
 import Testing
 

@@ -1,7 +1,7 @@
 import Bytes
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
 
 /// In these worlds a pattern matches the topics whose names begin with it.
 @Suite struct ConsumerGroupPatternsTests {

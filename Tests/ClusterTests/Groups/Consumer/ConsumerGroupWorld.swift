@@ -2,7 +2,7 @@ import Bytes
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
 
 /// A group, the topics that there are, and clients that do what they are told.
 struct ConsumerGroupWorld {

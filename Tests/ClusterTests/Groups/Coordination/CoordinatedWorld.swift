@@ -5,7 +5,11 @@ import LogEngine
 import Simulation
 import Syscalls
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterCoordination
+@testable import ClusterGroups
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 /// A broker that coordinates one group, and the clocks in the test's hands.
 final class CoordinatedWorld {

@@ -3,7 +3,11 @@ import LogEngine
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterCoordination
+@testable import ClusterGroups
+@testable import ClusterMetadata
 
 @Suite struct GroupCoordinatorTests {
     @Test func `a partition whose log is damaged has no coordinator, and is told of once`() throws {

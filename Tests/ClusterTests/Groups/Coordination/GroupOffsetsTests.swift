@@ -3,7 +3,7 @@ import LogEngine
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
 
 @Suite struct GroupOffsetsTests {
     private let place = CoordinatedWorld.place(0)

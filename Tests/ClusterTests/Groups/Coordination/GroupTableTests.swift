@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
 
 @Suite struct GroupTableTests {
     private struct Refusal: Error {}

@@ -4,7 +4,8 @@ import LogEngine
 import Simulation
 import Testing
 
-@testable import Cluster
+@testable import ClusterCoordination
+@testable import ClusterGroups
 
 @Suite struct LoadedGroupsTests {
     @Test func `a record that cannot be understood is told with its place`() throws {

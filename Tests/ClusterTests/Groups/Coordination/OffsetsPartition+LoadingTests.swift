@@ -1,4 +1,5 @@
-import Cluster
+import ClusterBroker
+import ClusterGroups
 import Configuration
 import KafkaProtocol
 import LogEngine

@@ -5,7 +5,11 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterCoordination
+@testable import ClusterGroups
+@testable import ClusterMetadata
 
 @Suite struct OffsetsPartitionMemoryTests {
     /// The groups of this one may take 16 KiB, new ones a fifth less.

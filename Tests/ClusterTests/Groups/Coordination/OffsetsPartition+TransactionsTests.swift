@@ -3,7 +3,8 @@ import LogEngine
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
+@testable import ClusterReplication
 
 @Suite struct `OffsetsPartition+TransactionsTests` {
     @Test func `what a transaction commits is seen when it has ended`() throws {

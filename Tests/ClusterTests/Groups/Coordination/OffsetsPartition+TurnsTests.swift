@@ -2,7 +2,9 @@ import EventLoop
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterGroups
+@testable import ClusterMetadata
 
 @Suite struct OffsetsPartitionTurnsTests {
     private final class Request {}

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterGroups
 import Configuration
 import Testing
 

@@ -5,7 +5,12 @@ import LogEngine
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterCoordination
+@testable import ClusterGroups
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct OffsetsPartitionTests {
     @Test func `an answer whose connection is gone is not kept`() throws {

@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterGroups
 
 @Suite struct RebalanceEventTests {
     private func joined(_ group: inout ClassicGroup, _ client: String) throws {

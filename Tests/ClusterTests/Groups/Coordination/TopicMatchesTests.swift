@@ -2,7 +2,10 @@ import Configuration
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterGroups
+@testable import ClusterMetadata
 
 @Suite struct TopicMatchesTests {
     @Test func `internal topics match like any other`() throws {

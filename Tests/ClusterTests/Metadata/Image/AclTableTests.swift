@@ -4,7 +4,7 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
 
 @Suite struct AclTableTests {
     private func table(_ acls: [Acl]) -> AclTable {

@@ -1,7 +1,7 @@
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
 
 @Suite struct ClientQuotasTests {
     private let client = QuotaClient(user: "u", id: "c")

@@ -7,7 +7,9 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import Cluster
+@testable import ClusterAlerts
+@testable import ClusterMetadata
+@testable import ClusterRaft
 
 @Suite struct MetadataImage_RecordsTests {
     /// Writes a snapshot, and reads it again.

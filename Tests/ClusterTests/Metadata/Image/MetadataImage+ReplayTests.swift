@@ -2,7 +2,7 @@ import Bytes
 import KafkaMessages
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
 
 @Suite struct MetadataImage_ReplayTests {
     private let id = Uuid(high: 1, low: 1)

@@ -1,7 +1,7 @@
 import Bytes
 import KafkaMessages
 
-@testable import Cluster
+@testable import ClusterMetadata
 
 /// A record of the metadata log with something in every field that an image keeps.
 struct MetadataSample: Sendable, CustomStringConvertible {

@@ -1,7 +1,7 @@
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
 
 @Suite struct PartitionListTests {
     @Test(arguments: [1, 63, 64, 65, 200])

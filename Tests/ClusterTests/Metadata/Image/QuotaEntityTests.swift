@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 import Syscalls
 import Testing
 

@@ -1,6 +1,8 @@
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
 
 @Suite struct SortedNamesTests {
     @Test func `topics are listed in order, before and after one is created and deleted`() throws {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
 
 @Suite struct ClusterLayout_BalancingTests {
     private typealias Layouts = ClusterLayoutTests

@@ -2,7 +2,7 @@ import KafkaProtocol
 import LogEngine
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
 
 @Suite struct ClusterLayoutTests {
     static func partition(

@@ -8,7 +8,9 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
+@testable import ClusterPeers
+@testable import ClusterReplication
 
 /// A partition on several brokers.
 ///

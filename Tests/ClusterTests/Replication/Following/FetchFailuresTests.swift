@@ -2,7 +2,8 @@ import Bytes
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct FetchFailuresTests {
     private func verdicts(atSeconds seconds: [Int64]) -> [FetchFailures.Verdict] {

@@ -4,7 +4,8 @@ import KafkaMessages
 import KafkaProtocol
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 @Suite struct FetcherSessionTests {
     private let settings = BrokerConfiguration().replication

@@ -6,7 +6,8 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterMetadata
+@testable import ClusterReplication
 
 /// Followers that part from their leader: the cases in which simpler algorithms lose records or let copies differ
 /// (KIP-101, KIP-279, KIP-320, KIP-595).

@@ -2,7 +2,7 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterReplication
 
 @Suite struct InSyncSetTests {
     private func instant(_ milliseconds: Int64) -> Instant {

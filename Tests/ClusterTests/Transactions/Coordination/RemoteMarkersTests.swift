@@ -3,7 +3,8 @@ import LogEngine
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterCoordination
+@testable import ClusterTransactions
 
 @Suite struct RemoteMarkersTests {
     private var markers = RemoteMarkers()

@@ -6,7 +6,11 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterCoordination
+@testable import ClusterMetadata
+@testable import ClusterReplication
+@testable import ClusterTransactions
 
 /// A broker that coordinates transactions over the topic `t`, each step in the test's hands.
 final class TransactedWorld {

@@ -5,7 +5,12 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterCoordination
+@testable import ClusterMetadata
+@testable import ClusterReplication
+@testable import ClusterTransactions
 
 @Suite struct TransactionsPartitionEndingTests {
     @Test(arguments: [true, false])

@@ -3,7 +3,12 @@ import LogEngine
 import Simulation
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterCoordination
+@testable import ClusterMetadata
+@testable import ClusterReplication
+@testable import ClusterTransactions
 
 @Suite struct TransactionsPartitionLoadingTests {
     /// Crashes at every change of the disk, from the first partition that is added to the last record.

@@ -5,7 +5,9 @@ import Syscalls
 import Telemetry
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterCoordination
+@testable import ClusterTransactions
 
 @Suite struct TransactionsPartitionMemoryTests {
     private func entered(_ world: TransactedWorld) -> Int {

@@ -4,7 +4,9 @@ import Simulation
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterCoordination
+@testable import ClusterReplication
+@testable import ClusterTransactions
 
 @Suite struct TransactionsPartitionProducersTests {
     @Test func `an id that no record can hold is refused`() throws {

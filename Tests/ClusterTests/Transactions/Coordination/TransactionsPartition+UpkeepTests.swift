@@ -4,7 +4,9 @@ import LogEngine
 import Simulation
 import Testing
 
-@testable import Cluster
+@testable import ClusterCoordination
+@testable import ClusterReplication
+@testable import ClusterTransactions
 
 @Suite struct TransactionsPartitionUpkeepTests {
     @Test func `what is open for too long is aborted, and its producer is fenced`() throws {

@@ -1,5 +1,5 @@
 import Bytes
-import Cluster
+import ClusterBroker
 import KafkaMessages
 import KafkaProtocol
 import Testing

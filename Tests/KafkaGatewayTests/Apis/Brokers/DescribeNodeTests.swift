@@ -1,4 +1,5 @@
-import Cluster
+import ClusterAlerts
+import ClusterBroker
 import KafkaMessages
 import Testing
 

@@ -4,7 +4,8 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterGroups
 @testable import KafkaGateway
 
 @Suite struct TxnOffsetCommitTests {

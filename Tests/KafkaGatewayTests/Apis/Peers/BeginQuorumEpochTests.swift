@@ -1,4 +1,4 @@
-import Cluster
+import ClusterBroker
 import KafkaMessages
 import KafkaProtocol
 import Testing

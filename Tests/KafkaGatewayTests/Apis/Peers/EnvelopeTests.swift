@@ -1,8 +1,9 @@
-import Security
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
+import Security
 import Testing
 
 @testable import KafkaGateway

@@ -1,4 +1,5 @@
-import Cluster
+import ClusterBroker
+import ClusterPeers
 import KafkaMessages
 import KafkaProtocol
 import Testing

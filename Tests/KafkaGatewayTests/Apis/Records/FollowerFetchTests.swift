@@ -4,7 +4,10 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
+@testable import ClusterReplication
 @testable import KafkaGateway
 
 /// What a leader answers to broker 2, which follows it.

@@ -1,5 +1,6 @@
 import Bytes
-import Cluster
+import ClusterBroker
+import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

@@ -4,7 +4,9 @@ import KafkaProtocol
 import LogEngine
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
 @testable import KafkaGateway
 
 /// librdkafka takes the success of a batch for a success of all before it (I-10).

@@ -4,7 +4,8 @@ import LogEngine
 import Simulation
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
 @testable import KafkaGateway
 
 @Suite struct UnopenedLogsTests {

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 import KafkaMessages
 import KafkaProtocol
 import Testing

@@ -5,7 +5,9 @@ import KafkaProtocol
 import Syscalls
 import Testing
 
-@testable import Cluster
+@testable import ClusterBroker
+@testable import ClusterController
+@testable import ClusterMetadata
 @testable import KafkaGateway
 
 @Suite struct MetadataTests {

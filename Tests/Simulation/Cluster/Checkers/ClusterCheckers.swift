@@ -1,4 +1,5 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterMetadata
 internal import KafkaProtocol
 
 /// What must hold after each event of a cluster.

@@ -1,4 +1,5 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
 internal import KafkaProtocol
 
 /// Each epoch has at most one controller (§5.2); a node does not lead an epoch again after a restart.

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterMetadata
 internal import KafkaProtocol
 
 /// All nodes have the same image at the same offset, with or without a snapshot.

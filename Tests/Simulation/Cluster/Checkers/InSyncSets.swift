@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterMetadata
 internal import KafkaProtocol
 
 /// R9, RP4: leaders come from the in-sync set, whose members take part in the cluster.

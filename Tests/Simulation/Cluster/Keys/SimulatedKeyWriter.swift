@@ -1,5 +1,7 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterCoordination
+internal import ClusterPeers
+internal import ClusterTransactions
 internal import KafkaMessages
 internal import KafkaProtocol
 internal import LogEngine

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterPeers
 internal import Syscalls
 
 /// The addresses of the machines, and the links between them.

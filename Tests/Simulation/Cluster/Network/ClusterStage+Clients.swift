@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterPeers
 internal import KafkaMessages
 internal import KafkaProtocol
 internal import Syscalls

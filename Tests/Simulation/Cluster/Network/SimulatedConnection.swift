@@ -1,4 +1,5 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterPeers
 internal import KafkaGateway
 internal import KafkaMessages
 internal import KafkaProtocol

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterPeers
 internal import KafkaMessages
 internal import Syscalls
 

@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls

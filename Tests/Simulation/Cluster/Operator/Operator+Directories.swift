@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterMetadata
 internal import Syscalls
 
 /// Procedures in which a node cannot use one of its disks for a while.

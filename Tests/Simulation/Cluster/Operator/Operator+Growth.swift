@@ -1,4 +1,6 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterMetadata
+internal import ClusterRaft
 internal import KafkaMessages
 internal import KafkaProtocol
 internal import LogEngine

@@ -1,4 +1,6 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterMetadata
+internal import ClusterReplication
 
 /// What the operator does to one machine, or to all.
 extension Operator {

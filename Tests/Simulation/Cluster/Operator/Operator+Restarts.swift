@@ -1,6 +1,8 @@
-internal import Cluster
-internal import LogEngine
+internal import ClusterBroker
+internal import ClusterMetadata
+internal import ClusterReplication
 internal import KafkaProtocol
+internal import LogEngine
 
 /// Procedures that leave every disk as it is.
 extension Operator {

@@ -1,4 +1,6 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterController
+internal import ClusterMetadata
 internal import Syscalls
 
 /// Who looks after a simulated cluster: follows the manual, and makes the mistakes that the cluster must survive.

@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterMetadata
 
 /// The partitions whose records the operator's acts may have lost.
 ///

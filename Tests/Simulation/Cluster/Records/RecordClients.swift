@@ -1,4 +1,3 @@
-internal import Cluster
 internal import Syscalls
 
 /// The clients that write and read the records of a topic.

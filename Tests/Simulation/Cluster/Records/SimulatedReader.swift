@@ -1,5 +1,6 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterPeers
+internal import ClusterReplication
 internal import KafkaMessages
 internal import KafkaProtocol
 internal import LogEngine

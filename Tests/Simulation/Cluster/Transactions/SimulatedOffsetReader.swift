@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterGroups
 internal import KafkaProtocol
 internal import LogEngine
 internal import Syscalls

@@ -1,4 +1,5 @@
-internal import Cluster
+internal import ClusterMetadata
+internal import ClusterTransactions
 internal import KafkaProtocol
 internal import LogEngine
 

@@ -1,4 +1,4 @@
-import Cluster
+import ClusterMetadata
 import Encoding
 import KafkaClient
 import KafkaProtocol

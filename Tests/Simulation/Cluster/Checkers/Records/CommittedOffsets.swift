@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterGroups
 
 /// GR2: an offset that was acknowledged stays committed, until a larger one is.
 struct CommittedOffsets {

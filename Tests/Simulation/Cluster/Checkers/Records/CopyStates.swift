@@ -1,4 +1,6 @@
-internal import Cluster
+internal import ClusterBroker
+internal import ClusterMetadata
+internal import ClusterReplication
 internal import KafkaProtocol
 
 /// How far each node has each partition, as the last event there has left it.

@@ -1,4 +1,4 @@
-internal import Cluster
+internal import ClusterMetadata
 internal import KafkaProtocol
 
 /// R3: the high watermark is behind no member of the in-sync set.

@@ -1,7 +1,9 @@
 internal import Bytes
-internal import Cluster
+internal import ClusterMetadata
+internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
+internal import LogTier
 internal import Syscalls
 
 extension Replica {
