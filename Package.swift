@@ -33,25 +33,130 @@ let layers: [(target: String, imports: [String])] = [
             "Web", "Encoding", "Scheduling",
         ]
     ),
-    ("LogEngine", ["Encoding", "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol"]),
-    ("LogTier", ["Bytes", "Syscalls", "Scheduling", "Configuration", "KafkaProtocol", "ObjectStorage", "LogEngine"]),
+    (
+        "LogEngine",
+        [
+            "Encoding", "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration",
+            "KafkaProtocol",
+        ]
+    ),
+    (
+        "LogTier",
+        [
+            "Bytes", "Syscalls", "Scheduling", "Configuration", "KafkaProtocol", "ObjectStorage",
+            "LogEngine",
+        ]
+    ),
     ("SegmentDump", ["Encoding", "Bytes", "Syscalls", "KafkaProtocol", "LogEngine"]),
-    ("KafkaClient", ["Bytes", "Syscalls", "Scheduling", "Security", "TLS", "KafkaProtocol", "KafkaMessages"]),
+    (
+        "KafkaClient",
+        ["Bytes", "Syscalls", "Scheduling", "Security", "TLS", "KafkaProtocol", "KafkaMessages"]
+    ),
     ("ClusterAlerts", ["Syscalls", "Telemetry"]),
-    ("ClusterMetadata", ["Encoding", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "KafkaProtocol", "KafkaMessages", "LogEngine", "CRE2"]),
-    ("ClusterPeers", ["Bytes", "Syscalls", "Security", "TLS", "KafkaProtocol", "KafkaMessages", "EventLoop"]),
-    ("ClusterController", ["Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "KafkaProtocol", "KafkaMessages", "LogEngine", "ClusterMetadata"]),
-    ("ClusterReplication", ["Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine", "LogTier", "ClusterAlerts", "ClusterMetadata", "ClusterPeers"]),
-    ("ClusterRaft", ["Encoding", "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "Raft", "KafkaProtocol", "KafkaMessages", "LogEngine", "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterReplication"]),
-    ("ClusterCoordination", ["Bytes", "Syscalls", "Scheduling", "KafkaProtocol", "LogEngine", "ClusterMetadata", "ClusterReplication"]),
-    ("ClusterGroups", ["Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterReplication", "ClusterCoordination"]),
-    ("ClusterTransactions", ["Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterReplication", "ClusterCoordination", "ClusterGroups"]),
-    ("ClusterBroker", ["Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS", "Raft", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine", "LogTier", "KafkaClient", "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterController", "ClusterReplication", "ClusterRaft", "ClusterCoordination", "ClusterGroups", "ClusterTransactions"]),
+    (
+        "ClusterMetadata",
+        [
+            "Encoding", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration",
+            "KafkaProtocol", "KafkaMessages", "LogEngine", "CRE2",
+        ]
+    ),
+    (
+        "ClusterPeers",
+        ["Bytes", "Syscalls", "Security", "TLS", "KafkaProtocol", "KafkaMessages", "EventLoop"]
+    ),
+    (
+        "ClusterController",
+        [
+            "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "KafkaProtocol",
+            "KafkaMessages", "LogEngine", "ClusterMetadata",
+        ]
+    ),
+    (
+        "ClusterReplication",
+        [
+            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol",
+            "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine", "LogTier", "ClusterAlerts",
+            "ClusterMetadata", "ClusterPeers",
+        ]
+    ),
+    (
+        "ClusterRaft",
+        [
+            "Encoding", "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "Raft",
+            "KafkaProtocol", "KafkaMessages", "LogEngine", "ClusterAlerts", "ClusterMetadata",
+            "ClusterPeers", "ClusterReplication",
+        ]
+    ),
+    (
+        "ClusterCoordination",
+        [
+            "Bytes", "Syscalls", "Scheduling", "KafkaProtocol", "LogEngine", "ClusterMetadata",
+            "ClusterReplication",
+        ]
+    ),
+    (
+        "ClusterGroups",
+        [
+            "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages",
+            "EventLoop", "LogEngine", "ClusterMetadata", "ClusterReplication",
+            "ClusterCoordination",
+        ]
+    ),
+    (
+        "ClusterTransactions",
+        [
+            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol",
+            "KafkaMessages", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterReplication",
+            "ClusterCoordination", "ClusterGroups",
+        ]
+    ),
+    (
+        "ClusterBroker",
+        [
+            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS",
+            "Raft", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine",
+            "LogTier", "KafkaClient", "ClusterAlerts", "ClusterMetadata", "ClusterPeers",
+            "ClusterController", "ClusterReplication", "ClusterRaft", "ClusterCoordination",
+            "ClusterGroups", "ClusterTransactions",
+        ]
+    ),
     ("Authorization", ["Syscalls", "Telemetry", "Security", "Configuration", "ClusterMetadata"]),
-    ("KafkaGateway", ["Encoding", "Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine", "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterController", "ClusterReplication", "ClusterRaft", "ClusterCoordination", "ClusterGroups", "ClusterTransactions", "ClusterBroker", "Authorization"]),
-    ("GatewayNetwork", ["Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS", "KafkaProtocol", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterBroker", "KafkaGateway"]),
-    ("Admin", ["Text", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop", "ObjectStorage", "LogEngine", "ClusterMetadata", "ClusterController", "ClusterReplication", "ClusterRaft", "ClusterBroker", "GatewayNetwork", "CHttp"]),
-    ("Server", ["Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine", "KafkaClient", "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterRaft", "ClusterBroker", "Authorization", "KafkaGateway", "GatewayNetwork", "Admin"]),
+    (
+        "KafkaGateway",
+        [
+            "Encoding", "Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security",
+            "Configuration", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine",
+            "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterController",
+            "ClusterReplication", "ClusterRaft", "ClusterCoordination", "ClusterGroups",
+            "ClusterTransactions", "ClusterBroker", "Authorization",
+        ]
+    ),
+    (
+        "GatewayNetwork",
+        [
+            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS",
+            "KafkaProtocol", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterBroker",
+            "KafkaGateway",
+        ]
+    ),
+    (
+        "Admin",
+        [
+            "Text", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop",
+            "ObjectStorage", "LogEngine", "ClusterMetadata", "ClusterController",
+            "ClusterReplication", "ClusterRaft", "ClusterBroker", "GatewayNetwork", "CHttp",
+        ]
+    ),
+    (
+        "Server",
+        [
+            "Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration",
+            "TLS", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage",
+            "LogEngine", "KafkaClient", "ClusterAlerts", "ClusterMetadata", "ClusterPeers",
+            "ClusterRaft", "ClusterBroker", "Authorization", "KafkaGateway", "GatewayNetwork",
+            "Admin",
+        ]
+    ),
 ]
 
 /// The targets that are not in `Sources/NAME`.
@@ -111,15 +216,21 @@ func dependencies(_ names: [String]) -> [Target.Dependency] {
 /// Targets whose release builds do not check that accesses to a variable do not overlap.
 ///
 /// Debug builds do, and the tests run them. The checks took an eighth of a request's instructions.
-let uncheckedTargets = ["Authorization", "EventLoop", "KafkaGateway", "GatewayNetwork"] + logEngine + cluster
+let uncheckedTargets =
+    ["Authorization", "EventLoop", "KafkaGateway", "GatewayNetwork"] + logEngine + cluster
 let unchecked = SwiftSetting.unsafeFlags(
     ["-enforce-exclusivity=unchecked"], .when(configuration: .release))
 
 /// Folders of a target that are not its sources.
-let excluded = ["KafkaMessages": ["Schema"], "KafkaGateway": ["Network"], "LogEngine": ["Tier", "Dump"]]
+let excluded = [
+    "KafkaMessages": ["Schema"], "KafkaGateway": ["Network"], "LogEngine": ["Tier", "Dump"],
+]
 
 /// Targets that are optimized for size, like the commands: a broker runs none of their code for each record.
-let smallTargets = ["SegmentDump", "ClusterController", "ClusterRaft", "Web", "OAuth", "KafkaClient", "Admin", "Server"]
+let smallTargets = [
+    "SegmentDump", "ClusterController", "ClusterRaft", "Web", "OAuth", "KafkaClient", "Admin",
+    "Server",
+]
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
 let libraries = layers.map { layer in
@@ -172,7 +283,8 @@ let programs: [Target] = [
             "Admin", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage",
             "KafkaClient",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
-            "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes", "Encoding"])
+            "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes", "Encoding",
+        ])
             + [.product(name: "ArgumentParser", package: "swift-argument-parser")],
         swiftSettings: strict + [small, withoutRegex],
         linkerSettings: [
@@ -204,7 +316,8 @@ let programs: [Target] = [
         dependencies: dependencies([
             "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "KafkaMessages",
             "KafkaProtocol", "EventLoop",
-            "Configuration", "Security", "Telemetry", "Syscalls", "Bytes", "CAllocations"]),
+            "Configuration", "Security", "Telemetry", "Syscalls", "Bytes", "CAllocations",
+        ]),
         swiftSettings: strict),
 ]
 
@@ -215,7 +328,8 @@ let simulation: [Target] = [
         dependencies: dependencies([
             "Server", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage", "Raft",
             "Configuration",
-            "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes"]),
+            "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes",
+        ]),
         path: "Tests/Simulation",
         // Optimized in debug builds too: hundreds of seeds are part of every test run.
         swiftSettings: strict + [.unsafeFlags(["-O"])])

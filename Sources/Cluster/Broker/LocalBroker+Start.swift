@@ -100,7 +100,9 @@ package struct BrokerEnvironment: Sendable {
         network = Self.network(of: clusterID, with: security)
     }
 
-    private static func network(of clusterID: String, with security: PeerSecurity) -> PeerNetworkFactory {
+    private static func network(of clusterID: String, with security: PeerSecurity)
+        -> PeerNetworkFactory
+    {
         { clientID, timer in
             Peers(clientID: clientID, clusterID: clusterID, security: security, timer: timer)
         }

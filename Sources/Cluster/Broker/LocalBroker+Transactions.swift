@@ -31,7 +31,8 @@ extension LocalBroker {
 
     /// Who brings markers to the partitions of this broker.
     package var markerSender: LocalMarkerSender {
-        LocalMarkerSender(image: { [publisher] in publisher.image }, replicas: replicas, groups: groups)
+        LocalMarkerSender(
+            image: { [publisher] in publisher.image }, replicas: replicas, groups: groups)
     }
 
     static func transactionTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {

@@ -27,7 +27,8 @@ package struct StoredNode {
         self.environment = environment
         reconciler = try LocalBroker.reconciler(environment, configuration, now: now)
         files = try MetadataFiles.open(
-            configuration, clusterID: environment.clusterID, reconciler.metadataStorage, replacesDamage: false,
+            configuration, clusterID: environment.clusterID, reconciler.metadataStorage,
+            replacesDamage: false,
             now: now)
         var replay = MetadataReplay(files, .none, clusterID: environment.clusterID)
         try replay.read(files.log)

@@ -98,7 +98,8 @@ extension Controller {
     /// Fences a broker whose process has ended; its next incarnation can register at once.
     ///
     /// - Returns: whether it took part until now.
-    package func fenceEnded(_ id: Int32, epoch: Int64, now: Timestamp) throws(ClusterError) -> Bool {
+    package func fenceEnded(_ id: Int32, epoch: Int64, now: Timestamp) throws(ClusterError) -> Bool
+    {
         let wasFenced = try decide(now: now) { draft in
             draft.image.brokers[id].map { $0.epoch != epoch || $0.isFenced } ?? true
         }.value

@@ -116,7 +116,9 @@ extension MetadataImage {
     /// Whether a replica's broker takes part, in the incarnation that the leader has heard of if it names one.
     ///
     /// One that joins the set also needs a data directory that works.
-    package func canBeInSync(_ member: (id: Int32, epoch: Int64), with partition: PartitionImage) -> Bool {
+    package func canBeInSync(_ member: (id: Int32, epoch: Int64), with partition: PartitionImage)
+        -> Bool
+    {
         guard let broker = brokers[member.id], broker.isUsable,
             member.epoch == -1 || member.epoch == broker.epoch
         else { return false }

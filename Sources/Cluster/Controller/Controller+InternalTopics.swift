@@ -9,7 +9,8 @@ extension Controller {
     /// (``InternalReplication``).
     ///
     /// - Returns: the topics that get more replicas.
-    package func replicateInternalTopics(now: Timestamp) throws(ClusterError) -> Decision<[String]> {
+    package func replicateInternalTopics(now: Timestamp) throws(ClusterError) -> Decision<[String]>
+    {
         try decide(now: now) { draft in
             [TopicName.consumerOffsets, TopicName.transactionState].filter { draft.replicate($0) }
         }

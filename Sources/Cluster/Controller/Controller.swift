@@ -42,7 +42,9 @@ package final class Controller: Sendable {
         /// What is left of the allowance under which it was taken.
         package var allowance = MutationAllowance.unbounded
 
-        package init(value: Value, offset: Offset, allowance: MutationAllowance = MutationAllowance.unbounded) {
+        package init(
+            value: Value, offset: Offset, allowance: MutationAllowance = MutationAllowance.unbounded
+        ) {
             self.value = value
             self.offset = offset
             self.allowance = allowance

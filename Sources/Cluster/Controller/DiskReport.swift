@@ -15,7 +15,10 @@ package struct DiskReport: Sendable, Equatable {
     /// Whether the directory with the metadata log is troubled or doubtful.
     package var isMetadataDoubtful = false
 
-    package init(troubled: Set<Uuid> = [], doubtful: Set<Uuid> = [], failedReplicas: Set<PartitionKey> = [], isMetadataDoubtful: Bool = false) {
+    package init(
+        troubled: Set<Uuid> = [], doubtful: Set<Uuid> = [], failedReplicas: Set<PartitionKey> = [],
+        isMetadataDoubtful: Bool = false
+    ) {
         self.troubled = troubled
         self.doubtful = doubtful
         self.failedReplicas = failedReplicas

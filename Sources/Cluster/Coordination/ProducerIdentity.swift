@@ -21,5 +21,7 @@ extension ProducerEpoch {
     package var isExhausted: Bool { self >= .lastGiven }
 
     /// The epoch after this; the highest has none, and stays (a log of another broker's may hold it).
-    package var next: ProducerEpoch { ProducerEpoch(rawValue: rawValue == .max ? .max : rawValue + 1) }
+    package var next: ProducerEpoch {
+        ProducerEpoch(rawValue: rawValue == .max ? .max : rawValue + 1)
+    }
 }

@@ -28,7 +28,10 @@ package struct LogReport: Sendable, Equatable {
     package let lastEpoch: LeaderEpoch
     package let endOffset: Offset
 
-    package init(partition: PartitionKey, leaderEpoch: LeaderEpoch, condition: Condition, lastEpoch: LeaderEpoch, endOffset: Offset) {
+    package init(
+        partition: PartitionKey, leaderEpoch: LeaderEpoch, condition: Condition,
+        lastEpoch: LeaderEpoch, endOffset: Offset
+    ) {
         self.partition = partition
         self.leaderEpoch = leaderEpoch
         self.condition = condition

@@ -16,7 +16,10 @@ package struct ClusterNodes: Equatable {
     /// Where the only voter runs.
     package var own: QuorumConfiguration.Address?
 
-    package init(addresses: [QuorumConfiguration.Address] = [], isOnlyVoter: Bool = false, own: QuorumConfiguration.Address? = nil) {
+    package init(
+        addresses: [QuorumConfiguration.Address] = [], isOnlyVoter: Bool = false,
+        own: QuorumConfiguration.Address? = nil
+    ) {
         self.addresses = addresses
         self.isOnlyVoter = isOnlyVoter
         self.own = own
@@ -52,6 +55,7 @@ package struct ClusterNodes: Equatable {
         return nodes
     }
 
+    /// Replaces the file durably.
     package func store(on disk: any Disk) throws(Errno) {
         var lines = isOnlyVoter ? [Self.onlyVoter] : []
         if let own { lines.append("\(Self.place)\(own.host) \(own.port)") }

@@ -26,7 +26,8 @@ package struct MetadataFiles {
         package let syncs: SyncQueue
         package let brokerLog: BrokerLog
 
-        package init(files: OpenFiles, history: LogHistory, syncs: SyncQueue, brokerLog: BrokerLog) {
+        package init(files: OpenFiles, history: LogHistory, syncs: SyncQueue, brokerLog: BrokerLog)
+        {
             self.files = files
             self.history = history
             self.syncs = syncs

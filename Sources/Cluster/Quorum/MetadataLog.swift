@@ -105,6 +105,7 @@ package final class MetadataLog: Sendable {
         return count
     }
 
+    /// Asks the sync queue to make what was appended durable.
     package func requestSync() { replica.requestSync() }
 
     /// Raises the high watermark.
@@ -218,12 +219,18 @@ package final class MetadataLog: Sendable {
     /// Calls the observer after each sync.
     func tellSyncs(to observer: any ReplicaObserver) { replica.tellAdvances(to: observer) }
 
+    /// Makes the names in these directories durable with the next sync.
     package func noteNames(in directories: [String]) { replica.noteNames(in: directories) }
 
+    /// What the checkpoint files say about this log.
     package func checkpoint() -> Replica.CheckpointRow? { changing { replica.checkpoint() } }
 
-    package func removeExpiredFiles(now: Timestamp) { replica.removeExpiredFiles(now: now, from: disk) }
+    /// Deletes the files of removed segments once their delay has passed.
+    package func removeExpiredFiles(now: Timestamp) {
+        replica.removeExpiredFiles(now: now, from: disk)
+    }
 
+    /// Syncs and closes the log; false if the next start must recover it.
     package func close() -> Bool { replica.close() }
 }
 

@@ -46,6 +46,7 @@ package final class NodeLocator: Sendable {
         state = Lock(State(routes: QuorumRoutes(timeoutMs: timeoutMs)))
     }
 
+    /// The outcome of the last request to a node or bootstrap server; nil if none was sent.
     package func contact(with end: ConnectionKey.End) -> QuorumContact? {
         state.withLock { $0.routes.contact(with: end) }
     }

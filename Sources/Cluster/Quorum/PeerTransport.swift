@@ -16,9 +16,18 @@ package struct PeerTransport: QuorumTransport {
     /// What the requests say about this node.
     package var sender: @Sendable () -> QuorumSender? = { nil }
     /// Learns how a node has answered a request: with this error for all of it, or with none.
-    package var answered: @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }
+    package var answered: @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = {
+        _, _, _ in
+    }
 
-    package init(peers: any PeerNetwork, identity: QuorumIdentity, locator: NodeLocator, bootstrapServers: [PeerAddress], timeoutMs: Int64, sender: @escaping @Sendable () -> QuorumSender? = { nil }, answered: @escaping @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = { _, _, _ in }) {
+    package init(
+        peers: any PeerNetwork, identity: QuorumIdentity, locator: NodeLocator,
+        bootstrapServers: [PeerAddress], timeoutMs: Int64,
+        sender: @escaping @Sendable () -> QuorumSender? = { nil },
+        answered: @escaping @Sendable (ConnectionKey.End, RaftRequest, ErrorCode) -> Void = {
+            _, _, _ in
+        }
+    ) {
         self.peers = peers
         self.identity = identity
         self.locator = locator

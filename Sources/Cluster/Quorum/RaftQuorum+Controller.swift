@@ -74,7 +74,9 @@ extension RaftQuorum: MetadataQuorum {
 extension RaftQuorum {
     /// The snapshot of the leader with which the log begins, if it took the place of records from
     /// `next` on that this node has not replayed.
-    package func installedSnapshot(behind next: Offset) throws(ClusterError) -> MetadataSnapshot.Contents? {
+    package func installedSnapshot(behind next: Offset) throws(ClusterError) -> MetadataSnapshot
+        .Contents?
+    {
         guard log.startOffset > next else { return nil }
         do throws(Errno) {
             for name in try MetadataSnapshot.all(on: log.disk) {

@@ -29,7 +29,13 @@ extension RaftQuorum {
         /// Does the work of both lines at a time of its own choice; nil outside of simulations.
         package let later: WorkLine.Later?
 
-        package init(clusterID: String, local: Voter, membership: Membership, settings: RaftSettings, isNew: Bool, formsQuorum: Bool, isOfKafka: Bool, clock: @escaping @Sendable () -> Instant, transport: any QuorumTransport, admission: Admission, wake: @escaping @Sendable (Instant?) -> Void, threads: Bool, later: WorkLine.Later?) {
+        package init(
+            clusterID: String, local: Voter, membership: Membership, settings: RaftSettings,
+            isNew: Bool, formsQuorum: Bool, isOfKafka: Bool,
+            clock: @escaping @Sendable () -> Instant, transport: any QuorumTransport,
+            admission: Admission, wake: @escaping @Sendable (Instant?) -> Void, threads: Bool,
+            later: WorkLine.Later?
+        ) {
             self.clusterID = clusterID
             self.local = local
             self.membership = membership
@@ -147,6 +153,7 @@ extension RaftQuorum {
         }
     }
 
+    /// Turns an error of the disk into the error of a start.
     package static func reading<Result>(
         _ body: () throws(Errno) -> Result
     ) throws(ClusterError) -> Result {

@@ -31,7 +31,8 @@ extension Replica {
         package let startOffset: Offset
         var purge = PurgeMark.none
 
-        package init(highWatermark: Offset, startOffset: Offset, purge: PurgeMark = PurgeMark.none) {
+        package init(highWatermark: Offset, startOffset: Offset, purge: PurgeMark = PurgeMark.none)
+        {
             self.highWatermark = highWatermark
             self.startOffset = startOffset
             self.purge = purge

@@ -24,7 +24,9 @@ extension Replica {
     }
 
     /// The offset before which compaction may purge now.
-    package func purgeLimit(at now: Instant, isRunning: @Sendable (InSyncSet.Member) -> Bool) -> Offset {
+    package func purgeLimit(at now: Instant, isRunning: @Sendable (InSyncSet.Member) -> Bool)
+        -> Offset
+    {
         state.withLock { state in
             guard let log = state.log, state.copy == nil else { return .zero }
             let slowest = state.isLeading ? state.inSync.slowestEnd(at: now, of: isRunning) : nil

@@ -40,6 +40,7 @@ extension Replica {
         state.withLock { $0.tier?.copying.offer(part, begunAt: begunAt) }
     }
 
+    /// Notes that a compaction of tiered segments has failed.
     package func failTierCompaction(begunAt: Instant, at now: Instant) {
         state.withLock { $0.tier?.copying.failCompaction(begunAt: begunAt, at: now) }
     }

@@ -73,7 +73,8 @@ extension Replica {
     ///
     /// - Returns: whether the checkpoint of compaction is one of them.
     @discardableResult
-    package func prepareTruncation(at divergence: Divergence, from position: FetchPosition) -> Bool {
+    package func prepareTruncation(at divergence: Divergence, from position: FetchPosition) -> Bool
+    {
         state.withLock { state in
             guard state.isStill(at: position), let log = state.log else { return false }
             let end = state.end(after: divergence)

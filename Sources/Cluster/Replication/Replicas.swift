@@ -54,6 +54,7 @@ package final class Replicas: Sendable {
         table.withLock { table in table.byTopic.values.reduce(0) { $0 + $1.count } }
     }
 
+    /// Adds a replica, in the place of an earlier one of its partition.
     package func add(_ replica: Replica) {
         table.withLock { table in
             table.byTopic[replica.topicID, default: [:]][replica.partition.partition.rawValue] =

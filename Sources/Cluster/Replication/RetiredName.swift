@@ -48,7 +48,9 @@ package struct RetiredName: CustomStringConvertible {
     private static let longestStem = 225
 
     /// The ``stem(of:)`` in the name of a deleted partition's directory; nil for any other directory.
-    package static func stem(ofDeleted directory: String) -> String? { stem(in: directory, .deleted) }
+    package static func stem(ofDeleted directory: String) -> String? {
+        stem(in: directory, .deleted)
+    }
 
     /// The ``stem(of:)`` in the name of a directory; nil if its name is of another kind.
     package static func stem(in directory: String, _ kind: Kind) -> String? {

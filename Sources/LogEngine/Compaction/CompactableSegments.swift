@@ -69,6 +69,7 @@ package struct CompactableSegments: Sendable {
 }
 
 extension Int64 {
+    /// The difference, or `min` if it overflows.
     package func subtractingSaturated(_ other: Int64) -> Int64 {
         let (difference, overflows) = subtractingReportingOverflow(other)
         return overflows ? .min : difference

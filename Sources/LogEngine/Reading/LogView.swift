@@ -15,7 +15,10 @@ package struct LogView: Sendable {
     let removals: Int
     package let lease: ReaderLease
 
-    package init(startOffset: Offset, endOffset: Offset, closed: [ClosedSegment], active: ActiveSegment?, removals: Int, lease: ReaderLease) {
+    package init(
+        startOffset: Offset, endOffset: Offset, closed: [ClosedSegment], active: ActiveSegment?,
+        removals: Int, lease: ReaderLease
+    ) {
         self.startOffset = startOffset
         self.endOffset = endOffset
         self.closed = closed

@@ -12,6 +12,7 @@ package struct GroupPosition: Sendable {
         self.committed = committed
     }
 
+    /// Orders positions by group, then by partition.
     package static func isInOrder(_ left: GroupPosition, _ right: GroupPosition) -> Bool {
         (left.group, left.partition) < (right.group, right.partition)
     }

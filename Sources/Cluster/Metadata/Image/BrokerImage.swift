@@ -17,7 +17,11 @@ package struct BrokerImage: Sendable, Equatable {
     package internal(set) var isFenced: Bool
     package internal(set) var isInControlledShutdown: Bool
 
-    package init(id: Int32, incarnation: Uuid, epoch: Int64, endpoints: [Endpoint], rack: String?, directories: [Uuid], features: [SupportedFeature], isFenced: Bool, isInControlledShutdown: Bool) {
+    package init(
+        id: Int32, incarnation: Uuid, epoch: Int64, endpoints: [Endpoint], rack: String?,
+        directories: [Uuid], features: [SupportedFeature], isFenced: Bool,
+        isInControlledShutdown: Bool
+    ) {
         self.id = id
         self.incarnation = incarnation
         self.epoch = epoch

@@ -51,7 +51,14 @@ package struct PartitionImage: Sendable, Equatable {
     /// What the object store holds of it; nil for nothing.
     package var tier: TierPointer?
 
-    package init(replicas: [Int32], isr: [Int32], removing: [Int32] = [], adding: [Int32] = [], leader: Int32, leaderEpoch: LeaderEpoch, partitionEpoch: Int32, leaderRecoveryState: Int8 = 0, directories: [Uuid], eligibleLeaderReplicas: [Int32] = [], lastKnownEligibleLeaders: [Int32] = [], formerMembers: [Int32] = [], uncleanEpoch: LeaderEpoch = LeaderEpoch.none, disputedLeader: Int32 = -1, missingDirectories: [Uuid] = [], tier: TierPointer? = nil) {
+    package init(
+        replicas: [Int32], isr: [Int32], removing: [Int32] = [], adding: [Int32] = [],
+        leader: Int32, leaderEpoch: LeaderEpoch, partitionEpoch: Int32,
+        leaderRecoveryState: Int8 = 0, directories: [Uuid], eligibleLeaderReplicas: [Int32] = [],
+        lastKnownEligibleLeaders: [Int32] = [], formerMembers: [Int32] = [],
+        uncleanEpoch: LeaderEpoch = LeaderEpoch.none, disputedLeader: Int32 = -1,
+        missingDirectories: [Uuid] = [], tier: TierPointer? = nil
+    ) {
         self.replicas = replicas
         self.isr = isr
         self.removing = removing

@@ -55,10 +55,14 @@ package final class NodeRefusals: Sendable {
     }
 
     /// Notes that this node has refused a request.
-    package func noteRefusal(of sender: Int32?, _ refusal: NodeRefusal) { note(refusal, .sender(sender)) }
+    package func noteRefusal(of sender: Int32?, _ refusal: NodeRefusal) {
+        note(refusal, .sender(sender))
+    }
 
     /// Notes how another node has answered a request of the quorum; `code` is the error of the whole response.
-    package func noteAnswer(of receiver: ConnectionKey.End, to request: RaftRequest, _ code: ErrorCode) {
+    package func noteAnswer(
+        of receiver: ConnectionKey.End, to request: RaftRequest, _ code: ErrorCode
+    ) {
         let subject = Subject.receiver(receiver)
         guard let refusal = NodeRefusal(code) else {
             guard code == .none else { return }

@@ -43,7 +43,9 @@ package final class StoredHistory: Sendable {
     /// Compares the history of another node with this one's.
     ///
     /// With `isComplete` this node must have all records that the other knows to be committed.
-    package func conflict(with other: MetadataHistory, isComplete: Bool) -> MetadataHistory.Conflict? {
+    package func conflict(with other: MetadataHistory, isComplete: Bool) -> MetadataHistory
+        .Conflict?
+    {
         current.conflict(with: other, completeEnd: isComplete ? log.endOffset : nil, batch: batch)
     }
 

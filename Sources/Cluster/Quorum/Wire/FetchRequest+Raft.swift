@@ -34,7 +34,8 @@ extension FetchRequest: QuorumRequest {
 
     /// As ``QuorumRequest/response(_:from:)``; the caller adds the records with
     /// ``KafkaMessages/FetchResponse/setRecords(_:logStart:)``.
-    package static func response(_ reply: RaftReply, from identity: QuorumIdentity) -> FetchResponse {
+    package static func response(_ reply: RaftReply, from identity: QuorumIdentity) -> FetchResponse
+    {
         guard let leadership = reply.leadership else { return refusal(reply.code) }
         var partition = FetchResponse.Responses.Partitions()
         partition.partitionIndex = MetadataPartition.index

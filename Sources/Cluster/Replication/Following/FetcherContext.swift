@@ -74,6 +74,7 @@ package final class FetcherContext: Sendable {
     /// What the wall clock said last.
     package var wallTime: Timestamp { state.withLock { $0.wallTime } }
 
+    /// Notes the time of the wall clock.
     package func tell(_ wallTime: Timestamp) { state.withLock { $0.wallTime = wallTime } }
 
     /// Whether more may come to throttled replicas now.

@@ -62,7 +62,8 @@ package struct LocalMarkerSender: MarkerSender {
     package let replicas: Replicas
     package let groups: GroupCoordinator
 
-    package init(image: @escaping () -> MetadataImage, replicas: Replicas, groups: GroupCoordinator) {
+    package init(image: @escaping () -> MetadataImage, replicas: Replicas, groups: GroupCoordinator)
+    {
         self.image = image
         self.replicas = replicas
         self.groups = groups

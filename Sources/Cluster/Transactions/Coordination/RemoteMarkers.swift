@@ -35,7 +35,9 @@ package struct RemoteMarkers {
     package init() {}
 
     /// Tells what became of an order, and has it brought to the partition's leader where that is to be done.
-    package mutating func deliver(_ order: MarkerOrder, to leader: Int32, now: Instant) -> MarkerDelivery {
+    package mutating func deliver(_ order: MarkerOrder, to leader: Int32, now: Instant)
+        -> MarkerDelivery
+    {
         var entry = entries[order] ?? Entry(stage: .idle(until: now))
         entry.isWanted = true
         let mustSend: Bool
