@@ -3,7 +3,7 @@ package import Syscalls
 /// The time by which the broker removes what is old: records, offsets, producers, transactional ids.
 ///
 /// A clock that jumps years ahead makes everything old at once, and what is removed does not come
-/// back when the clock is corrected (faults.md ST11). So a jump ahead of more than an hour is on probation
+/// back when the clock is corrected (ST11). So a jump ahead of more than an hour is on probation
 /// for a day, and its size does not count until then. The clock is kept in a file (`RetentionClock+File`):
 /// a jump between two incarnations of the broker is on probation too. A clock that goes back makes nothing old, and
 /// is followed at once.

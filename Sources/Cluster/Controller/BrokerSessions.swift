@@ -94,7 +94,7 @@ package struct BrokerSessions: Sendable {
 
     // MARK: Controlled shutdown
 
-    /// Has a broker wait until the others have replayed all up to `offset`; the first call counts.
+    /// Makes a broker wait until the others have replayed all up to `offset`; the first call counts.
     package mutating func awaitShutdown(of broker: Int32, until offset: Offset) {
         guard let session = sessions[broker], session.shutdownOffset == nil else { return }
         sessions[broker]?.shutdownOffset = offset

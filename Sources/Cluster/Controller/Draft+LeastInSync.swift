@@ -11,7 +11,7 @@ extension Draft {
         setNote(own.note)
     }
 
-    /// Has the value follow this controller's settings, unless an administrator has set it.
+    /// Sets the value from this controller's settings, unless an administrator has set it.
     mutating func followLeastInSync() {
         guard let present = LeastInSync(in: image), present.origin != nil,
             present.differs(from: configuration)

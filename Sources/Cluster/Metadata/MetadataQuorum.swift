@@ -21,6 +21,6 @@ package protocol MetadataQuorum: AnyObject, Sendable {
         _ records: [MetadataRecord], at base: Offset, in epoch: LeaderEpoch, now: Timestamp
     ) throws(ClusterError) -> Offset?
 
-    /// Has what was appended committed soon. Called when the controller's lock is let go.
+    /// Requests a commit of what was appended. Called when the controller's lock is let go.
     func requestCommit()
 }

@@ -8,7 +8,7 @@ package final class ChangedLogins: Sendable {
     var brokers: ClientLogin? { logins.withLock { $0.brokers } }
     var controllers: ClientLogin? { logins.withLock { $0.controllers } }
 
-    /// Has new connections log in with these; nil stands for the login with which the node was started.
+    /// Sets the logins of new connections; nil stands for the login with which the node was started.
     package func take(brokers: ClientLogin?, controllers: ClientLogin?) {
         logins.withLock { $0 = (brokers, controllers) }
     }

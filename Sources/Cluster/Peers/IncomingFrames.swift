@@ -24,7 +24,7 @@ struct IncomingFrames {
 
     var capacity: Int { bytes.count }
 
-    /// Has `receive` put more bytes behind those that have come, and returns what it returns.
+    /// Calls `receive` to append more bytes to those that have come, and returns what it returns.
     mutating func fill(
         _ receive: (inout MutableRawSpan) throws(Errno) -> Int?
     ) throws(Errno) -> Int? {

@@ -10,7 +10,7 @@ package protocol PeerNetwork: Sendable {
         _ completion: @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
     )
 
-    /// Has the timer called at this time, unless an earlier call is due; nil changes nothing.
+    /// Sets the timer to this time, unless an earlier call is due; nil changes nothing.
     ///
     /// The timer asks for the call after it. So no time is lost when several threads ask at once.
     func wake(at time: Instant?)

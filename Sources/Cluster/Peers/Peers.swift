@@ -61,7 +61,7 @@ package final class Peers: Sendable {
         }
     }
 
-    /// Has the timer called at this time, unless an earlier call is due; nil changes nothing.
+    /// Sets the timer to this time, unless an earlier call is due; nil changes nothing.
     ///
     /// Any thread may call this.
     package func wake(at time: Instant?) {

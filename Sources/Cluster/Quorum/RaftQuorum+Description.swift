@@ -29,7 +29,7 @@ extension RaftQuorum {
     /// Whether enough voters run for a majority, as far as this node knows.
     package var canHaveMajority: Bool { state.withLock { $0.node.canHaveMajority } }
 
-    /// Has this node take part in no more elections.
+    /// Withdraws this node from all further elections.
     ///
     /// - Returns: whether it was the leader, and another voter can succeed it.
     package func retire() -> Bool {

@@ -23,7 +23,7 @@ extension RaftQuorum {
         package let clock: @Sendable () -> Instant
         package let transport: any QuorumTransport
         package let admission: Admission
-        /// Has ``RaftQuorum/tick(mayWait:)`` called at that time; nil for never.
+        /// Schedules ``RaftQuorum/tick(mayWait:)`` for that time; nil for never.
         package let wake: @Sendable (Instant?) -> Void
         package let threads: Bool
         /// Does the work of both lines at a time of its own choice; nil outside of simulations.

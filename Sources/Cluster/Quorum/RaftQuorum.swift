@@ -26,7 +26,7 @@ package final class RaftQuorum: Sendable {
     package let log: MetadataLog
     package let clock: @Sendable () -> Instant
     let transport: any QuorumTransport
-    /// Has ``tick(mayWait:)`` called at that time; nil for never.
+    /// Schedules ``tick(mayWait:)`` for that time; nil for never.
     let wake: @Sendable (Instant?) -> Void
     package let admission: Admission
     let logWork: WorkLine

@@ -26,7 +26,7 @@ extension Replica {
         state.withLock { $0.isStartDurable(at: offset) }
     }
 
-    /// Has the loop told when the records before `offset` stay deleted, unless they do already.
+    /// Arranges to wake the loop when the records before `offset` stay deleted, unless they do already.
     ///
     /// - Returns: whether there is something to wait for.
     package func watch(

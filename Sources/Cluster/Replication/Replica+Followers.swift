@@ -44,8 +44,8 @@ extension Replica {
         }
     }
 
-    /// Has the loop told when there is more for a follower to fetch, or a higher high watermark than the one that
-    /// the follower knows.
+    /// Arranges to wake the loop when there is more for a follower to fetch, or a higher high
+    /// watermark than the one that the follower knows.
     ///
     /// - Returns: false if that is so already, since `version`.
     package func watch(

@@ -27,7 +27,7 @@ extension Replica {
         tell(loops)
     }
 
-    /// Has a mirror end at `end`, although the other cluster has no record left before it.
+    /// Advances a mirror's end to `end`, although the other cluster has no record left before it.
     package func skip(to end: Offset, in epoch: LeaderEpoch, now: Timestamp) throws(ReplicaError) {
         let last = end.advanced(by: -1)
         var batch = emptyBatch(at: last)
@@ -82,7 +82,8 @@ extension Replica.State {
         }
     }
 
-    /// Has an empty copy begin where the partition does, although compaction has removed the records there.
+    /// Makes an empty copy begin where the partition does, although compaction has removed the
+    /// records there.
     ///
     /// Otherwise the offsets of groups before the first record would be out of range.
     private mutating func begin(

@@ -11,7 +11,7 @@ extension Replica {
     /// Whether ``reopen(on:tierEnd:now:clearPlace:)`` is due.
     package var isInterrupted: Bool { state.withLock { $0.isInterrupted } }
 
-    /// Has the loop told when a log that this broker leads no longer waits for its place.
+    /// Arranges to wake the loop when a log that this broker leads no longer waits for its place.
     ///
     /// - Returns: whether it waits.
     package func watchOpening(tell mailbox: Mailbox<LoopEvent>) -> Bool {

@@ -23,8 +23,8 @@ extension Replica {
         }
     }
 
-    /// Has synced what is to be: after appends that left it to their caller, and when somebody waits
-    /// for it now, or the configuration has changed.
+    /// Queues the log for a sync if it needs one: after appends that left it to their caller, and
+    /// when somebody waits for it now, or the configuration has changed.
     package func requestSync() {
         request(state.withLock { $0.takeSyncRequest() })
     }
@@ -75,7 +75,7 @@ extension Replica: Syncable {
         }
     }
 
-    /// Has the log's next sync make the names in these directories durable too.
+    /// Adds these directories to the log's next sync, so that their names become durable.
     package func noteNames(in directories: [String]) {
         state.withLock { $0.log?.noteNames(in: directories) }
     }

@@ -67,7 +67,7 @@ extension Replica {
         }
     }
 
-    /// Has the checkpoints promise no more than what is left after the truncation.
+    /// Limits the checkpoints to what is left after the truncation.
     ///
     /// They must be on the disk before ``truncate(at:from:now:)``.
     ///
@@ -112,7 +112,7 @@ extension Replica {
         return lost
     }
 
-    /// Has `body` remove records from the end of the log, while nobody syncs or reads it.
+    /// Calls `body` to remove records from the end of the log, while nobody syncs or reads it.
     func changeEnd(
         _ body: (inout State, PartitionLog) throws(LogError) -> Void
     ) throws(LogError) {
@@ -181,7 +181,7 @@ extension Replica.State {
         forgetCompaction(behind: log.endOffset)
     }
 
-    /// Has the log compacted from its start again if compacted records go: those in their place are not.
+    /// Resets compaction to the start of the log if compacted records go: those in their place are not.
     @discardableResult
     fileprivate mutating func forgetCompaction(behind end: Offset) -> Bool {
         guard let cleaned = cleanedTo, cleaned > end else { return false }

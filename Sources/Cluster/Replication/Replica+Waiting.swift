@@ -5,7 +5,7 @@ package import KafkaProtocol
 import Syscalls
 
 extension Replica {
-    /// Has the loop told of the next advance, unless the high watermark has reached `goal` already
+    /// Subscribes the loop to the next advance, unless the high watermark has reached `goal` already
     /// or never will, because the replica leads no more.
     ///
     /// A replica holds at most one watch per loop, for one event: waits that time out leave
@@ -34,7 +34,8 @@ extension Replica {
         }
     }
 
-    /// Has the loop told when a reader may see more or something else, and says how far the partition is.
+    /// Arranges to wake the loop when a reader may see more or something else, and says how far the
+    /// partition is.
     ///
     /// A later value that is larger by `n` means that at most `n` bytes were added; see ``ReadResult/progress``.
     package func progress(tell mailbox: Mailbox<LoopEvent>) -> Int {

@@ -1,7 +1,8 @@
 package import KafkaProtocol
 package import Syscalls
 
-/// An offset for each partition of a data directory, as a file (log-engine.md 9.2).
+/// An offset for each partition of a data directory, as a file (log-format.md, *Checkpoints and
+/// properties*).
 ///
 /// The file is text in Kafka's form, a row `topic partition offset` for each partition. A file with
 /// bad content counts as absent: what it says can be found again, only more slowly.

@@ -47,7 +47,7 @@ extension LogHolder {
         if isNoted == true { try syncDirectory(of: work) }
     }
 
-    /// Has a compacted segment take the place of its sources.
+    /// Puts a compacted segment in the place of its sources.
     ///
     /// Its three steps each take the lock for a few renames; between them the directory is synced, so
     /// that a power loss at any moment leaves either the old segments or the new one.

@@ -3,7 +3,7 @@ package import KafkaProtocol
 package import Syscalls
 
 /// Compaction: what of the log may be compacted, and how compacted segments take the place of others
-/// (log-format.md, *Files during compaction*).
+/// (log-format.md, *Compaction*).
 extension PartitionLog {
     /// The segments that compaction may look at; nil where the topic is not compacted.
     ///

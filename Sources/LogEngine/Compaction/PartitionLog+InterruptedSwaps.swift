@@ -1,7 +1,7 @@
 import KafkaProtocol
 import Syscalls
 
-/// Swaps that a crash has interrupted (log-format.md, *Files during compaction*).
+/// Swaps that a crash has interrupted (log-format.md, *Compaction*).
 extension PartitionLog {
     /// Ends them: a segment that was ready takes the others' place.
     ///

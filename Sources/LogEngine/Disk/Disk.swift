@@ -32,7 +32,7 @@ package protocol Disk: AnyObject, Sendable {
     /// The same without a timeout, for a thread that has nothing else to do.
     func syncDirectoryWithoutTimeout(_ path: String) throws(Errno)
 
-    /// Has syncs throw `.inProgress` from now on while the disk hangs, except those in a directory.
+    /// Makes syncs throw `.inProgress` from now on while the disk hangs, except those in a directory.
     ///
     /// Nothing is lost by such a sync, and it can be tried again.
     func enableSyncTimeouts(sparing directory: String)
@@ -112,7 +112,7 @@ package protocol DiskFile: AnyObject, Sendable {
     /// Makes the file's bytes and size durable (fdatasync).
     ///
     /// After an error nothing that was written since the last success may be counted on, and a
-    /// later success means nothing (faults.md ST3).
+    /// later success means nothing (ST3).
     func sync() throws(Errno)
 
     /// The same without the timeout of ``Disk/enableSyncTimeouts(sparing:)``.

@@ -78,7 +78,7 @@ package final class SyncQueue: Sendable {
         }
     }
 
-    /// Has the log synced soon; cheap when it waits already.
+    /// Queues the log for a sync; cheap when it waits already.
     package func add(_ log: any Syncable) {
         let line = line(of: log)
         let isNew = state.withLock { state in
@@ -112,7 +112,7 @@ package final class SyncQueue: Sendable {
         }
     }
 
-    /// Has the log synced when it has rested for so many milliseconds, counted from the next
+    /// Queues the log for a sync after so many milliseconds, counted from the next
     /// ``tick(now:)``; sooner where it is to be anyway.
     package func add(_ log: any Syncable, restingMs milliseconds: Int64) {
         let line = line(of: log)
@@ -129,7 +129,7 @@ package final class SyncQueue: Sendable {
         }
     }
 
-    /// Has those synced that have rested long enough; called every few hundred milliseconds.
+    /// Queues the logs whose delay is over; called every few hundred milliseconds.
     package func tick(now: Instant) {
         let mustWake = state.withLock { state in
             guard !state.idle.isEmpty else { return false }

@@ -60,7 +60,7 @@ package struct SyncResult: Sendable {
     /// What the kernel said, if it refused.
     ///
     /// Then the files are never trusted again: a later sync of them that succeeds does not mean
-    /// that their bytes are on the disk (faults.md ST3).
+    /// that their bytes are on the disk (ST3).
     package let failure: Errno?
 
     /// Whether the disk is not done yet, or only a descriptor was missing, to open a directory with.

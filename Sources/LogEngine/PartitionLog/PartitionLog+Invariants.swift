@@ -2,7 +2,7 @@ internal import Configuration
 import KafkaProtocol
 import Syscalls
 
-/// What must always hold of a log (log-engine.md 9.9): asked by tests and by the simulation.
+/// What must always hold of a log (identifiers.md, *Invariants*): asked by tests and by the simulation.
 extension PartitionLog {
     /// Reads the whole log and says what is wrong; nothing where all holds.
     ///

@@ -2,8 +2,8 @@ internal import Configuration
 import KafkaProtocol
 import Syscalls
 
-/// Opening: what a crash has left is put right (log-engine.md 9.5). Each step can be interrupted and
-/// done again, and comes to the same end.
+/// Opening: what a crash has left is put right (log-format.md, *After a crash*). Each step can be
+/// interrupted and done again, and comes to the same end.
 ///
 /// - `PartitionLog+Holes`: whether a segment follows the one before it
 /// - `PartitionLog+LookThrough`: segments that reach beyond the recovery point

@@ -32,7 +32,7 @@ extension PartitionLog {
         }
     }
 
-    /// Has the next sync make the names in these directories durable too.
+    /// Adds these directories to the next sync, so that their names become durable.
     package func noteNames(in directories: [String]) {
         newNames += directories
     }

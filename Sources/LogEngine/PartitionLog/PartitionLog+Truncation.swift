@@ -64,7 +64,7 @@ extension PartitionLog {
         return log
     }
 
-    /// Has `body` take records away, and recovers what stands beside the log.
+    /// Calls `body` to take records away, and recovers what stands beside the log.
     private func change(
         now: Timestamp, _ body: () throws(Errno) -> Void
     ) throws(LogError) {

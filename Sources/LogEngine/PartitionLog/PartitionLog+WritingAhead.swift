@@ -21,7 +21,7 @@ extension PartitionLog {
     private static var step: Int { 128 << 10 }
     private static let zeros = [UInt8](repeating: 0, count: step)
 
-    /// Has a sync that is about to begin write zeros, where more small ones are expected and those of
+    /// Writes zeros for a sync that is about to begin, where more small ones are expected and those of
     /// before are used up.
     func writeAhead() {
         countSync()

@@ -6,7 +6,7 @@ package import Syscalls
 /// Each batch is checked with ``admit(_:admitsUnknown:)`` before it is written and noted with
 /// ``appended(_:from:timestamp:now:)`` after. The states are rebuilt after a crash or a truncation
 /// from the newest snapshot and the batches behind it; all five batches of a producer are in the
-/// snapshot, so a duplicate is found across it as well (semantics.md I-1 … I-8).
+/// snapshot, so a duplicate is found across it as well (I-1 … I-8).
 package struct ProducerStates: Equatable, Sendable {
     /// What becomes of a batch.
     package enum Admission: Equatable, Sendable {

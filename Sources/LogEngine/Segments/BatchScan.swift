@@ -61,7 +61,7 @@ package struct BatchScan: ~Copyable {
         return CRC32C.checksum(buffer.bytes.extracting(covered)) == header.checksum
     }
 
-    /// Has so many bytes from the position on in the buffer, where the file has them.
+    /// Reads so many bytes from the position on into the buffer, where the file has them.
     private mutating func hold(_ byteCount: Int) throws(Errno) {
         guard position + byteCount > bufferStart + buffer.count else { return }
         buffer.removeAll()

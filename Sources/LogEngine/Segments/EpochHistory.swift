@@ -2,8 +2,7 @@ package import KafkaProtocol
 
 /// Which leader epoch begins at which offset of a log (Kafka's `LeaderEpochFileCache`).
 ///
-/// Both grow from entry to entry. The rules are those of KIP-101, 279, 320 and 595, word by word
-/// (log-engine.md 1.5.3).
+/// Both grow from entry to entry. The rules are those of KIP-101, 279, 320 and 595.
 package struct EpochHistory: Equatable, Sendable {
     /// An epoch and the offset of its first record.
     package struct Entry: Equatable, Sendable {

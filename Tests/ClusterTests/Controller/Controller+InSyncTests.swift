@@ -11,7 +11,7 @@ import Testing
     private typealias Wanted = AlterPartitionRequest.Topics.Partitions
     private typealias Answer = AlterPartitionResponse.Topics.Partitions
 
-    /// Has the leader of a topic's first partition ask for an in-sync set.
+    /// Makes the leader of a topic's first partition ask for an in-sync set.
     private func alter(
         _ world: MemberWorld, _ topic: String = "t", inSync: [Int32], from broker: Int32? = nil,
         _ fill: (inout Wanted) -> Void = { _ in }

@@ -46,7 +46,7 @@ extension MemberWorld {
         _ = try controller.assignReplicas(request, now: now)
     }
 
-    /// Has the leader propose the in-sync set that it has.
+    /// Makes the leader propose the in-sync set that it has.
     func confirm(_ topic: String = "t") throws {
         let partition = try partition(topic)
         var wanted = AlterPartitionRequest.Topics.Partitions()

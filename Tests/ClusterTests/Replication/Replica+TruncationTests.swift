@@ -36,7 +36,7 @@ import Testing
         return (world, ["f"])
     }
 
-    /// Has the disk of broker 1 refuse all changes after the first `passing` of its truncation.
+    /// Makes the disk of broker 1 refuse all changes after the first `passing` of its truncation.
     ///
     /// - Returns: whether the truncation has failed.
     private func refuse(_ world: CopiedPartition, with error: Errno, passing: Int) -> Bool {

@@ -8,7 +8,7 @@ import Syscalls
 import Testing
 
 struct TierRoundTests {
-    @Test func `closed segments are uploaded, and read back byte for byte (T4)`() throws {
+    @Test func `closed segments are uploaded, and read back byte for byte (OB4)`() throws {
         let world = try TierTest()
         for _ in 0..<40 { try world.test.append(2) }
         try world.upload()
@@ -69,7 +69,7 @@ struct TierRoundTests {
         #expect(world.store.misuse == nil)
     }
 
-    @Test func `an upload that the store has only claimed to take counts for nothing (T2)`() throws
+    @Test func `an upload that the store has only claimed to take counts for nothing (OB2)`() throws
     {
         let world = try TierTest(segmentsInPage: 2)
         world.store.faults.emptyAnswers = 0.3

@@ -162,7 +162,7 @@ extension ConsumerGroup {
 
     func index(of id: String) -> Int? { places[id] }
 
-    /// Has ``places`` follow ``members``.
+    /// Updates ``places`` from ``members``.
     ///
     /// An initializer that calls another one must do so itself: Swift runs no property observers there.
     mutating func followMembers() {

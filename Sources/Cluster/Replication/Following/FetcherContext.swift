@@ -84,12 +84,12 @@ package final class FetcherContext: Sendable {
 
     // MARK: Work for others
 
-    /// Has `body` called when there is something to truncate.
+    /// Calls `body` when there is something to truncate.
     package func whenTruncating(_ body: @escaping @Sendable () -> Void) {
         state.withLock { $0.whenTruncating = body }
     }
 
-    /// Has records removed soon, on a thread that may wait.
+    /// Queues a truncation for a thread that may wait.
     package func truncate(_ truncation: Truncation) {
         postpone(truncation)
         state.withLock { $0.whenTruncating }()

@@ -74,7 +74,7 @@ extension ReplicaFetcher {
         }
     }
 
-    /// Has records stored before the next turn begins.
+    /// Requests a sync of appended records, and holds the next turn until they are stored.
     func store(_ appended: [(PartitionKey, Replica, Offset)]) {
         guard !appended.isEmpty else { return }
         let checkAt = context.clock().advanced(byMilliseconds: Self.storedCheckMs)

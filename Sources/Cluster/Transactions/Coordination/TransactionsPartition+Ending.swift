@@ -42,7 +42,7 @@ extension TransactionsPartition {
             left: Dictionary(uniqueKeysWithValues: transaction.partitions.map { ($0, nil) }))
     }
 
-    /// Has ``drive(with:now:)`` called once what was decided is committed.
+    /// Schedules ``drive(with:now:)`` for when what was decided is committed.
     func callDriver(after goal: Offset) {
         if !replica.watch(before: goal, tell: driver) { callDriver() }
     }
@@ -50,7 +50,7 @@ extension TransactionsPartition {
     /// Whether something is being ended.
     package var isEnding: Bool { state.withLock { !$0.ending.isEmpty } }
 
-    /// Has ``drive(with:now:)`` called.
+    /// Schedules ``drive(with:now:)``.
     package func callDriver() {
         driver.post(.advanced(ObjectIdentifier(replica)))
     }
@@ -140,7 +140,7 @@ extension TransactionsPartition {
         }
     }
 
-    /// Has the driver told when what is decided and not committed yet has come further.
+    /// Wakes the driver when what is decided and not committed yet has come further.
     private func watchUndecided(after committed: Offset) {
         let next = state.withLock { state in
             state.ending.values.lazy.map(\.decidedAt).filter { $0 > committed }.min()
