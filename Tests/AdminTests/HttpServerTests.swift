@@ -10,15 +10,10 @@ import Testing
         try ListeningSocket(on: SocketAddress(ip: .loopback4, port: 0), backlog: 16)
     }
 
-    /// A server that tells what it was asked; nil where libmicrohttpd is not installed.
-    private func server(on socket: ListeningSocket) throws -> HttpServer? {
-        do {
-            return try HttpServer(on: socket.duplicate()) { method, path in
-                HttpAnswer(path == "/" ? 200 : 404, "\(method) \(path)")
-            }
-        } catch let failure as HttpServer.Failure where failure.reason.hasSuffix("be loaded") {
-            print("libmicrohttpd is not installed: nothing is tested here")
-            return nil
+    /// A server that tells what it was asked; it needs libmicrohttpd, which `make unit` installs.
+    private func server(on socket: ListeningSocket) throws -> HttpServer {
+        try HttpServer(on: socket.duplicate()) { method, path in
+            HttpAnswer(path == "/" ? 200 : 404, "\(method) \(path)")
         }
     }
 
@@ -46,7 +41,7 @@ import Testing
 
     @Test func `a request is answered with status, type and body`() throws {
         let socket = try listening()
-        guard let server = try server(on: socket) else { return }
+        let server = try server(on: socket)
         let answer = try ask(
             "GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", at: socket.address)
         #expect(answer.hasPrefix("HTTP/1.1 200 OK\r\n"))
@@ -61,7 +56,7 @@ import Testing
 
     @Test func `clients that end in the middle of a request take nobody's place`() throws {
         let socket = try listening()
-        guard let server = try server(on: socket) else { return }
+        let server = try server(on: socket)
         for _ in 0..<40 {
             let client = try Socket.connected(to: socket.address, timeoutMs: 5000)
             let part = Array("GET /metr".utf8)
@@ -75,7 +70,7 @@ import Testing
 
     @Test func `a stopped server can be stopped again, and answers nobody`() throws {
         let socket = try listening()
-        guard let server = try server(on: socket) else { return }
+        let server = try server(on: socket)
         server.stop()
         server.stop()
         #expect(throws: (any Error).self) {

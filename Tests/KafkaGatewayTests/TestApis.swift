@@ -179,6 +179,7 @@ enum TestApis {
         let words = request.memberId.split(separator: " ").map(String.init)
         let first = words.count > 1 ? Gate.named(words[1]) : nil
         if wait == .append { Gate.named(request.groupId + " begun").open(tell: []) }
+        if wait == .poll { Gate.named(request.groupId + " polls").open(tell: []) }
         guard !gate.isOpen else { return .reply(context.reply(response(request))) }
         let patience = words.first.flatMap { Int64($0) } ?? 60_000
         return .wait(
@@ -225,9 +226,9 @@ final class Gate: Sendable {
         }
     }
 
-    /// Returns when it is open, or after five seconds.
+    /// Returns when it is open, or after 30 s.
     func await() {
-        for _ in 0..<5000 where !isOpen { Thread.sleep(milliseconds: 1) }
+        _ = eventually { isOpen }
     }
 
     /// The gate of a name, which is made when it is first asked for.

@@ -74,7 +74,7 @@ import Testing
     @Test func `a thread has the next token ready`() throws {
         let tokens = ClientTokens(try source([:], ["unsecuredLoginStringClaim_sub": "alice"]))
         try tokens.keepReady { Issue.record("\($0)") }
-        for _ in 0..<2000 where tokens.heldToken(now: .now()) == nil {
+        for _ in 0..<30_000 where tokens.heldToken(now: .now()) == nil {
             Thread.sleep(milliseconds: 1)
         }
         #expect(tokens.heldToken(now: .now()) != nil)

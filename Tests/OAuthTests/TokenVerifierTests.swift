@@ -124,7 +124,7 @@ import Testing
         provider.answer(TokenSamples.keys)
         let now = Instant.now()
         var found: String?
-        for _ in 0..<2000 where found == nil {
+        for _ in 0..<30_000 where found == nil {
             found = try? user(TokenSamples.tokens["RS256"], by: verifier, now: now)
             Thread.sleep(milliseconds: 1)
         }

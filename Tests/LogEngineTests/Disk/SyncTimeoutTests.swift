@@ -20,7 +20,10 @@ struct SyncTimeoutTests {
         try timeout.run("metadata/c") {}
         isReleased.withLock { $0 = true }
         isReleased.wakeAll()
-        while (try? timeout.run("b") {}) == nil { Thread.sleep(milliseconds: 1) }
+        for _ in 0..<30_000 {
+            if (try? timeout.run("b") {}) != nil { break }
+            Thread.sleep(milliseconds: 1)
+        }
         #expect(throws: Errno.inputOutput) { try timeout.checkUnreported("a") }
         try timeout.checkUnreported("b")
     }

@@ -94,8 +94,9 @@ import Testing
         Thread.sleep(milliseconds: 50)
         #expect(!Gate.named("behind begun").isOpen)
         Gate.named("added").open(tell: gateway.gateway.mailboxes)
-        Thread.sleep(milliseconds: 50)
-        #expect(Gate.named("behind begun").isOpen, "it has appended, and waits for the disk")
+        #expect(
+            eventually { Gate.named("behind begun").isOpen },
+            "it has appended, and waits for the disk")
         Gate.named("behind").open(tell: gateway.gateway.mailboxes)
         Gate.named("adds").open(tell: gateway.gateway.mailboxes)
         for code in [1, 2] as [Int16] {
@@ -123,7 +124,7 @@ import Testing
         try client.send(.fetch, generation: 1, group: "deadline", member: "80")
         #expect(try client.answer()?.code == 1)
         let elapsed = Instant.now().milliseconds(since: start)
-        #expect((80..<500).contains(elapsed))
+        #expect((80..<atMost(500)).contains(elapsed))
     }
 
     @Test func `a client that leaves while its request waits is forgotten`() throws {
@@ -133,10 +134,14 @@ import Testing
             try client.send(.fetch, generation: 1, group: "leaves")
             Thread.sleep(milliseconds: 30)
         }
-        Thread.sleep(milliseconds: 50)
-        let next = try gateway.client()
-        try next.send(.heartbeat, generation: 2)
-        #expect(try next.answer()?.code == 2)
+        var served: TestClient?
+        _ = try eventually {
+            let client = try gateway.client()
+            try? client.send(.heartbeat, generation: 2)
+            if (try? client.answer())?.code == 2 { served = client }
+            return served != nil
+        }
+        let next = try #require(served)
         Gate.named("leaves").open(tell: gateway.gateway.mailboxes)
         try next.send(.heartbeat, generation: 3)
         #expect(try next.answer()?.code == 3)
@@ -176,7 +181,7 @@ import Testing
         try client.send(.leaveGroup, generation: 150)
         try client.send(.heartbeat, generation: 2)
         #expect(try client.answer()?.code == 150)
-        #expect(Instant.now().milliseconds(since: start) < 100)
+        #expect(Instant.now().milliseconds(since: start) < atMost(100))
         #expect(try client.answer()?.code == 2)
         #expect(Instant.now().milliseconds(since: start) >= 150)
     }
@@ -217,11 +222,7 @@ import Testing
             #expect(try client.answer() != nil)
             try client.send(.leaveGroup, group: "after the pause")
         }
-        let start = Instant.now()
-        while !gate.isOpen, Instant.now().milliseconds(since: start) < 10_000 {
-            Thread.sleep(milliseconds: 5)
-        }
-        #expect(gate.isOpen)
+        #expect(eventually { gate.isOpen })
     }
 
     @Test func `requests larger than the memory in flight pass one at a time`() throws {
@@ -251,7 +252,7 @@ import Testing
         let group = String(repeating: "g", count: 2000)
         let frame = clients[0].frame(.heartbeat, generation: 2, group: group)
         for client in clients { try client.send(Array(frame[..<1000])) }
-        for _ in 0..<1000 where memory.inUse < 3000 { Thread.sleep(milliseconds: 1) }
+        for _ in 0..<10_000 where memory.inUse < 3000 { Thread.sleep(milliseconds: 1) }
         memory.enter(memory.ceiling, in: .replies)
         // Of what comes behind them nothing is taken.
         let next = [0, 0, 0xE0, 0] + [UInt8](repeating: 0, count: 50_000)

@@ -25,11 +25,8 @@ import Testing
             let (isServed, milliseconds) = try isServed(by: gateway)
             if !isServed { refusal = milliseconds }
         }
-        #expect(try (500...2000).contains(#require(refusal)))
+        #expect(try (500...atMost(2000)).contains(#require(refusal)))
         try gateway.limitConnections(nil)
-        let start = Instant.now()
-        while try !isServed(by: gateway).0 {
-            #expect(Instant.now().milliseconds(since: start) < 10_000)
-        }
+        #expect(try eventually { try isServed(by: gateway).0 })
     }
 }

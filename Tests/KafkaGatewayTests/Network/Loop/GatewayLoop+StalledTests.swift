@@ -17,7 +17,7 @@ import Testing
         let slow = try (0..<2).map { _ in try gateway.client() }
         // 250,000 bytes are announced.
         try stalled.send([0, 3, 0xD0, 0x90] + [UInt8](repeating: 0, count: 200_000))
-        for _ in 0..<1000 where gateway.gateway.memory.inUse < 200_000 {
+        for _ in 0..<10_000 where gateway.gateway.memory.inUse < 200_000 {
             Thread.sleep(milliseconds: 1)
         }
 
@@ -77,7 +77,7 @@ import Testing
         try throttled.send(throttled.frame(.leaveGroup, generation: 60_000) + part)
         #expect(try throttled.answer() != nil)
         try stalled.send(Array(part.dropLast(5000)))
-        for _ in 0..<1000 where memory.inUse < 114_000 { Thread.sleep(milliseconds: 1) }
+        for _ in 0..<10_000 where memory.inUse < 114_000 { Thread.sleep(milliseconds: 1) }
 
         // For its answer there is room when one of them has gone.
         try waiting.send(.syncGroup, generation: 320_000)

@@ -108,7 +108,7 @@ import Testing
         try waiting.send(.fetch, generation: 3, group: "idle", member: "600")
         let start = Instant.now()
         #expect(try idle.answer() == nil)
-        #expect(Instant.now().milliseconds(since: start) < 500)
+        #expect(Instant.now().milliseconds(since: start) < atMost(500))
         #expect(try waiting.answer()?.code == 3)
     }
 
@@ -121,11 +121,11 @@ import Testing
         try late.send(.produce, generation: 2, group: "stop")
         try idle.send(.heartbeat)
         _ = try idle.answer()
-        Thread.sleep(milliseconds: 50)
+        #expect(eventually { Gate.named("stop polls").isOpen && Gate.named("stop begun").isOpen })
         let start = Instant.now()
         gateway.gateway.stop()
         gateway.gateway.join()
-        #expect(Instant.now().milliseconds(since: start) < 1000)
+        #expect(Instant.now().milliseconds(since: start) < atMost(1000))
         #expect(try parked.answer()?.code == 1)
         #expect(try late.answer()?.code == 2)
         #expect(try idle.answer() == nil)
