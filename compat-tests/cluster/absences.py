@@ -104,7 +104,7 @@ def large_batch(_: int) -> None:
 
 def probe(node: Node, path: str) -> int:
     try:
-        with urllib.request.urlopen(f"http://{node.admin}{path}", timeout=5) as page:
+        with urllib.request.urlopen(f"http://{node.admin}{path}", timeout=30) as page:
             return page.status
     except urllib.error.HTTPError as error:
         return error.code

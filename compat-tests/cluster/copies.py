@@ -12,6 +12,7 @@ from conformance.lib.broker import Connection, connect
 from conformance.lib.cluster import configure
 from conformance.lib.logs import values
 from lib.cluster import Cluster, Node, until
+from lib.timing import at_most
 from words import NAMES, await_voters
 
 OUT_OF_RANGE, MOVED, STORAGE_ERROR = 1, 6, 56
@@ -36,7 +37,7 @@ def state(node: Node, name: str) -> tuple[int, list[int]]:
 
 
 def metrics(node: Node) -> set[str]:
-    with urllib.request.urlopen(f"http://{node.admin}/metrics", timeout=5) as page:
+    with urllib.request.urlopen(f"http://{node.admin}/metrics", timeout=30) as page:
         return set(page.read().decode().splitlines())
 
 
@@ -97,7 +98,7 @@ def resigned(_: int) -> None:
             shutil.rmtree(Path(first.data, f"{name}-0"))
             assert connection.produce(name, [b"b" * 600_000])["ErrorCode"] == STORAGE_ERROR
         begun = time.monotonic()
-        until(lambda: state(second, name) == (second.node, [second.node, third.node]), "another leader", 5)
+        until(lambda: state(second, name) == (second.node, [second.node, third.node]), "another leader", at_most(5, 20))
         print(f"  after {time.monotonic() - begun:.1f} s")
         with connect(to=second.bootstrap) as connection:
             answer = connection.produce(name, [b"c"])
@@ -166,4 +167,4 @@ def throttled(_: int) -> None:
                 seconds = time.monotonic() - begun
                 configure(connection, f"{side}.replication.throttled.rate", None)
             print(f"  6 MB at 2 MB/s by the {side}: {seconds:.1f} s")
-            assert 1.5 < seconds < 15
+            assert 1.5 < seconds < at_most(15)

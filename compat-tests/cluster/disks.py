@@ -12,6 +12,7 @@ from conformance.lib import wire
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node, until
 from lib.strom import NotReady, binary
+from lib.timing import at_most
 from words import NAMES, await_voters, brokers, controller, create, known, produce, quorum, topics
 
 
@@ -184,7 +185,8 @@ def killed(rounds: int) -> None:
             times = [fenced_after_kill(cluster, is_controller) for _ in range(rounds)]
             who = "the controller's broker" if is_controller else "a broker"
             print(f"  {who} is fenced after kill -9: slowest of {rounds} {max(times) * 1000:.0f} ms")
-            assert max(times) < 2, times
+            # Its session would end after seven to nine seconds.
+            assert max(times) < at_most(2, 6), times
 
 
 def fenced_after_kill(cluster: Cluster, is_controller: bool) -> float:
@@ -212,7 +214,7 @@ def killed_after_election(_: int) -> None:
         leader = controller(cluster.nodes)
         victim = next(node for node in cluster.nodes if node not in (old, leader))
         victim.end(signal.SIGKILL)
-        until(lambda: victim.node not in brokers(leader), "the broker is fenced", 5)
+        until(lambda: victim.node not in brokers(leader), "the broker is fenced", at_most(5, 15))
 
 
 def stopped(rounds: int) -> None:
@@ -233,4 +235,4 @@ def stopped(rounds: int) -> None:
             with ThreadPoolExecutor() as pool:
                 list(pool.map(Node.start, cluster.nodes))
         print(f"  all have ended after {slowest:.1f} s at the latest")
-        assert slowest < 6
+        assert slowest < at_most(6)

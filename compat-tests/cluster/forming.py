@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from conformance.lib.broker import Connection, connect
 from lib.cluster import Cluster, Node, until
+from lib.timing import at_most
 from words import NAMES, await_voters, consume, create, known, produce, topics
 
 SETTINGS = ["group.initial.rebalance.delay.ms=0"]
@@ -100,9 +101,9 @@ def share(cluster: Cluster) -> None:
                 assert answer["Responses"][0]["ErrorCode"] == 0, answer
                 # Who made the change sees it at once, others a moment later.
                 assert retention(there, name) == "123456789"
-                until(lambda name=name, here=here: retention(here, name) == "123456789", "the other broker knows it", 1)
+                until(lambda name=name, here=here: retention(here, name) == "123456789", "the other broker knows it", at_most(1))
                 answer = there.call("DeleteTopics", 1, {"TopicNames": [name], "TimeoutMs": 10000})
                 assert answer["Responses"][0]["ErrorCode"] == 0, answer
                 slowest = max(slowest, known(maker, name, 0))
     print(f"  other brokers know of a change after {slowest * 1000:.0f} ms at the latest")
-    assert slowest < 1
+    assert slowest < at_most(1)

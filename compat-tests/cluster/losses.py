@@ -7,6 +7,7 @@ from statistics import median
 
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node
+from lib.timing import at_most
 from words import LOST, NAMES, TOPIC_EXISTS, Memory, await_voters, controller, create, delete_topics, known, quorum, topics
 
 # Kafka's default: so long a follower waits for a controller that is silent.
@@ -38,7 +39,7 @@ def controller_lost(rounds: int) -> None:
                 f"median {median(times) * 1000:.0f} ms (goal {goal * 1000:.0f} ms)",
                 flush=True,
             )
-            assert max(times) < goal * GENEROUS, times
+            assert max(times) < at_most(goal * GENEROUS), times
 
 
 def without_controller(cluster: Cluster, how: signal.Signals) -> float:
@@ -125,7 +126,7 @@ def forwarding(rounds: int) -> None:
             f"  CreateTopics, median of {len(times[True])}: {through:.2f} ms through the controller, "
             f"{around:.2f} ms through another broker (goal: 1 ms more)"
         )
-        assert around - through < GENEROUS
+        assert around - through < 1000 * at_most(GENEROUS / 1000)
 
 
 def overruled(_: int) -> None:

@@ -72,7 +72,7 @@ def with_small_disk(stack: ExitStack, settings: list[str]) -> Cluster | None:
     os.mkdir(full.data)
     mount = ["mount", "-t", "tmpfs", "-o", "size=128m", "strom-test", full.data]
     if subprocess.run(mount, check=False, capture_output=True).returncode != 0:
-        print("  skipped: only root can mount a small disk")
+        print("  skipped: needs root, to mount a small disk")
         return None
     stack.callback(subprocess.run, ["umount", "--lazy", full.data], check=False)
     cluster = stack.enter_context(Cluster([full.start()]))

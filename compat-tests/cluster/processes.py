@@ -2,21 +2,17 @@
 
 import os
 import shutil
-import socket
 import subprocess
 import tempfile
 from collections.abc import Sequence
 from contextlib import ExitStack
 
-from lib.strom import binary
+from lib.strom import binary, hold_port
 
 
 def reserved_port(stack: ExitStack, port: int = 0) -> int:
     """A port that refuses connections, and that the kernel gives nobody else. A node can still listen on it."""
-    holder = stack.enter_context(socket.socket())
-    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    holder.bind(("127.0.0.1", port))
-    return holder.getsockname()[1]
+    return stack.enter_context(hold_port(port)).getsockname()[1]
 
 
 def folder(stack: ExitStack) -> str:

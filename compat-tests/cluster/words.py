@@ -84,7 +84,7 @@ def topics(node: Node) -> dict[str, int]:
 def known(node: Node, name: str, partitions: int) -> float:
     """Waits until a broker knows a topic with so many partitions, 0 for none. Returns the seconds that it took."""
     begun = time.monotonic()
-    until(lambda: topics(node).get(name, 0) == partitions, f"{partitions} partitions of {name} at {node.node}", 5)
+    until(lambda: topics(node).get(name, 0) == partitions, f"{partitions} partitions of {name} at {node.node}")
     return time.monotonic() - begun
 
 

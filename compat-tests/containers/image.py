@@ -51,7 +51,7 @@ def enter_network():
     """Starts this program anew in a network of its own with a bridge. Ends it if this system does not allow that."""
     missing = [tool for tool in ("unshare", "nsenter", "ip") if not shutil.which(tool)]
     if missing or os.geteuid() or subprocess.run(["unshare", "-nm", "true"], capture_output=True, check=False).returncode:
-        print(f"skipped: {' '.join(missing) or 'this user'} cannot make network namespaces")
+        print(f"skipped: needs {' and '.join(missing) or 'root'}, to make network namespaces")
         sys.exit(0)
     if "INSIDE" not in os.environ:
         os.environ["INSIDE"] = "1"

@@ -39,6 +39,8 @@ class FaultyNode(Node):
         os.mkdir(self.disk)
         mount = ["mount", "-t", "tmpfs", "-o", f"size={self.disk_bytes}", "strom-test", self.disk]
         self.has_own_disk = os.geteuid() == 0 and subprocess.run(mount, check=False, capture_output=True).returncode == 0
+        if not self.has_own_disk:
+            print(f"skipped: needs root, to give node {number} a small disk that can be full")
 
     @property
     def data(self) -> str:

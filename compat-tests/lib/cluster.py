@@ -8,7 +8,9 @@ import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
-from .strom import Broker
+from .strom import Broker, hold_port
+
+HELD: list[socket.socket] = []
 
 
 class Node(Broker):
@@ -93,12 +95,10 @@ class Cluster:
 
 
 def free_ports(count: int) -> Iterator[int]:
-    """Ports that were free a moment ago: brokers that name each other need them before they start."""
-    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    for listener in sockets:
-        yield listener.getsockname()[1]
-    for listener in sockets:
-        listener.close()
+    """Ports that are held until this process ends: brokers that name each other need them before they start."""
+    for _ in range(count):
+        HELD.append(holder := hold_port())
+        yield holder.getsockname()[1]
 
 
 def private_network() -> str:

@@ -72,6 +72,8 @@ def verdict_of(function, limit):
 
 def main(version=""):
     """Runs the features named on the command line, or all."""
+    if unknown := set(sys.argv[1:]) - {name for name, _, _ in FEATURES}:
+        sys.exit(f"there is no feature {min(unknown)}")
     if version:
         print(json.dumps({"version": version}), flush=True)
     for name, limit, function in FEATURES:

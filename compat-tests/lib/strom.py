@@ -5,19 +5,38 @@ A broker's facts (pid, port, directory, command) stand in a file, so that anothe
     python3 -m lib.strom crash STATE        the same with kill -9
     python3 -m lib.strom try LINE           starts a fresh broker with one more line of properties; status 0 when it serves
 """
-import json, os, re, select, shutil, signal, subprocess, sys, tempfile, time
+import contextlib, functools, json, os, re, select, shutil, signal, socket, subprocess, sys, tempfile, time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 READY = re.compile(r"^strom ready kafka=(\S+):(\d+) node=(\d+) cluster=(\S+?)(?: admin=(\S+))?$")
 
 
 def binary():
-    """The broker: $STROM, or the release build, or the debug build."""
-    places = [os.environ.get("STROM"), f"{ROOT}/.build/release/strom", f"{ROOT}/.build/debug/strom"]
-    for place in places:
-        if place and os.access(place, os.X_OK):
-            return place
-    sys.exit("there is no strom to test: run `swift build -c release --product strom`, or set STROM")
+    """The broker: $STROM, or else the newest build."""
+    named = os.environ.get("STROM")
+    if named and not os.access(named, os.X_OK):
+        sys.exit(f"there is no program {named} to test: run `make release`, or correct STROM")
+    return named or newest_build()
+
+
+@functools.cache
+def newest_build():
+    places = [f"{ROOT}/{folder}/strom" for folder in (".build/release", ".build/debug", ".build-test/debug")]
+    built = [place for place in places if os.access(place, os.X_OK)]
+    if not built:
+        sys.exit("there is no strom to test: run `make release`, or set STROM")
+    newest = max(built, key=os.path.getmtime)
+    if newest != places[0]:
+        print(f"testing the debug build {newest}, which is the newest", file=sys.stderr)
+    return newest
+
+
+def hold_port(port=0):
+    """A socket whose port refuses connections and is given to nobody else by the kernel. A server can still listen on it."""
+    holder = socket.socket()
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    holder.bind(("127.0.0.1", port))
+    return holder
 
 
 class NotReady(Exception):
@@ -28,6 +47,7 @@ class Broker:
     """One broker process. `settings` are lines of properties given with --override."""
 
     has_own_session = True
+    holder = None
 
     def __init__(self, settings=(), seconds=20, keep=None):
         self.settings, self.seconds = list(settings), seconds
@@ -59,7 +79,7 @@ class Broker:
             self.process.kill()
             self.process.wait()
             raise NotReady(f"{line!r}; {self.last_words()}")
-        self.port = int(ready[2])
+        self.port, self.holder = int(ready[2]), None
         self.node, self.cluster, self.admin = int(ready[3]), ready[4], ready[5]
         return self
 
@@ -80,7 +100,7 @@ class Broker:
         with open(f"{self.home}/log", "rb") as log:
             return log.read()[-2000:].decode(errors="replace")
 
-    def says(self, text, seconds=5):
+    def says(self, text, seconds=30):
         """Whether the log has the text; it may come a little later than what a client is told."""
         deadline = time.time() + seconds
         while text not in self.last_words():
@@ -91,6 +111,13 @@ class Broker:
 
     def end(self, how=signal.SIGTERM, seconds=30):
         """Ends the process and waits until it is gone. Returns its exit status, where it is known."""
+        status = self._end(how, seconds)
+        # Tests run side by side: another one must not get the port before the broker starts again.
+        with contextlib.suppress(OSError):
+            self.holder = hold_port(self.port)
+        return status
+
+    def _end(self, how, seconds):
         try:
             os.kill(self.pid, how)
         except ProcessLookupError:

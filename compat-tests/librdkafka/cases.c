@@ -571,11 +571,13 @@ static const struct {
 int main(int count, char **words) {
     bootstrap = getenv("BOOTSTRAP") ? getenv("BOOTSTRAP") : "127.0.0.1:9092";
     printf("{\"version\": \"%s\"}\n", rd_kafka_version_str());
+    int ran = 0;
     for (size_t n = 0; n < sizeof features / sizeof *features; n++) {
         if (count > 1 && strcmp(words[1], features[n].name))
             continue;
         reason[0] = detail[0] = 0;
         features[n].run();
+        ran++;
         for (char *c = reason; *c; c++)
             if (*c == '"' || *c == '\\' || *c == '\n')
                 *c = '\'';
@@ -583,5 +585,7 @@ int main(int count, char **words) {
         printf("{\"feature\": \"%s\", \"verdict\": \"%s\", \"why\": \"%s\", \"seconds\": 0}\n", features[n].name, verdict, reason);
         fflush(stdout);
     }
-    return 0;
+    if (!ran)
+        fprintf(stderr, "there is no feature %s\n", words[1]);
+    return !ran;
 }

@@ -24,7 +24,7 @@ def producers_of_followers():
                 answer = connection.call("DescribeProducers", 0, {"Topics": [{"Name": "t", "PartitionIndexes": [0]}]})
             return answer["Topics"][0]["Partitions"][0]["ErrorCode"] == 0
 
-        until(lambda: all(map(describes, cluster.nodes)), "answers of both replicas", 5)
+        until(lambda: all(map(describes, cluster.nodes)), "answers of both replicas")
 
 
 def release_version():

@@ -244,7 +244,7 @@ def full_disk(operator: Operator) -> None:
     """The disk of a node is full for a while."""
     machine = operator.holder_of_table()
     if not machine.has_own_disk:
-        print("    skipped: only root can mount a small disk")
+        print("    skipped: needs root, to mount a small disk")
         return
     operator.console.note(f"the disk of {machine} is full")
     with machine.kept_full():

@@ -11,6 +11,19 @@ import pytest
 from strom import Broker, BrokerError
 
 
+@pytest.fixture(autouse=True)
+def time_out():
+    """Every wait of a test ends after two minutes."""
+
+    def give_up(*_):
+        pytest.fail("no end after 120 s")
+
+    signal.signal(signal.SIGALRM, give_up)
+    signal.alarm(120)
+    yield
+    signal.alarm(0)
+
+
 def command(broker, *arguments, text=""):
     """The output of a command that connects to the broker."""
     environment = {**os.environ, "STROM_BOOTSTRAP": broker.bootstrap}

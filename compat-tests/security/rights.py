@@ -56,7 +56,7 @@ def tokens_of_others_are_shown_with_a_right():
         sees(alice, "alice")
         rule(admin, USER, "User:bob", DESCRIBE_TOKENS)
         rule(admin, TOKEN, ids["carol"], DESCRIBE)
-        eventually(lambda: sees(alice, "alice", "bob", "carol"), 3)
+        eventually(lambda: sees(alice, "alice", "bob", "carol"))
         sees(admin, "alice", *ids)
 
 
@@ -91,7 +91,7 @@ def a_refused_empty_name_does_not_stop_idempotent_producers():
         rule(admin, TOPIC, admin.create_topic(name="t"), WRITE)
         eventually(lambda: expect(alice.produce("t", [b"x"])["ErrorCode"], NONE))
         expect(alice.produce("", [b"x"])["ErrorCode"], NO_TOPIC_RIGHT)
-        eventually(lambda: expect(alice.call("InitProducerId", 1, {"TransactionalId": None})["ErrorCode"], NONE), 3)
+        eventually(lambda: expect(alice.call("InitProducerId", 1, {"TransactionalId": None})["ErrorCode"], NONE))
 
 
 def a_topic_is_protected_while_it_is_created():

@@ -18,6 +18,7 @@ import kafka
 from lib.certificates import Certificates
 from lib.cluster import Cluster
 from lib.strom import Broker, NotReady, binary
+from lib.timing import at_most
 
 VALUE = b"over TLS"
 
@@ -204,10 +205,10 @@ def stalled_handshakes_hold_little_memory():
         grown = (many - few) * 1024 / 600
         assert grown <= 26, f"{grown:.1f} KiB for each"
         begun = time.time()
-        sockets[-1].settimeout(20)
+        sockets[-1].settimeout(at_most(20))
         while sockets[-1].recv(65536):
             pass
-        assert time.time() - begun < 15
+        assert time.time() - begun < at_most(15)
         for each in sockets:
             each.close()
 

@@ -23,9 +23,7 @@ def write_segments(cluster: Cluster, start: int, count: int) -> None:
 
 def upgraded(server: Server) -> None:
     """Manifests get no pages before `strom cluster upgrade`, and the old objects stay readable after it."""
-    if not (before := os.environ.get("STROM_BEFORE")):
-        print("     skipped without STROM_BEFORE")
-        return
+    before = os.environ["STROM_BEFORE"]
     settings = [*server.settings(), *SETTINGS, f"strom.tier=s3://{BUCKET}/upgraded"]
 
     def has_pages() -> bool:
