@@ -1,0 +1,148 @@
+"""The parts of `make check`, `make test` and `make test-long`."""
+
+import os
+from enum import Enum
+from typing import NamedTuple
+
+
+class Kind(Enum):
+    """What may run beside a part."""
+
+    #: Needs processors and does not depend on the clock. It gets the time that other parts leave.
+    BACKGROUND = "background"
+    #: Mostly waits, and passes on a busy machine. A few run side by side.
+    SHARED = "shared"
+    #: Measures memory or time, or installs packages. Nothing runs beside it.
+    ALONE = "alone"
+
+
+class Part(NamedTuple):
+    name: str
+    #: For bash, in the repository's root. $TEST_SEED is the seed of the run.
+    command: str
+    kind: Kind = Kind.SHARED
+    #: The parts that must pass first, if they are in the run.
+    needs: tuple[str, ...] = ("release", "install-clients")
+    #: The time-out. It is only there to end a part that hangs.
+    minutes: float = 30
+
+
+PYTHON = "compat-tests/.venv/bin/python3"
+SEED = "--seed $TEST_SEED"
+STALLED = "'stalled handshakes'"
+
+
+def build(name: str, command: str, *needs: str, kind: Kind = Kind.BACKGROUND) -> Part:
+    """A part that compiles or computes. In the background it may have to wait long for a processor."""
+    return Part(name, command, kind, needs or ("dependencies",), minutes=80)
+
+
+# Parts that install packages follow each other, because apt has one lock.
+DEPENDENCIES = Part("dependencies", "make test-dependencies", needs=())
+INSTALL_CLIENTS = Part("install-clients", "compat-tests/setup", needs=("dependencies",))
+TEST_BUILD = build("test-build", "make test-build")
+
+# Most parts wait for the release build, so it is not in the background.
+SWIFT = [
+    DEPENDENCIES,
+    build("release", "make release", kind=Kind.SHARED),
+    INSTALL_CLIENTS,
+    Part("lint", "make lint", needs=("install-clients",)),
+    TEST_BUILD,
+    Part("unit", "scripts/swift-tests --unit", needs=("test-build",)),
+    build("simulations", "scripts/swift-tests --simulations", "test-build"),
+    Part("allocations", "make microbench", needs=("release",)),
+    build("benchmark-build", "make bench-build"),
+    build("benchmark-tests", "make bench-test", "benchmark-build"),
+]
+
+# Parts start in this order, so the longest come first.
+PROCESSES = [
+    Part("cluster", "compat-tests/cluster/run", minutes=45),
+    Part("conformance", f"{PYTHON} compat-tests/conformance/on-strom"),
+    Part("clients", "compat-tests/run"),
+    Part("operator", f"compat-tests/operator/run {SEED}"),
+    Part("tier", "compat-tests/tier/run"),
+    Part("faults", f"compat-tests/faults/run {SEED}"),
+    Part("security", f"compat-tests/security/run --without {STALLED}"),
+    Part("mirror", "compat-tests/mirror/run"),
+    Part("runbooks", "compat-tests/operator/runbooks"),
+    Part("python-package", "compat-tests/packages/python"),
+    Part("cli", "compat-tests/cli/run"),
+    Part("bank", f"compat-tests/transactions/bank --seconds 20 {SEED}"),
+    Part("bank-of-three", f"compat-tests/transactions/bank --seconds 20 --brokers 3 {SEED}"),
+    Part("million", "compat-tests/million/run --records ${RECORDS:-100000}"),
+    Part("churn", f"compat-tests/groups/churn --seconds 10 {SEED}"),
+    Part("containers", f"{PYTHON} compat-tests/containers/run"),
+    Part("container-clusters", f"{PYTHON} compat-tests/containers/clusters"),
+    Part("dump", "compat-tests/dump/run"),
+    Part("values", f"compat-tests/fuzz/values --requests 5000 {SEED}"),
+    Part("golden", "compat-tests/operator/golden"),
+    Part("transactions-across", "compat-tests/transactions/across"),
+    Part("monitoring", f"{PYTHON} compat-tests/monitoring/run"),
+    Part("runner", f"{PYTHON} -m unittest discover -s compat-tests/runner -t compat-tests"),
+    Part("together", "compat-tests/groups/together"),
+    Part("start", f"{PYTHON} compat-tests/start/run"),
+    Part("examples", "compat-tests/examples"),
+    Part("control-groups", f"{PYTHON} compat-tests/memory/check-groups"),
+    Part("memory", f"{PYTHON} compat-tests/memory/run", Kind.ALONE),
+    Part("stalled-handshakes", f"compat-tests/security/run {STALLED}", Kind.ALONE),
+    Part("fuzz", f"compat-tests/fuzz/run {SEED}", Kind.ALONE),
+    Part("fuzz-secure", f"compat-tests/fuzz/run --secure --seconds 10 --connections 27 {SEED}", Kind.ALONE),
+    Part("metrics", "compat-tests/metrics/run", Kind.ALONE),
+    Part("benchmark-tools", f"{PYTHON} benchmarks/check", Kind.ALONE, ("release", "install-clients", "benchmark-build")),
+]
+
+ONLY_LONG = [
+    Part(name, command, Kind.ALONE, minutes=120)
+    for name, command in {
+        "long-churn": f"compat-tests/groups/churn --seconds 120 --restarts 3 {SEED}",
+        "long-bank": f"compat-tests/transactions/bank --seconds 120 --brokers 3 {SEED}",
+        "long-million": "compat-tests/million/run",
+        "upgrade": "make upgrade",
+        "ceph": "make tier",
+        "kernel-tls": "make kernel-tls",
+        "packages": "make package && make package-test",
+        "container-engine": "make containers",
+        "parsers": "compat-tests/fuzz/parsers",
+        "address-sanitizer": "make sanitize SANITIZER=address",
+        "thread-sanitizer": "make sanitize SANITIZER=thread",
+    }.items()
+]
+
+CHECK = [
+    DEPENDENCIES,
+    INSTALL_CLIENTS,
+    Part("lint", "make lint CHANGED=yes", needs=("install-clients",)),
+    TEST_BUILD._replace(kind=Kind.SHARED),
+    Part("changed-tests", "SEEDS=${SEEDS:-20} scripts/swift-tests --changed", needs=("test-build",)),
+    Part("kcat", "compat-tests/run --client kcat", needs=("test-build", "install-clients")),
+]
+
+
+def isolated(part: Part) -> Part:
+    """Tight limits on wall time hold only on an idle machine. Builds keep their kind."""
+    is_timed = part.kind is Kind.SHARED and part.name not in ("dependencies", "release", "install-clients")
+    return part._replace(kind=Kind.ALONE) if is_timed else part
+
+
+class Suite(NamedTuple):
+    parts: list[Part]
+    #: The broker under test, unless $STROM names another.
+    binary: str = ".build/release/strom"
+    #: Whether seeds are random and limits on wall time are tight.
+    is_long: bool = False
+
+
+SUITES = {
+    "compat": Suite(PROCESSES),
+    "check": Suite(CHECK, ".build-test/debug/strom"),
+    "test": Suite(SWIFT + PROCESSES),
+    "long": Suite([isolated(part) for part in SWIFT + PROCESSES] + ONLY_LONG, is_long=True),
+}
+
+
+def is_expected_skip(line: str) -> bool:
+    """Whether a case is skipped for something that a sound machine may lack."""
+    reasons = ["needs IPv6", "needs a control group", *(["needs root"] if os.geteuid() else [])]
+    return any(f"skipped: {reason}" in line for reason in reasons)
