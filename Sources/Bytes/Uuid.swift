@@ -1,3 +1,5 @@
+import Encoding
+
 /// A 128-bit identifier, of a topic, a directory, a client instance.
 @usableFromInline package struct Uuid: Hashable, Sendable {
     /// The first eight bytes.
@@ -41,29 +43,17 @@ extension Uuid: CustomStringConvertible, LosslessStringConvertible {
     /// The identifier as Kafka writes it: base64url in 22 letters, such as
     /// `AAAAAAAAAAAAAAAAAAAAAA` for ``zero``.
     @usableFromInline package var description: String {
-        var text = ""
-        text.reserveCapacity(22)
-        for index in 0..<22 {
-            text.unicodeScalars.append(Unicode.Scalar(Self.alphabet[group(index)]))
-        }
-        return text
+        Base64.address(
+            (0..<16).map { UInt8(truncatingIfNeeded: ($0 < 8 ? high : low) >> (56 - $0 % 8 * 8)) })
     }
 
     /// Reads what ``description`` writes; nil if it is no such text.
     @usableFromInline package init?(_ description: String) {
-        guard description.utf8.count == 22 else { return nil }
-        var high: UInt64 = 0
-        var low: UInt64 = 0
-        for (index, letter) in description.utf8.enumerated() {
-            guard let value = Self.alphabet.firstIndex(of: letter).map(UInt64.init) else {
-                return nil
-            }
-            guard index < 21 || value & 15 == 0 else { return nil }
-            let (width, bits) = index < 21 ? (6, value) : (2, value >> 4)
-            high = high << UInt64(width) | low >> UInt64(64 - width)
-            low = low << UInt64(width) | bits
+        guard description.utf8.count == 22, let bytes = Base64.bytes(ofAddress: description) else {
+            return nil
         }
-        self.init(high: high, low: low)
+        func number(_ half: ArraySlice<UInt8>) -> UInt64 { half.reduce(0) { $0 << 8 | UInt64($1) } }
+        self.init(high: number(bytes[..<8]), low: number(bytes[8...]))
     }
 
     /// The identifier in hexadecimal with hyphens, as Java writes it.
@@ -79,21 +69,4 @@ extension Uuid: CustomStringConvertible, LosslessStringConvertible {
         }
         return text
     }
-
-    /// Six bits of the identifier; the last group has two, and four zero bits behind them.
-    private func group(_ index: Int) -> Int {
-        let shift = 122 - 6 * index
-        let bits: UInt64
-        switch shift {
-        case 64...: bits = high >> UInt64(shift - 64)
-        case 59...: bits = high << UInt64(64 - shift) | low >> UInt64(shift)
-        case 0...: bits = low >> UInt64(shift)
-        default: bits = low << UInt64(-shift)
-        }
-        return Int(bits & 63)
-    }
-
-    /// The letters of base64url, by value.
-    private static let alphabet = [UInt8](
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
 }

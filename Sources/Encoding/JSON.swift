@@ -26,56 +26,57 @@ package enum JSON: Equatable, Sendable {
 
     /// On one line, without blanks.
     package func text(escaping: Escaping) -> String {
-        var text = ""
+        var text: [UInt8] = []
         write(to: &text, escaping)
-        return text
+        return String(decoding: text, as: UTF8.self)
     }
 
-    private func write(to text: inout String, _ escaping: Escaping) {
+    private func write(to text: inout [UInt8], _ escaping: Escaping) {
         switch self {
-        case .null: text += "null"
-        case .bool(let value): text += value ? "true" : "false"
-        case .int(let value): text += String(value)
-        case .double(let value): text += value.isFinite ? String(value) : "null"
+        case .null: text += "null".utf8
+        case .bool(let value): text += (value ? "true" : "false").utf8
+        case .int(let value): text += String(value).utf8
+        case .double(let value): text += (value.isFinite ? String(value) : "null").utf8
         case .string(let value): Self.quote(value, to: &text, escaping)
         case .array(let items):
-            text += "["
+            text.append(UInt8(ascii: "["))
             for (index, item) in items.enumerated() {
-                if index > 0 { text += "," }
+                if index > 0 { text.append(UInt8(ascii: ",")) }
                 item.write(to: &text, escaping)
             }
-            text += "]"
+            text.append(UInt8(ascii: "]"))
         case .object(let members):
-            text += "{"
+            text.append(UInt8(ascii: "{"))
             for (index, member) in members.enumerated() {
-                if index > 0 { text += "," }
+                if index > 0 { text.append(UInt8(ascii: ",")) }
                 Self.quote(member.0, to: &text, escaping)
-                text += ":"
+                text.append(UInt8(ascii: ":"))
                 member.1.write(to: &text, escaping)
             }
-            text += "}"
+            text.append(UInt8(ascii: "}"))
         }
     }
 
     /// The text in quotation marks, with control characters escaped.
-    private static func quote(_ value: String, to text: inout String, _ escaping: Escaping) {
-        text += "\""
+    private static func quote(_ value: String, to text: inout [UInt8], _ escaping: Escaping) {
+        text.append(UInt8(ascii: "\""))
         for scalar in value.unicodeScalars {
             switch scalar {
-            case "\"": text += "\\\""
-            case "\\": text += "\\\\"
-            case "\n": text += "\\n"
-            case "\r": text += "\\r"
-            case "\t": text += "\\t"
-            case "\u{8}" where escaping == .minimal: text += "\\b"
-            case "\u{c}" where escaping == .minimal: text += "\\f"
+            case "\"": text += "\\\"".utf8
+            case "\\": text += "\\\\".utf8
+            case " "..."~": text.append(UInt8(ascii: scalar))
+            case "\n": text += "\\n".utf8
+            case "\r": text += "\\r".utf8
+            case "\t": text += "\\t".utf8
+            case "\u{8}" where escaping == .minimal: text += "\\b".utf8
+            case "\u{c}" where escaping == .minimal: text += "\\f".utf8
             case _ where escaping == .minimal ? scalar.value < 0x20 : scalar.isControl:
                 let digits = String(scalar.value, radix: 16)
-                text += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-            default: text.unicodeScalars.append(scalar)
+                text += ("\\u" + String(repeating: "0", count: 4 - digits.count) + digits).utf8
+            default: UTF8.encode(scalar) { text.append($0) }
             }
         }
-        text += "\""
+        text.append(UInt8(ascii: "\""))
     }
 }
 

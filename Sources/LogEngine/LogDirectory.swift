@@ -1,4 +1,5 @@
 import Bytes
+import Encoding
 package import Syscalls
 
 /// A data directory that belongs to this broker.
@@ -71,7 +72,7 @@ package struct LogDirectory: Sendable {
 
     /// Leaves the marker for the next start; everything else is on the disk before.
     package func markClean(brokerEpoch: Int64) throws(DirectoryError) {
-        let text = "{\"version\":0,\"brokerEpoch\":\(brokerEpoch)}"
+        let text = JSON.object([("version", .int(0)), ("brokerEpoch", .int(brokerEpoch))]).text
         do {
             try CheckpointFile.replace(Self.marker, with: Array(text.utf8), on: disk)
         } catch {

@@ -1,3 +1,5 @@
+import Encoding
+
 /// A user and a password for HTTP's Basic scheme (RFC 7617).
 package struct BasicLogin: Equatable, Sendable {
     /// `USER:PASSWORD`.

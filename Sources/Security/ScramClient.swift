@@ -1,3 +1,5 @@
+import Encoding
+
 /// The client's side of a login by SCRAM (RFC 5802), without channel binding.
 package struct ScramClient: Sendable {
     private let function: HashFunction

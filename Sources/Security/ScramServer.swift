@@ -1,3 +1,5 @@
+import Encoding
+
 /// The broker's side of a login by SCRAM (RFC 5802), without channel binding.
 package struct ScramServer: Sendable {
     /// The name of the user, or the id of a delegation token.

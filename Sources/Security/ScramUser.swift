@@ -1,3 +1,4 @@
+import Encoding
 import Text
 
 /// A user of a new cluster, as `kafka-storage format --add-scram` takes it:

@@ -1,4 +1,5 @@
 import Bytes
+import Encoding
 package import LogEngine
 package import Raft
 package import Syscalls
@@ -32,26 +33,36 @@ package struct QuorumState: Equatable {
     }
 
     var json: String {
-        let leader = election.leader?.rawValue ?? -1
-        let vote = election.vote?.id.rawValue ?? -1
-        let common = #""leaderId":\#(leader),"leaderEpoch":\#(election.epoch),"votedId":\#(vote),"#
+        let common: [(String, JSON)] = [
+            ("leaderId", JSON(election.leader?.rawValue ?? -1)),
+            ("leaderEpoch", JSON(election.epoch.rawValue)),
+            ("votedId", JSON(election.vote?.id.rawValue ?? -1)),
+        ]
         guard version > 0 else {
-            return #"{"clusterId":"",\#(common)"appliedOffset":0,"#
-                + #""currentVoters":[],"data_version":0}"#
+            let unused: [(String, JSON)] = [
+                ("appliedOffset", .int(0)), ("currentVoters", .array([])),
+            ]
+            return JSON.object([("clusterId", "")] + common + unused + [("data_version", .int(0))])
+                .text
         }
         let directory = (election.vote?.directory).map { Uuid($0) } ?? .zero
-        return #"{\#(common)"votedDirectoryId":"\#(directory)","data_version":1}"#
+        let own: [(String, JSON)] = [
+            ("votedDirectoryId", "\(directory)"), ("data_version", .int(1)),
+        ]
+        return JSON.object(common + own).text
     }
 }
 
 extension ElectionState {
     /// Reads the contents of the file; nil if they are damaged.
     init?(json: String) {
-        guard let epoch = Self.number("leaderEpoch", in: json), epoch >= 0,
-            let leader = Self.number("leaderId", in: json)
+        let file = JSON(reading: Array(json.utf8))
+        func number(_ key: String) -> Int32? { file?[key]?.integer.flatMap { Int32(exactly: $0) } }
+        guard let epoch = number("leaderEpoch"), epoch >= 0,
+            let leader = number("leaderId")
         else { return nil }
-        let directory = Self.text("votedDirectoryId", in: json).flatMap { Uuid($0) }
-        let vote = Self.number("votedId", in: json).flatMap { id in
+        let directory = file?["votedDirectoryId"]?.string.flatMap { Uuid($0) }
+        let vote = number("votedId").flatMap { id in
             id < 0
                 ? nil
                 : ReplicaKey(
@@ -61,33 +72,5 @@ extension ElectionState {
         self.init(
             epoch: Epoch(rawValue: epoch), vote: vote,
             leader: leader < 0 ? nil : NodeID(rawValue: leader))
-    }
-
-    /// Returns what follows a key.
-    ///
-    /// No nested object of the file has the same key.
-    private static func value(of key: String, in json: String) -> ArraySlice<UInt8>? {
-        let key = Array("\"\(key)\":".utf8)
-        let text = Array(json.utf8)
-        guard text.count > key.count else { return nil }
-        let found = (0...text.count - key.count).first { start in
-            text[start..<start + key.count].elementsEqual(key)
-        }
-        return found.map { text[($0 + key.count)...] }
-    }
-
-    private static func number(_ key: String, in json: String) -> Int32? {
-        let digits = value(of: key, in: json)?.prefix { letter in
-            letter == UInt8(ascii: "-") || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(letter)
-        }
-        return digits.flatMap { Int32(String(decoding: $0, as: UTF8.self)) }
-    }
-
-    private static func text(_ key: String, in json: String) -> String? {
-        guard let value = value(of: key, in: json), value.first == UInt8(ascii: "\"") else {
-            return nil
-        }
-        return String(
-            decoding: value.dropFirst().prefix { $0 != UInt8(ascii: "\"") }, as: UTF8.self)
     }
 }

@@ -1,3 +1,4 @@
+internal import Encoding
 internal import KafkaProtocol
 import LogEngine
 internal import Syscalls
@@ -60,8 +61,9 @@ extension RecordBatchHeader {
 
 extension DumpedRecord {
     fileprivate var sentence: String {
-        let headers = headers.map { " [\(JsonText.plain($0.key))=\(JsonText.plain($0.value))]" }
-        let content = control ?? "\(JsonText.plain(key)) → \(JsonText.plain(value))"
+        func text(_ bytes: [UInt8]?) -> String { JSON(dumping: bytes).text(escaping: .minimal) }
+        let headers = headers.map { " [\(text($0.key))=\(text($0.value))]" }
+        let content = control ?? "\(text(key)) → \(text(value))"
         return "\(offset) at \(timestamp): \(content)\(headers.joined())"
     }
 }

@@ -1,5 +1,6 @@
 import Bytes
 import COpenSSL
+import Encoding
 import Security
 import Syscalls
 import Web

@@ -33,6 +33,22 @@ import Testing
         #expect(state?.vote == ReplicaKey(id: NodeID(rawValue: 1), directory: nil))
     }
 
+    @Test func `the bytes are those that Kafka reads`() {
+        let voted = election(directory: DirectoryID(high: 0, low: 1))
+        let common = #""leaderId":3,"leaderEpoch":5,"votedId":2,"#
+        #expect(
+            QuorumState(voted, version: 0).json
+                == #"{"clusterId":"",\#(common)"appliedOffset":0,"currentVoters":[],"data_version":0}"#
+        )
+        #expect(
+            QuorumState(voted, version: 1).json
+                == #"{\#(common)"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAQ","data_version":1}"#)
+    }
+
+    @Test func `a file that ends before the vote is damaged, and not one without a vote`() {
+        #expect(ElectionState(json: #"{"leaderId":1,"leaderEpoch":7,"vot"#) == nil)
+    }
+
     @Test(arguments: ["", "{}", #"{"leaderId":1}"#, #"{"leaderId":1,"leaderEpoch":-4}"#])
     func `a damaged file says nothing`(_ text: String) {
         #expect(ElectionState(json: text) == nil)

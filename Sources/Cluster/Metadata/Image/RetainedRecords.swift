@@ -1,4 +1,5 @@
 package import Bytes
+import Encoding
 import KafkaMessages
 package import Security
 

@@ -1,5 +1,6 @@
 import ClusterMetadata
 import Configuration
+import Encoding
 import KafkaProtocol
 import OAuth
 import Security

@@ -1,5 +1,4 @@
 import Encoding
-import SegmentDump
 
 /// A record that is read from a line of JSON, with the fields that `strom consume --json` prints.
 struct ProducedRecord {
@@ -85,7 +84,9 @@ extension JSON {
     /// The bytes of a member that is text, or base64 if its name ends with 64.
     fileprivate func bytes(_ name: String) throws(InputError) -> [UInt8]? {
         let text = try field(name, "text", \.string)
-        let decoded = try field(name + "64", "base64") { $0.string.flatMap { Base64.bytes($0) } }
+        let decoded = try field(name + "64", "base64") {
+            $0.string.flatMap { Base64.bytes($0, ignoringSpareBits: true) }
+        }
         guard text == nil || decoded == nil else {
             throw InputError("the fields \(name) and \(name)64 are both set")
         }

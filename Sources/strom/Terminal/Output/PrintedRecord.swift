@@ -2,7 +2,6 @@ import Bytes
 import Encoding
 import KafkaClient
 import KafkaProtocol
-import SegmentDump
 
 /// A record as it is printed.
 struct PrintedRecord {
