@@ -7,6 +7,7 @@ import ClusterRaft
 import KafkaMessages
 import KafkaProtocol
 import Raft
+import Scheduling
 import Syscalls
 
 /// This node among the others: its connections, its timer and its registration.

@@ -6,6 +6,7 @@ import ClusterPeers
 import ClusterRaft
 import KafkaProtocol
 import Raft
+import Scheduling
 import Syscalls
 import Telemetry
 

@@ -9,6 +9,7 @@ import Configuration
 package import KafkaProtocol
 import LogEngine
 import Raft
+import Scheduling
 package import Syscalls
 import Telemetry
 
@@ -58,8 +59,7 @@ extension BrokerEnvironment {
                 bootstrapServers: servers, timeoutMs: timeoutMs, sender: { admission.sender },
                 answered: { admission.refusals.noteAnswer(of: $0, to: $1, $2) }),
             admission: admission,
-            wake: { deadline in member.wakeQuorum(at: deadline) }, threads: threads,
-            later: later)
+            wake: { deadline in member.wakeQuorum(at: deadline) }, execution: Execution(threads: threads, scheduler: later))
     }
 
     fileprivate func locator(

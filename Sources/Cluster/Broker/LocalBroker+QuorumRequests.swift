@@ -5,6 +5,7 @@ package import KafkaMessages
 import KafkaProtocol
 package import LogEngine
 import Raft
+import Scheduling
 import Syscalls
 
 /// Requests of Kafka's protocol that the metadata quorum answers.

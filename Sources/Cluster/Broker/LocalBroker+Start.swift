@@ -11,6 +11,7 @@ import KafkaProtocol
 package import LogEngine
 package import LogTier
 package import ObjectStorage
+package import Scheduling
 package import Syscalls
 package import Telemetry
 
@@ -61,7 +62,7 @@ package struct BrokerEnvironment: Sendable {
     package var log: Log
     package var network: PeerNetworkFactory
     /// In a simulation: does what would be the work of the quorum's threads.
-    package var later: (@Sendable (@escaping @Sendable () -> Void) -> Void)?
+    package var later: Execution.Scheduler?
     /// The same for the threads that wait for the object store.
     ///
     /// Without it, a broker without threads waits itself.

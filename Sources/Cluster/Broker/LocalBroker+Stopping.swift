@@ -2,6 +2,7 @@ import ClusterPeers
 import ClusterRaft
 import ClusterReplication
 import LogEngine
+import Scheduling
 import Syscalls
 
 extension LocalBroker {
@@ -23,7 +24,7 @@ extension LocalBroker {
         member.peers.stop()
         let isClean = Lock(quorum.close())
         let replicas = replicas.all
-        Thread.share(replicas.count, among: threads, name: "strom-close") { index in
+        ThreadGroup.forEach(replicas.count, threads: threads, name: "strom-close") { index in
             if !replicas[index].close() { isClean.withLock { $0 = false } }
         }
         return storeCheckpoints(of: self.replicas.inUse) && isClean.withLock { $0 }

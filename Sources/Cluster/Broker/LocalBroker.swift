@@ -10,6 +10,7 @@ package import Configuration
 package import EventLoop
 import KafkaProtocol
 package import LogEngine
+package import Scheduling
 package import Syscalls
 package import Telemetry
 
@@ -73,7 +74,7 @@ package final class LocalBroker: Sendable {
     /// What `strom mirror` has this broker copy, by the ids of the commands.
     let mirrors = Lock<[Uuid: MirrorJob]>([:])
     /// What goes to throttled followers.
-    package let throttle = ReplicationThrottle()
+    package let throttle = Throttler()
     /// The bytes that producers have written.
     package let produced: ChangeCount
     /// Topics that the controller of another node was asked to create.

@@ -9,6 +9,7 @@ import Configuration
 import KafkaProtocol
 import LogEngine
 import LogTier
+import Scheduling
 import Syscalls
 import Telemetry
 
@@ -324,7 +325,7 @@ final class ReplicaReconciler: Sendable {
             }
         }
         places.report()
-        Thread.share(work.count, among: threads, name: "strom-load") { [self, work] index in
+        ThreadGroup.forEach(work.count, threads: threads, name: "strom-load") { [self, work] index in
             open(work[index], in: image)
         }
     }

@@ -1,9 +1,10 @@
 import ClusterReplication
+import Scheduling
 import Syscalls
 
 /// Has the threads for the object store wait, so that together they stay below a rate.
 final class TierPace: Sendable {
-    private let throttle = ReplicationThrottle()
+    private let throttle = Throttler()
     /// Bytes per second; nil once the broker stops.
     private let rate: Lock<Int64?>
     private let clock: @Sendable () -> Instant

@@ -1,6 +1,7 @@
 package import ClusterMetadata
 package import ClusterReplication
 package import KafkaProtocol
+import Scheduling
 package import Syscalls
 
 /// A partition of a coordinators' topic, on the broker that leads it: what it coordinates lies in its log.
@@ -139,8 +140,8 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
             try awaited.partition.load(now: now)
             awaited.failure = nil
         } catch {
-            let waitMs = min(Int64(1000) << min(awaited.attempts, 6), 60_000)
             awaited.attempts += 1
+            let waitMs = Backoff(firstMs: 1000, longestMs: 60_000).delayMs(afterFailures: awaited.attempts)
             awaited.due = now.advanced(byMilliseconds: waitMs)
             awaited.failure = error
             // One that was dropped meanwhile is nobody's concern any more.

@@ -3,6 +3,7 @@ package import ClusterMetadata
 package import KafkaProtocol
 import LogEngine
 import Raft
+import Scheduling
 package import Syscalls
 
 extension RaftQuorum: MetadataQuorum {

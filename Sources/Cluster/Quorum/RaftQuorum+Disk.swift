@@ -4,6 +4,7 @@ import ClusterReplication
 import KafkaProtocol
 import LogEngine
 import Raft
+import Scheduling
 package import Syscalls
 
 /// The node's work on the disk. It is done on ``RaftQuorum/logWork``, except for appends.

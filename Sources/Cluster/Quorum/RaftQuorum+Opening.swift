@@ -3,6 +3,7 @@ package import ClusterMetadata
 package import KafkaProtocol
 package import LogEngine
 package import Raft
+package import Scheduling
 package import Syscalls
 
 extension RaftQuorum {
@@ -25,16 +26,14 @@ extension RaftQuorum {
         package let admission: Admission
         /// Schedules ``RaftQuorum/tick(mayWait:)`` for that time; nil for never.
         package let wake: @Sendable (Instant?) -> Void
-        package let threads: Bool
-        /// Does the work of both lines at a time of its own choice; nil outside of simulations.
-        package let later: WorkLine.Later?
+        /// Who does the work that waits for the disk.
+        package let execution: Execution
 
         package init(
             clusterID: String, local: Voter, membership: Membership, settings: RaftSettings,
             isNew: Bool, formsQuorum: Bool, isOfKafka: Bool,
             clock: @escaping @Sendable () -> Instant, transport: any QuorumTransport,
-            admission: Admission, wake: @escaping @Sendable (Instant?) -> Void, threads: Bool,
-            later: WorkLine.Later?
+            admission: Admission, wake: @escaping @Sendable (Instant?) -> Void, execution: Execution
         ) {
             self.clusterID = clusterID
             self.local = local
@@ -47,8 +46,7 @@ extension RaftQuorum {
             self.transport = transport
             self.admission = admission
             self.wake = wake
-            self.threads = threads
-            self.later = later
+            self.execution = execution
         }
     }
 

@@ -2,12 +2,13 @@ import Bytes
 package import KafkaProtocol
 import LogEngine
 package import Raft
+package import Scheduling
 package import Syscalls
 
 /// The metadata quorum: ``RaftNode`` with its log, its file `quorum-state` and the network.
 ///
 /// Any thread may pass an event to the node. A lock holds the node; what it asks for is done after
-/// the lock is released. Work that waits for the disk goes to one of two ``WorkLine``s, so that
+/// the lock is released. Work that waits for the disk goes to one of two ``SerialQueue``s, so that
 /// neither event loops nor the timers of Raft wait:
 ///
 /// - `log`: the election state and changes of the log
@@ -29,8 +30,8 @@ package final class RaftQuorum: Sendable {
     /// Schedules ``tick(mayWait:)`` for that time; nil for never.
     let wake: @Sendable (Instant?) -> Void
     package let admission: Admission
-    let logWork: WorkLine
-    package let decisions: WorkLine
+    let logWork: SerialQueue
+    package let decisions: SerialQueue
     package let state: Lock<State>
 
     /// What the lock holds.
@@ -64,9 +65,8 @@ package final class RaftQuorum: Sendable {
         transport = dependencies.transport
         wake = dependencies.wake
         admission = dependencies.admission
-        let (threads, later) = (dependencies.threads, dependencies.later)
-        logWork = WorkLine(name: "strom-quorum", hasThread: threads, later: later)
-        decisions = WorkLine(name: "strom-metadata", hasThread: threads, later: later)
+        logWork = SerialQueue(name: "strom-quorum", execution: dependencies.execution)
+        decisions = SerialQueue(name: "strom-metadata", execution: dependencies.execution)
         state = Lock(State(node: node, wallTime: wallTime))
     }
 

@@ -6,6 +6,7 @@ import ClusterRaft
 import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
+import Scheduling
 import Syscalls
 
 /// This broker's part in elections, and the controller's wait for it.

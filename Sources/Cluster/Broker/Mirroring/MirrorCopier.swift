@@ -5,6 +5,7 @@ import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Scheduling
 import Syscalls
 
 /// Copies a share of the mirrored partitions that this broker leads, on a thread of its own.

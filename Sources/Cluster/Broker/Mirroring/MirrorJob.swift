@@ -3,6 +3,7 @@ import ClusterMetadata
 import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
+import Scheduling
 import Syscalls
 
 /// What one `strom mirror` has this broker copy, and how far that is.
@@ -12,7 +13,7 @@ final class MirrorJob: Sendable {
     typealias Order = DescribeProducersRequest.Mirror
     typealias Report = DescribeProducersResponse.Mirror
 
-    let throttle = ReplicationThrottle()
+    let throttle = Throttler()
     private let state: Lock<State>
 
     private struct State {

@@ -3,6 +3,7 @@ import ClusterPeers
 import Configuration
 import EventLoop
 import KafkaProtocol
+import Scheduling
 package import Syscalls
 
 /// What all fetchers of a broker share.
@@ -13,7 +14,7 @@ package final class FetcherContext: Sendable {
     let clock: @Sendable () -> Instant
     package let faults: ReplicaFaultLog
     /// What comes to throttled replicas of this broker.
-    let throttle = ReplicationThrottle()
+    let throttle = Throttler()
     private let state = Lock(State())
 
     private struct State {

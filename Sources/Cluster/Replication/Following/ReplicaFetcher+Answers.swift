@@ -4,6 +4,7 @@ import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
+import Scheduling
 import Syscalls
 import Telemetry
 
@@ -31,10 +32,11 @@ extension ReplicaFetcher {
         let now = context.clock()
         let end = state.withLock { state in
             state.session.reset()
-            let restMs = min(
-                20 << Int64(min(state.failures, 10)), context.settings.fetchBackoffMs)
             state.failures += 1
-            state.pausedUntil = now.advanced(byMilliseconds: restMs)
+            let backoff = Backoff(
+                firstMs: 20, longestMs: min(context.settings.fetchBackoffMs, 20_480))
+            let delayMs = backoff.delayMs(afterFailures: state.failures)
+            state.pausedUntil = now.advanced(byMilliseconds: delayMs)
             return state.pausedUntil
         }
         context.network.wake(at: end)

@@ -1,3 +1,4 @@
+import Scheduling
 package import Syscalls
 
 /// The markers that other brokers write for the coordinators of this one, as a state machine.
@@ -77,14 +78,14 @@ package struct RemoteMarkers {
         switch fate {
         case .known(let delivery): entry.stage = .told(delivery)
         case .open:
-            entry.stage = .idle(until: now.advanced(byMilliseconds: Self.restMs(entry.failures)))
             entry.failures += 1
+            let delayMs = Self.backoff.delayMs(afterFailures: entry.failures)
+            entry.stage = .idle(until: now.advanced(byMilliseconds: delayMs))
         }
         entries[order] = entry
     }
 
-    /// How long an order rests after so many failures before: 50 ms at first, and 1.6 s at most.
-    private static func restMs(_ failures: Int) -> Int64 { 50 << Int64(min(failures, 5)) }
+    private static let backoff = Backoff(firstMs: 50, longestMs: 1600)
 
     /// How many orders are kept.
     var count: Int { entries.count }

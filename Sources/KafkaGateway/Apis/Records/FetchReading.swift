@@ -5,6 +5,7 @@ import Configuration
 import EventLoop
 import KafkaProtocol
 import LogEngine
+import Scheduling
 
 /// One reading of all partitions that a fetch is about, in the order of service.
 struct FetchReading {
