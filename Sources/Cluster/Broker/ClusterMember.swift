@@ -361,21 +361,8 @@ extension ControllerRegistrationRequest {
         self.init()
         controllerId = controller.id
         incarnationId = controller.incarnation
-        listeners = controller.endpoints.map { endpoint in
-            var listener = Listeners()
-            listener.name = endpoint.name
-            listener.host = endpoint.host
-            listener.port = endpoint.port
-            listener.securityProtocol = endpoint.securityProtocol
-            return listener
-        }
-        features = controller.features.map { supported in
-            var feature = Features()
-            feature.name = supported.name
-            feature.minSupportedVersion = supported.versions.lowerBound
-            feature.maxSupportedVersion = supported.versions.upperBound
-            return feature
-        }
+        listeners = controller.endpoints.map(Listeners.init)
+        features = controller.features.map(Features.init)
     }
 }
 
@@ -393,20 +380,7 @@ extension BrokerRegistrationRequest {
             entry.brokerEpoch = stored.brokerEpoch
             return entry
         }
-        listeners = registration.endpoints.map { endpoint in
-            var listener = Listeners()
-            listener.name = endpoint.name
-            listener.host = endpoint.host
-            listener.port = endpoint.port
-            listener.securityProtocol = endpoint.securityProtocol
-            return listener
-        }
-        features = SupportedFeature.ofThisBuild.map { supported in
-            var feature = Features()
-            feature.name = supported.name
-            feature.minSupportedVersion = supported.versions.lowerBound
-            feature.maxSupportedVersion = supported.versions.upperBound
-            return feature
-        }
+        listeners = registration.endpoints.map(Listeners.init)
+        features = SupportedFeature.ofThisBuild.map(Features.init)
     }
 }

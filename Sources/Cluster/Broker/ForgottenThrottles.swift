@@ -1,11 +1,10 @@
 import ClusterAlerts
 import ClusterMetadata
+import Configuration
 import Syscalls
 
 /// Warns of a throttle that has outlived its move, and now keeps a replica of this broker from catching up.
 enum ForgottenThrottles {
-    private static let lists = ["leader", "follower"].map { "\($0).replication.throttled.replicas" }
-
     static var tasks: [PeriodicTask] {
         [
             PeriodicTask(everyMs: 5000) { broker, _ in
@@ -19,7 +18,8 @@ enum ForgottenThrottles {
     private static func find(in image: MetadataImage, on node: Int32) -> [NodeAlert] {
         image.configs.keys.filter { $0.kind == .topic }.sorted().compactMap { resource in
             let overrides = image.overrides(of: resource)
-            guard lists.contains(where: { overrides[$0]?.isEmpty == false }),
+            guard
+                ThrottledReplicas.settingNames.contains(where: { overrides[$0]?.isEmpty == false }),
                 let partitions = image.topics[resource.name]?.partitions,
                 partitions.allSatisfy({ $0.adding.isEmpty }),
                 partitions.contains(where: { $0.replicas.contains(node) && !$0.isr.contains(node) })

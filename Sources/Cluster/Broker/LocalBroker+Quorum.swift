@@ -59,7 +59,8 @@ extension BrokerEnvironment {
                 bootstrapServers: servers, timeoutMs: timeoutMs, sender: { admission.sender },
                 answered: { admission.refusals.noteAnswer(of: $0, to: $1, $2) }),
             admission: admission,
-            wake: { deadline in member.wakeQuorum(at: deadline) }, execution: Execution(threads: threads, scheduler: later))
+            wake: { deadline in member.wakeQuorum(at: deadline) },
+            execution: Execution(threads: threads, scheduler: later))
     }
 
     fileprivate func locator(

@@ -325,7 +325,8 @@ final class ReplicaReconciler: Sendable {
             }
         }
         places.report()
-        ThreadGroup.forEach(work.count, threads: threads, name: "strom-load") { [self, work] index in
+        ThreadGroup.forEach(work.count, threads: threads, name: "strom-load") {
+            [self, work] index in
             open(work[index], in: image)
         }
     }

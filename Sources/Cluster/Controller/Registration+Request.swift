@@ -6,16 +6,9 @@ extension Registration {
     package init(_ request: BrokerRegistrationRequest) {
         self.init(
             id: request.brokerId, incarnation: request.incarnationId,
-            endpoints: request.listeners.map { listener in
-                Endpoint(
-                    name: listener.name, host: listener.host, port: listener.port,
-                    securityProtocol: listener.securityProtocol)
-            },
+            endpoints: request.listeners.map { $0.endpoint },
             rack: request.rack, directories: request.logDirs,
-            features: request.features.compactMap { feature in
-                SupportedFeature(
-                    name: feature.name, feature.minSupportedVersion, feature.maxSupportedVersion)
-            })
+            features: request.features.compactMap { $0.feature })
         hasAbandonedHistory = request.hasAbandonedHistory
         storedEpochs = request.storedEpochs.map {
             StoredEpoch(ids: $0.ids, brokerEpoch: $0.brokerEpoch)
@@ -28,14 +21,7 @@ extension ControllerImage {
     package init(_ request: ControllerRegistrationRequest) {
         self.init(
             id: request.controllerId, incarnation: request.incarnationId,
-            endpoints: request.listeners.map { listener in
-                Endpoint(
-                    name: listener.name, host: listener.host, port: listener.port,
-                    securityProtocol: listener.securityProtocol)
-            },
-            features: request.features.compactMap { feature in
-                SupportedFeature(
-                    name: feature.name, feature.minSupportedVersion, feature.maxSupportedVersion)
-            })
+            endpoints: request.listeners.map { $0.endpoint },
+            features: request.features.compactMap { $0.feature })
     }
 }

@@ -141,7 +141,8 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
             awaited.failure = nil
         } catch {
             awaited.attempts += 1
-            let waitMs = Backoff(firstMs: 1000, longestMs: 60_000).delayMs(afterFailures: awaited.attempts)
+            let waitMs = Backoff(firstMs: 1000, longestMs: 60_000).delayMs(
+                afterFailures: awaited.attempts)
             awaited.due = now.advanced(byMilliseconds: waitMs)
             awaited.failure = error
             // One that was dropped meanwhile is nobody's concern any more.

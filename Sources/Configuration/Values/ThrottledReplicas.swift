@@ -9,6 +9,11 @@ package enum ThrottledReplicas: Sendable, Equatable {
         let broker: Int32
     }
 
+    /// The two settings of a topic that hold such lists.
+    package static let settingNames = ["leader", "follower"].map {
+        "\($0).replication.throttled.replicas"
+    }
+
     package static let none = ThrottledReplicas.some([])
 
     /// Reads a value that was checked.

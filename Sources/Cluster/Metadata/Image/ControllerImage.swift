@@ -24,15 +24,8 @@ extension ControllerImage {
     init(_ record: RegisterControllerRecord) {
         self.init(
             id: record.controllerId, incarnation: record.incarnationId,
-            endpoints: record.endPoints.map { endpoint in
-                Endpoint(
-                    name: endpoint.name, host: endpoint.host, port: endpoint.port,
-                    securityProtocol: endpoint.securityProtocol)
-            },
-            features: record.features.compactMap { feature in
-                SupportedFeature(
-                    name: feature.name, feature.minSupportedVersion, feature.maxSupportedVersion)
-            })
+            endpoints: record.endPoints.map { $0.endpoint },
+            features: record.features.compactMap { $0.feature })
     }
 }
 
@@ -41,20 +34,7 @@ extension RegisterControllerRecord {
         self.init()
         controllerId = controller.id
         incarnationId = controller.incarnation
-        endPoints = controller.endpoints.map { endpoint in
-            var record = EndPoints()
-            record.name = endpoint.name
-            record.host = endpoint.host
-            record.port = endpoint.port
-            record.securityProtocol = endpoint.securityProtocol
-            return record
-        }
-        features = controller.features.map { feature in
-            var record = Features()
-            record.name = feature.name
-            record.minSupportedVersion = feature.versions.lowerBound
-            record.maxSupportedVersion = feature.versions.upperBound
-            return record
-        }
+        endPoints = controller.endpoints.map(EndPoints.init)
+        features = controller.features.map(Features.init)
     }
 }

@@ -65,21 +65,8 @@ extension RegisterBrokerRecord {
         brokerId = broker.id
         incarnationId = broker.incarnation
         brokerEpoch = broker.epoch
-        endPoints = broker.endpoints.map { endpoint in
-            var record = EndPoints()
-            record.name = endpoint.name
-            record.host = endpoint.host
-            record.port = endpoint.port
-            record.securityProtocol = endpoint.securityProtocol
-            return record
-        }
-        features = broker.features.map { feature in
-            var record = Features()
-            record.name = feature.name
-            record.minSupportedVersion = feature.versions.lowerBound
-            record.maxSupportedVersion = feature.versions.upperBound
-            return record
-        }
+        endPoints = broker.endpoints.map(EndPoints.init)
+        features = broker.features.map(Features.init)
         rack = broker.rack
         fenced = broker.isFenced
         inControlledShutdown = broker.isInControlledShutdown

@@ -94,16 +94,9 @@ extension MetadataImage {
     private mutating func register(_ record: RegisterBrokerRecord) -> MetadataChange {
         brokers[record.brokerId] = BrokerImage(
             id: record.brokerId, incarnation: record.incarnationId, epoch: record.brokerEpoch,
-            endpoints: record.endPoints.map { endpoint in
-                Endpoint(
-                    name: endpoint.name, host: endpoint.host, port: endpoint.port,
-                    securityProtocol: endpoint.securityProtocol)
-            },
+            endpoints: record.endPoints.map { $0.endpoint },
             rack: record.rack, directories: record.logDirs,
-            features: record.features.compactMap { feature in
-                SupportedFeature(
-                    name: feature.name, feature.minSupportedVersion, feature.maxSupportedVersion)
-            },
+            features: record.features.compactMap { $0.feature },
             isFenced: record.fenced, isInControlledShutdown: record.inControlledShutdown)
         return .broker(record.brokerId)
     }

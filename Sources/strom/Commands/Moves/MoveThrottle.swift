@@ -1,3 +1,4 @@
+import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
@@ -8,7 +9,6 @@ import KafkaProtocol
 struct MoveThrottle {
     let client: KafkaClient
 
-    private static let lists = ["leader", "follower"].map { "\($0).replication.throttled.replicas" }
     private static let rates = ["leader", "follower"].map { "\($0).replication.throttled.rate" }
     private static let directoryRate = "replica.alter.log.dirs.io.max.bytes.per.second"
 
@@ -89,7 +89,8 @@ struct MoveThrottle {
     func clearLists(of topics: [String]) throws {
         for topic in topics {
             do throws(ClientError) {
-                try client.change(.topic(topic), Self.lists.map { (key: $0, value: nil) })
+                try client.change(
+                    .topic(topic), ThrottledReplicas.settingNames.map { (key: $0, value: nil) })
             } catch {
                 guard case .noSuchTopic = error else { throw error }
             }
@@ -99,7 +100,8 @@ struct MoveThrottle {
     /// The lists of a topic; none if it was deleted.
     private func lists(of topic: String) throws -> [(key: String, entries: Set<String>)] {
         do throws(ClientError) {
-            return try client.configs(of: .topic(topic), keys: Self.lists).map { list in
+            return try client.configs(of: .topic(topic), keys: ThrottledReplicas.settingNames).map {
+                list in
                 let entries = (list.value ?? "").split { $0 == "," || $0 == " " }
                 return (list.name, Set(entries.map { String($0) }))
             }
