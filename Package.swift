@@ -75,8 +75,8 @@ let layers: [(target: String, imports: [String])] = [
         "ClusterReplication",
         [
             "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol",
-            "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine", "LogTier", "ClusterAlerts",
-            "ClusterMetadata", "ClusterPeers",
+            "KafkaMessages", "EventLoop", "LogEngine", "ClusterAlerts", "ClusterMetadata",
+            "ClusterPeers",
         ]
     ),
     (
@@ -113,11 +113,27 @@ let layers: [(target: String, imports: [String])] = [
     (
         "ClusterBroker",
         [
+            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "Raft",
+            "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine", "ClusterAlerts",
+            "ClusterMetadata", "ClusterPeers", "ClusterController", "ClusterReplication",
+            "ClusterRaft", "ClusterCoordination", "ClusterGroups", "ClusterTransactions",
+        ]
+    ),
+    (
+        "Tiering",
+        [
+            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol",
+            "KafkaMessages", "ObjectStorage", "LogEngine", "LogTier", "ClusterAlerts",
+            "ClusterMetadata", "ClusterController", "ClusterReplication", "ClusterRaft",
+            "ClusterCoordination", "ClusterGroups", "ClusterBroker",
+        ]
+    ),
+    (
+        "Mirroring",
+        [
             "Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS",
-            "Raft", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage", "LogEngine",
-            "LogTier", "KafkaClient", "ClusterAlerts", "ClusterMetadata", "ClusterPeers",
-            "ClusterController", "ClusterReplication", "ClusterRaft", "ClusterCoordination",
-            "ClusterGroups", "ClusterTransactions",
+            "KafkaProtocol", "KafkaMessages", "LogEngine", "KafkaClient", "ClusterAlerts",
+            "ClusterMetadata", "ClusterReplication", "ClusterRaft", "ClusterBroker",
         ]
     ),
     ("Authorization", ["Syscalls", "Telemetry", "Security", "Configuration", "ClusterMetadata"]),
@@ -128,7 +144,7 @@ let layers: [(target: String, imports: [String])] = [
             "Configuration", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine",
             "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterController",
             "ClusterReplication", "ClusterRaft", "ClusterCoordination", "ClusterGroups",
-            "ClusterTransactions", "ClusterBroker", "Authorization",
+            "ClusterTransactions", "ClusterBroker", "Mirroring", "Authorization",
         ]
     ),
     (
@@ -143,8 +159,8 @@ let layers: [(target: String, imports: [String])] = [
         "Admin",
         [
             "Text", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop",
-            "ObjectStorage", "LogEngine", "ClusterMetadata", "ClusterController",
-            "ClusterReplication", "ClusterRaft", "ClusterBroker", "GatewayNetwork", "CHttp",
+            "LogEngine", "ClusterMetadata", "ClusterController", "ClusterReplication",
+            "ClusterRaft", "ClusterBroker", "GatewayNetwork", "CHttp",
         ]
     ),
     (
@@ -152,9 +168,9 @@ let layers: [(target: String, imports: [String])] = [
         [
             "Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration",
             "TLS", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage",
-            "LogEngine", "KafkaClient", "ClusterAlerts", "ClusterMetadata", "ClusterPeers",
-            "ClusterRaft", "ClusterBroker", "Authorization", "KafkaGateway", "GatewayNetwork",
-            "Admin",
+            "LogEngine", "LogTier", "KafkaClient", "ClusterAlerts", "ClusterMetadata",
+            "ClusterPeers", "ClusterRaft", "ClusterBroker", "Tiering", "Mirroring", "Authorization",
+            "KafkaGateway", "GatewayNetwork", "Admin",
         ]
     ),
 ]
@@ -173,6 +189,8 @@ let folders = [
     "ClusterGroups": "Cluster/Groups",
     "ClusterTransactions": "Cluster/Transactions",
     "ClusterBroker": "Cluster/Broker",
+    "Tiering": "Services/Tiering",
+    "Mirroring": "Services/Mirror",
     "GatewayNetwork": "KafkaGateway/Network",
 ]
 
@@ -182,6 +200,7 @@ func targets(in folder: String) -> [String] {
 }
 
 let (logEngine, cluster) = (targets(in: "LogEngine"), targets(in: "Cluster"))
+let services = targets(in: "Services")
 
 /// What lies outside the package, and the one layer that may import it.
 let outside: [String: [Target.Dependency]] = [
@@ -207,10 +226,10 @@ let strict: [SwiftSetting] = [
 let withoutRegex = SwiftSetting.unsafeFlags(
     ["-Xfrontend", "-disable-implicit-string-processing-module-import"])
 
-/// The names of the folders `LogEngine` and `Cluster` stand for all targets in them.
+/// The names of the folders `LogEngine`, `Cluster` and `Services` stand for all targets in them.
 func dependencies(_ names: [String]) -> [Target.Dependency] {
-    names.flatMap { $0 == "LogEngine" ? logEngine : $0 == "Cluster" ? cluster : [$0] }
-        .map { .target(name: $0) }
+    let groups = ["LogEngine": logEngine, "Cluster": cluster, "Services": services]
+    return names.flatMap { groups[$0] ?? [$0] }.map { .target(name: $0) }
 }
 
 /// Targets whose release builds do not check that accesses to a variable do not overlap.
@@ -227,10 +246,11 @@ let excluded = [
 ]
 
 /// Targets that are optimized for size, like the commands: a broker runs none of their code for each record.
-let smallTargets = [
-    "SegmentDump", "ClusterController", "ClusterRaft", "Web", "OAuth", "KafkaClient", "Admin",
-    "Server",
-]
+let smallTargets =
+    [
+        "SegmentDump", "ClusterController", "ClusterRaft", "Web", "OAuth", "KafkaClient", "Admin",
+        "Server",
+    ] + services
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
 let libraries = layers.map { layer in
@@ -280,7 +300,8 @@ let programs: [Target] = [
     .executableTarget(
         name: "strom",
         dependencies: dependencies([
-            "Admin", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage",
+            "Admin", "GatewayNetwork", "KafkaGateway", "Services", "Cluster", "LogEngine",
+            "ObjectStorage",
             "KafkaClient",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
             "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes", "Encoding",
@@ -326,7 +347,7 @@ let simulation: [Target] = [
     .target(
         name: "Simulation",
         dependencies: dependencies([
-            "Server", "KafkaGateway", "Cluster", "LogEngine", "ObjectStorage", "Raft",
+            "Server", "KafkaGateway", "Services", "Cluster", "LogEngine", "ObjectStorage", "Raft",
             "Configuration",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes",
         ]),
@@ -355,6 +376,13 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
             "Cluster", "LogEngine", "ObjectStorage", "Raft", "Simulation", "Configuration",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "Security", "Syscalls", "Bytes",
         ], ["Groups/Classic/Transcripts", "Transactions/Transcripts"]
+    ),
+    (
+        "ServicesTests",
+        [
+            "Services", "Cluster", "LogEngine", "ObjectStorage", "Simulation", "Configuration",
+            "KafkaMessages", "KafkaProtocol", "EventLoop", "Security", "TLS", "Syscalls", "Bytes",
+        ], []
     ),
     ("KafkaMessagesTests", ["KafkaMessages", "Bytes", "MessageCompiler"], ["Golden"]),
     ("KafkaProtocolTests", ["KafkaProtocol", "Bytes"], ["Fixtures"]),
@@ -403,16 +431,19 @@ let testTargets: [(target: String, imports: [String], exclude: [String])] = [
     (
         "KafkaGatewayTests",
         [
-            "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "Simulation", "Configuration",
+            "Server", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "Simulation",
+            "Configuration",
             "EventLoop",
-            "KafkaClient", "KafkaMessages", "KafkaProtocol", "Security", "TLS", "Telemetry",
+            "KafkaClient", "KafkaMessages", "KafkaProtocol", "Scheduling", "Security", "TLS",
+            "Telemetry",
             "Syscalls", "Bytes", "Encoding",
         ], []
     ),
     (
         "AdminTests",
         [
-            "Admin", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "Simulation",
+            "Admin", "Server", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine",
+            "Simulation",
             "Configuration",
             "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes",
         ], []

@@ -80,7 +80,7 @@ package struct AdminPages: Sendable {
         page.begin(Metrics.repairedBatches)
         page.sample(value: Int64(broker.repairedBatches))
         page.write(broker.replicas.all)
-        if let tier = broker.tierReport { page.write(tier) }
+        for service in broker.services { service.writeMetrics(of: broker, to: &page) }
         page.write(broker.groupLags(now: now))
         if broker.configuration.hasKafkaMetrics { page.writeKafkaNames(broker, report) }
         return HttpAnswer(200, type: "text/plain; version=0.0.4; charset=utf-8", page.bytes)

@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// The metrics of a broker: the one table of them.
+/// The metrics of a broker: the one table of them, to which each service adds its rows.
 ///
 /// The page that Prometheus reads and docs/manual/metrics.md come from it.
 package enum Metrics {
@@ -146,27 +146,6 @@ package enum Metrics {
     static let highWatermark = Metric(
         "strom_log_high_watermark", .gauge, by: "topic", "partition",
         help: "Offset after the last record that consumers can read.")
-    static let tierRequests = Metric(
-        "strom_tier_requests_total", .counter, help: "Requests to the object store of strom.tier.")
-    static let tierErrors = Metric(
-        "strom_tier_errors_total", .counter,
-        help: "Attempts that failed or were refused there.")
-    static let tierUploadedBytes = Metric(
-        "strom_tier_uploaded_bytes_total", .counter, help: "Bytes written to the object store.")
-    static let tierDownloadedBytes = Metric(
-        "strom_tier_downloaded_bytes_total", .counter, help: "Bytes read from the object store.")
-    static let tierCacheHits = Metric(
-        "strom_tier_cache_hits_total", .counter,
-        help: "Reads of tiered records that found them in the cache.")
-    static let tierCacheMisses = Metric(
-        "strom_tier_cache_misses_total", .counter,
-        help: "Reads of tiered records that had to wait for the object store.")
-    static let tierStoredBytes = Metric(
-        "strom_tier_stored_bytes", .gauge, by: "topic", "partition",
-        help: "Size of the segments in the object store. The leader reports it.")
-    static let tierLagBytes = Metric(
-        "strom_tier_lag_bytes", .gauge, by: "topic", "partition",
-        help: "Size of the closed segments that the leader has not copied to the object store yet.")
     static let groupLagRecords = Metric(
         "strom_group_lag_records", .gauge, by: "group", "topic", "partition",
         help:
@@ -176,25 +155,27 @@ package enum Metrics {
         "strom_group_lag_seconds", .gauge, by: "group", "topic", "partition",
         help: "Age of the first of these records, by its timestamp; 0 if there is none.")
 
-    /// All rows, in the order of the page.
-    package static let all = [
-        info, requests, requestBytes, replyBytes, requestSeconds, errors, throttled,
-        throttleSeconds,
-        clientRequests, clientRequestBytes, clientReplyBytes, clientSeconds, clientThrottleSeconds,
-        connections, connectionsOpened,
-        memory, memoryCeiling, memoryStateCeiling, memoryInFlight, memoryLimit, residentMemory,
-        processorSeconds, startTime, openFiles, mostOpenFiles, syncSeconds, diskFault, diskTotal,
-        diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
-        fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
-        underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,
-        replicas, offlineReplicas,
-        logBytes, logStart, logEnd, highWatermark, tierRequests, tierErrors, tierUploadedBytes,
-        tierDownloadedBytes, tierCacheHits, tierCacheMisses, tierStoredBytes, tierLagBytes,
-        groupLagRecords, groupLagSeconds,
-    ]
+    /// All rows with those of the services, in the order of the page.
+    package static func all(with services: [Metric]) -> [Metric] {
+        [
+            info, requests, requestBytes, replyBytes, requestSeconds, errors, throttled,
+            throttleSeconds,
+            clientRequests, clientRequestBytes, clientReplyBytes, clientSeconds,
+            clientThrottleSeconds,
+            connections, connectionsOpened,
+            memory, memoryCeiling, memoryStateCeiling, memoryInFlight, memoryLimit, residentMemory,
+            processorSeconds, startTime, openFiles, mostOpenFiles, syncSeconds, diskFault,
+            diskTotal,
+            diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
+            fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
+            underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,
+            replicas, offlineReplicas,
+            logBytes, logStart, logEnd, highWatermark,
+        ] + services + [groupLagRecords, groupLagSeconds]
+    }
 
     /// docs/manual/metrics.md: the rows as a page.
-    package static var documentation: String {
+    package static func documentation(with services: [Metric]) -> String {
         """
         # Metrics and health
 
@@ -225,7 +206,7 @@ package enum Metrics {
         |---|---|---|---|
 
         """
-            + all.map { metric in
+            + all(with: services).map { metric in
                 let labels = metric.labels.map { "`\($0)`" }.joined(separator: ", ")
                 return
                     "| `\(metric.name)` | \(metric.kind.rawValue) | \(labels) | \(metric.help) |\n"

@@ -211,7 +211,7 @@ extension Broker {
             environment.controllerEndpoints = endpoints(
                 of: configuration.controllerListeners, configuration.advertisedControllerListeners,
                 listeners, host: nodeHost)
-            environment.store = try startup.objectStore()
+            environment.services = Services.all(store: try startup.objectStore())
         }
     }
 

@@ -64,7 +64,7 @@ struct StoppedBroker {
         let directory = directories.first
         try directories.begin()
         var environment = directories.environment(endpoints: endpoints)
-        environment.store = store
+        environment.services = Services.all(store: store)
         do throws(ClusterError) {
             let broker = try LocalBroker.start(
                 environment, configuration: startup.configuration,

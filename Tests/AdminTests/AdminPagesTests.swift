@@ -7,6 +7,7 @@ import EventLoop
 import GatewayNetwork
 import KafkaGateway
 import LogEngine
+import Server
 import Simulation
 import Syscalls
 import Telemetry
@@ -28,7 +29,7 @@ import Testing
             var environment = BrokerEnvironment(
                 disk: SimulatedDisk(seed: 1), clusterID: "4L6g3nShT-eMCtK--X86sw",
                 directoryID: Uuid(high: 7, low: 7), wasStoppedClean: false, endpoints: [])
-            environment.store = SimulatedStore(seed: 1)
+            environment.services = Services.all(store: SimulatedStore(seed: 1))
             broker = try LocalBroker.start(
                 environment, configuration: settings, random: SeededGenerator(seed: 1), now: now,
                 threads: false)
@@ -70,7 +71,8 @@ import Testing
         #expect(status == 200)
         let lines = text.split(separator: "\n")
         let types = lines.filter { $0.hasPrefix("# TYPE ") }
-        #expect(types == Metrics.all.map { "# TYPE \($0.name) \($0.kind.rawValue)" })
+        #expect(
+            types == Metrics.all(with: .ofServices).map { "# TYPE \($0.name) \($0.kind.rawValue)" })
         #expect(
             lines.contains(
                 "strom_info{version=\"1.2.3\",node=\"1\",cluster=\"4L6g3nShT-eMCtK--X86sw\"} 1"))

@@ -1,5 +1,7 @@
 import Admin
+import ClusterBroker
 import Foundation
+import Server
 import Telemetry
 import Testing
 
@@ -8,16 +10,23 @@ struct MetricsTests {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "../../docs/manual/metrics.md").standardized
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
-            try Metrics.documentation.write(to: page, atomically: true, encoding: .utf8)
+            try Metrics.documentation(with: .ofServices).write(
+                to: page, atomically: true, encoding: .utf8)
         }
         let text = try String(contentsOf: page, encoding: .utf8)
-        #expect(text == Metrics.documentation, "`make docs` renders it")
+        #expect(text == Metrics.documentation(with: .ofServices), "`make docs` renders it")
     }
 
     @Test func `every metric has a name of its own, and counters say so`() {
-        #expect(Set(Metrics.all.map(\.name)).count == Metrics.all.count)
-        for metric in Metrics.all {
+        let all = Metrics.all(with: .ofServices)
+        #expect(Set(all.map(\.name)).count == all.count)
+        for metric in all {
             #expect((metric.kind == .counter) == metric.name.hasSuffix("_total"))
         }
     }
+}
+
+extension [Metric] {
+    /// The rows of all services.
+    static var ofServices: [Metric] { Services.all(store: nil).flatMap(\.metrics) }
 }

@@ -12,6 +12,8 @@ import Syscalls
 import Testing
 
 /// A broker on a simulated disk, with the clock in the test's hands and no thread at all.
+///
+/// The tests of the services share this file, through a link.
 final class BrokerWorld {
     let disk: SimulatedDisk
     var configuration = BrokerConfiguration()
@@ -21,7 +23,7 @@ final class BrokerWorld {
     private let smallTail: Int
     /// Whether the broker can ask others, on a thread of its own.
     private let hasNetwork: Bool
-    let store: SimulatedStore?
+    private let services: [ServiceFactory]
     /// The data directories beside the one with the metadata log.
     var others: [LogDirectoryInfo]
     /// The paths of those that cannot be used.
@@ -31,19 +33,20 @@ final class BrokerWorld {
     init(
         seed: UInt64 = 1, disk: SimulatedDisk? = nil, smallTail: Int = 0,
         others: [LogDirectoryInfo] = [],
-        store: SimulatedStore? = nil, hasNetwork: Bool = false,
+        services: [ServiceFactory] = [], hasNetwork: Bool = false,
         _ configure: (inout BrokerConfiguration) -> Void = { _ in }
     ) throws {
         self.seed = seed
         self.smallTail = smallTail
-        self.store = store
+        self.services = services
         self.hasNetwork = hasNetwork
         let disk = disk ?? SimulatedDisk(seed: seed)
         self.disk = disk
         configure(&configuration)
         self.others = others
         broker = try Self.start(
-            disk, others, [], configuration, seed, wall, smallTail, store, hasNetwork, clean: false)
+            disk, others, [], configuration, seed, wall, smallTail, services, hasNetwork,
+            clean: false)
     }
 
     var now: Timestamp { Timestamp(rawValue: wall) }
@@ -72,21 +75,21 @@ final class BrokerWorld {
         seed += 1
         wall += 1000
         broker = try Self.start(
-            disk, others, unusable, configuration, seed, wall, smallTail, store, hasNetwork,
+            disk, others, unusable, configuration, seed, wall, smallTail, services, hasNetwork,
             clean: clean)
     }
 
     private static func start(
         _ disk: SimulatedDisk, _ others: [LogDirectoryInfo], _ unusable: [String],
         _ configuration: BrokerConfiguration, _ seed: UInt64, _ wall: Int64, _ smallTail: Int,
-        _ store: SimulatedStore?, _ hasNetwork: Bool, clean: Bool
+        _ services: [ServiceFactory], _ hasNetwork: Bool, clean: Bool
     ) throws -> LocalBroker {
         var environment = BrokerEnvironment.alone(
             on: disk, wasStoppedClean: clean, smallTail: smallTail)
         if hasNetwork { environment.connect(with: PeerSecurity()) }
         environment.otherDirectories = others
         environment.unusableDirectories = unusable
-        environment.store = store
+        environment.services = services
         return try LocalBroker.start(
             environment, configuration: configuration, random: SeededGenerator(seed: seed),
             now: Timestamp(rawValue: wall), threads: false)

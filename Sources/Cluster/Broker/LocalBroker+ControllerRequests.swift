@@ -1,10 +1,17 @@
 import ClusterController
-import KafkaMessages
+package import KafkaMessages
 import KafkaProtocol
 import Syscalls
 
 /// What this broker needs from the controller of another node for its own clients.
 extension LocalBroker {
+    /// Sends a request to the controller of another node, once; `completion` gets nil if there is no answer.
+    package func askController<Request: RequestMessage>(
+        _ request: Request, _ completion: @escaping @Sendable (Request.Response?) -> Void
+    ) {
+        member.ask(request, of: quorum) { completion(try? $0.get()) }
+    }
+
     /// Has the controller create a topic, unless it is asked already.
     ///
     /// Clients see the topic when it is there, and ask again until then.

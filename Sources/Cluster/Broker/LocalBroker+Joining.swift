@@ -18,7 +18,7 @@ extension LocalBroker {
         quorum.admission.history.storeBirth()
         member.note(metadataOffset: image.offset)
         guard configuration.roles.isBroker else { return }
-        if isStranger, reconciler.tier == nil, !image.someTieredPartitions(atMost: 1).isEmpty {
+        if isStranger, configuration.tier == nil, image.hasTieredPartitions {
             throw .invalidConfig(
                 "the cluster keeps records in an object store, and this broker has none")
         }

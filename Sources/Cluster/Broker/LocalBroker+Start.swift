@@ -9,8 +9,6 @@ package import Configuration
 import EventLoop
 import KafkaProtocol
 package import LogEngine
-package import LogTier
-package import ObjectStorage
 package import Scheduling
 package import Syscalls
 package import Telemetry
@@ -19,8 +17,8 @@ package import Telemetry
 package struct BrokerEnvironment: Sendable {
     /// The root of the data directory.
     package var disk: any Disk
-    /// Where segments are tiered; nil for nowhere.
-    package var store: (any ObjectStore)?
+    /// Make the features that run in the broker.
+    package var services: [ServiceFactory] = []
     package var clusterID: String
     /// The data directory's identifier, as `meta.properties` has it.
     package var directoryID: Uuid
@@ -63,12 +61,10 @@ package struct BrokerEnvironment: Sendable {
     package var network: PeerNetworkFactory
     /// In a simulation: does what would be the work of the quorum's threads.
     package var later: Execution.Scheduler?
-    /// The same for the threads that wait for the object store.
+    /// The same for the threads of services.
     ///
-    /// Without it, a broker without threads waits itself.
-    package var storeWork: Tier.Executor?
-    /// How many segments a page of a manifest lists; a simulation takes few.
-    package var segmentsInPage = ManifestPage.usualCount
+    /// Without it, a broker without threads does their work at once.
+    package var serviceWork: Execution.Scheduler?
     /// Counts the bytes that producers write.
     let produced = ChangeCount()
 
@@ -220,13 +216,19 @@ extension LocalBroker {
         if environment.path.isEmpty { environment.path = configuration.dataDirectories.first ?? "" }
         do throws(Errno) {
             let directories = try environment.directories(brokerLog: brokerLog)
+            let context = ServiceContext(
+                configuration: configuration, clock: environment.clock,
+                files: directories[0].files, random: random,
+                execution: Execution(threads: threads, scheduler: environment.serviceWork),
+                memory: memory, produced: environment.produced, log: brokerLog.log,
+                alerts: brokerLog.alerts)
             return try ReplicaReconciler(
                 directories, unusable: environment.unusableDirectories,
                 syncs: SyncQueue(
                     disk: environment.disk, others: environment.otherDirectories.map(\.disk)),
-                tier: BrokerTier.open(
-                    environment, configuration, files: directories[0].files, memory: memory,
-                    random: random, threads: threads, brokerLog: brokerLog),
+                services: try environment.services.map { factory throws(Errno) in
+                    try factory.make(context)
+                }.compactMap { $0 },
                 given: configuration, memory: memory,
                 fetchers: ReplicaFetchers(
                     configuration, network: environment.network, clock: environment.clock,

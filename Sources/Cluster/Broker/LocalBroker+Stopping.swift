@@ -15,8 +15,7 @@ extension LocalBroker {
     /// - Returns: whether the next start need not look through the logs.
     package func stop(threads: Int = 1) -> Bool {
         endUpkeep()
-        endMirrors()
-        reconciler.tier?.stop()
+        for service in services.reversed() { service.stop() }
         reconciler.fetchers.stop()
         syncs.stop()
         storeCleanedOffsets()

@@ -29,9 +29,9 @@ struct Upkeep {
     var owesTime = false
     var schedules: [SchedulerLane: TaskSchedule]
 
-    init(_ configuration: BrokerConfiguration) {
+    init(_ configuration: BrokerConfiguration, _ services: [any Service]) {
         schedules = [
-            .files: TaskSchedule(LocalBroker.fileTasks(configuration)),
+            .files: TaskSchedule(LocalBroker.fileTasks(configuration, services)),
             .coordination: TaskSchedule(LocalBroker.coordinationTasks(configuration)),
         ]
     }
@@ -39,12 +39,14 @@ struct Upkeep {
 
 extension LocalBroker {
     /// In the order in which a round does it, as the other half.
-    fileprivate static func fileTasks(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
+    fileprivate static func fileTasks(
+        _ configuration: BrokerConfiguration, _ services: [any Service]
+    ) -> [PeriodicTask] {
         truncationTasks + moveTasks + repairTasks + DamagedLogs.tasks + trustedTimeTasks
             + checkpointTasks(configuration)
             + retentionTasks(configuration) + probeTasks + removalTasks
             + snapshotTasks(configuration)
-            + clusterNodesTasks + directoryTasks + tierTasks(configuration)
+            + clusterNodesTasks + directoryTasks + services.flatMap { $0.tasks }
             + directoryEpochTasks + FullFollowers.tasks + AbandonedHistory.tasks
     }
 
@@ -126,7 +128,7 @@ extension LocalBroker {
 
     /// Whether upkeep is to end: what goes from log to log breaks off, since a supervisor waits some seconds
     /// at most, and each log may take the disk a while.
-    var isStopping: Bool { upkeep.withLock { $0.isStopping } }
+    package var isStopping: Bool { upkeep.withLock { $0.isStopping } }
 
     /// Ends the rest of the thread that looks after files.
     func wakeUpkeep() {

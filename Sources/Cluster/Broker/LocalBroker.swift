@@ -35,7 +35,7 @@ package final class LocalBroker: Sendable {
     package let clusterID: String
     /// This node among the others.
     let member: ClusterMember
-    let clock: @Sendable () -> Instant
+    package let clock: @Sendable () -> Instant
     /// What the broker was started with; what was changed since stands in the image's configs.
     package let configuration: BrokerConfiguration
     /// The memory that clients can make this broker take.
@@ -71,8 +71,8 @@ package final class LocalBroker: Sendable {
     let inSyncRequests = Lock(InSyncRequests())
     let awaitedElections = Lock(AwaitedElections())
     let repairs = Lock(BatchRepairs())
-    /// What `strom mirror` has this broker copy, by the ids of the commands.
-    let mirrors = Lock<[Uuid: MirrorJob]>([:])
+    /// The features that run in this broker, in the order of their list.
+    package let services: [any Service]
     /// What goes to throttled followers.
     package let throttle = Throttler()
     /// The bytes that producers have written.
@@ -95,6 +95,7 @@ package final class LocalBroker: Sendable {
         groups = parts.reconciler.groups
         transactions = parts.reconciler.transactions
         reconciler = parts.reconciler
+        services = parts.reconciler.services
         syncs = parts.reconciler.syncs
         reusedNames = parts.reconciler.reusedNames
         brokerLog = parts.reconciler.brokerLog
@@ -102,7 +103,7 @@ package final class LocalBroker: Sendable {
         refusedBatches = Lock(
             RefusedBatches(
                 producerExpirationMs: parts.configuration.transactions.producerExpirationMs))
-        upkeep = Monitor(Upkeep(parts.configuration))
+        upkeep = Monitor(Upkeep(parts.configuration, services))
         reconciler.fetchers.context.whenTruncating { [weak self] in self?.wakeUpkeep() }
     }
 
@@ -127,6 +128,9 @@ package final class LocalBroker: Sendable {
 
     /// Whether clients can use the broker: it takes part in the cluster.
     package var isServing: Bool { serving.withLock { $0 } && !pauseDetector.isWithdrawn }
+
+    /// What the wall clock said last.
+    package var wallTime: Timestamp { quorum.wallTime }
 
     /// The problems that an operator should know of.
     package var alerts: NodeAlerts { brokerLog.alerts }

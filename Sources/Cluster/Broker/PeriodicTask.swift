@@ -1,9 +1,9 @@
-import Syscalls
+package import Syscalls
 
 /// A piece of upkeep, and how often it runs.
 ///
 /// Each part of the broker lists its own; `LocalBroker+Upkeep` joins the lists of each ``SchedulerLane``.
-struct PeriodicTask: Sendable {
+package struct PeriodicTask: Sendable {
     /// Milliseconds between two runs; nil for a run in every round.
     fileprivate let intervalMs: Int64?
     /// Milliseconds until the first run.
@@ -11,14 +11,14 @@ struct PeriodicTask: Sendable {
     let run: @Sendable (LocalBroker, SchedulerRound) -> Void
 
     /// Work for every round.
-    init(_ run: @escaping @Sendable (LocalBroker, SchedulerRound) -> Void) {
+    package init(_ run: @escaping @Sendable (LocalBroker, SchedulerRound) -> Void) {
         intervalMs = nil
         firstMs = 0
         self.run = run
     }
 
     /// Work that runs at an interval, for the first time after `first` milliseconds where that is given.
-    init(
+    package init(
         everyMs interval: Int64, first: Int64? = nil,
         _ run: @escaping @Sendable (LocalBroker, SchedulerRound) -> Void
     ) {
@@ -29,11 +29,11 @@ struct PeriodicTask: Sendable {
 }
 
 /// What a round of upkeep knows about the time.
-struct SchedulerRound: Sendable {
-    let now: Instant
-    let wallTime: Timestamp
+package struct SchedulerRound: Sendable {
+    package let now: Instant
+    package let wallTime: Timestamp
     /// The time by which the age of things is measured (``RetentionClock``).
-    let trustedTime: Timestamp
+    package let trustedTime: Timestamp
     /// Whether the broker's own stamps tell the age of what bears them (``RetentionClock/hasCaughtUp``).
     let trustsStamps: Bool
     /// Whether the whole process stood still before this round.

@@ -8,7 +8,6 @@ import ClusterTransactions
 import Configuration
 import KafkaProtocol
 import LogEngine
-import LogTier
 import Scheduling
 import Syscalls
 import Telemetry
@@ -24,8 +23,7 @@ final class ReplicaReconciler: Sendable {
     let unusable: [String]
     let syncs: SyncQueue
     let disks: DiskWatch
-    /// Nil if this broker has no object store.
-    let tier: BrokerTier?
+    let services: [any Service]
     let memory: MemoryLedger
     let replicas = Replicas()
     let fetchers: ReplicaFetchers
@@ -58,7 +56,7 @@ final class ReplicaReconciler: Sendable {
 
     init(
         _ directories: [HostedDirectory], unusable: [String] = [], syncs: SyncQueue,
-        tier: BrokerTier?, given: BrokerConfiguration, memory: MemoryLedger,
+        services: [any Service], given: BrokerConfiguration, memory: MemoryLedger,
         fetchers: ReplicaFetchers, brokerLog: BrokerLog, now: Timestamp
     ) throws(Errno) {
         self.directories = directories
@@ -66,7 +64,7 @@ final class ReplicaReconciler: Sendable {
         self.syncs = syncs
         disks = DiskWatch(directories, brokerLog: brokerLog)
         abandonedHistory = AbandonedHistory(on: directories[0].files.disk)
-        self.tier = tier
+        self.services = services
         self.given = given
         self.memory = memory
         self.fetchers = fetchers
@@ -201,7 +199,7 @@ final class ReplicaReconciler: Sendable {
         _ partition: PartitionImage, by replica: Replica, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {
-        followTier(by: replica, configuration, in: image)
+        prepare(replica, configuration, in: image)
         guard partition.leader != node || mayLead && prepareToLead(replica, partition) else {
             return
         }
@@ -223,17 +221,16 @@ final class ReplicaReconciler: Sendable {
         return false
     }
 
-    /// Tells a replica what the object store has, before it takes the start of its log for that of the partition.
-    private func followTier(
-        by replica: Replica, _ configuration: TopicConfiguration, in image: MetadataImage
+    /// Tells the services of a replica, and the replica what the object store has.
+    ///
+    /// It must know that before it takes the start of its log for that of the partition.
+    private func prepare(
+        _ replica: Replica, _ configuration: TopicConfiguration, in image: MetadataImage
     ) {
-        let index = replica.partition.partition
-        guard let name = image.tierName,
-            let partition = image.topics[replica.topicID]?.partition(index.rawValue)
-        else { return }
-        replica.follow(
-            tierOf: partition, isTiered: configuration.remoteStorageEnable,
-            tier?.tier.log(of: replica.topicID, index, in: name))
+        let index = replica.partition.partition.rawValue
+        guard let partition = image.topics[replica.topicID]?.partition(index) else { return }
+        for service in services { service.follow(replica, partition, configuration, in: image) }
+        if image.tierName != nil { replica.follow(tierOf: partition) }
     }
 
     /// Copies the partitions that other brokers lead, at the start of a broker.
@@ -350,7 +347,7 @@ final class ReplicaReconciler: Sendable {
             tierEnd: tierEnd(of: work.topic, work.partition.partition.rawValue),
             now: time.withLock { $0 })
         if abandonedHistory.isPending { replica.isOfAbandonedHistory = replica.isInUse }
-        followTier(by: replica, work.configuration, in: image)
+        prepare(replica, work.configuration, in: image)
         add(replica)
     }
 

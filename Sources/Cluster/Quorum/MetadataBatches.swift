@@ -23,7 +23,7 @@ package struct MetadataBatches: ~Copyable {
     /// A batch is closed when it is as large.
     private let batchLimit: Int
     /// The batches that are done, one after the other.
-    package var bytes = ByteBuffer()
+    var bytes = ByteBuffer()
     /// Where each of them ends; the next one begins there.
     private(set) var ends: [Int] = []
 
@@ -62,8 +62,14 @@ package struct MetadataBatches: ~Copyable {
         closeBatch()
     }
 
+    /// Closes the last batch, and returns all of them.
+    package consuming func finish() -> ByteBuffer {
+        closeBatch()
+        return bytes
+    }
+
     /// Finishes the batch that is being filled; what is added then begins another.
-    package mutating func closeBatch() {
+    mutating func closeBatch() {
         guard batch.recordCount > 0 else { return }
         var full = RecordBatchBuilder()
         swap(&full, &batch)

@@ -1,7 +1,6 @@
 import Configuration
 package import KafkaProtocol
 import LogEngine
-import LogTier
 package import Syscalls
 
 /// What can be looked up in a partition (ListOffsets).
@@ -118,21 +117,17 @@ private struct LookupGround: Sendable {
     ) throws(ReplicaError) -> TimedOffset? {
         guard let tiered, let localStart, start < min(end, localStart) else { return nil }
         let offsets = start..<min(end, localStart)
-        do throws(ReadPending) {
-            if case .timestamp(let time) = query {
-                return try tiered.log.offset(
-                    atOrAfter: time, among: offsets, in: tiered.pointer, for: reader(),
-                    expandingTo: limit, taking: memory)
-            }
-            let known = local.map {
-                TimedOffset(offset: $0.offset, timestamp: $0.timestamp, leaderEpoch: $0.leaderEpoch)
-            }
-            return try tiered.log.offsetOfMaxTimestamp(
-                among: offsets, orElse: known, in: tiered.pointer, for: reader(),
+        if case .timestamp(let time) = query {
+            return try tiered.log.offset(
+                atOrAfter: time, among: offsets, in: tiered.pointer, for: reader(),
                 expandingTo: limit, taking: memory)
-        } catch {
-            throw ReplicaError(error)
         }
+        let known = local.map {
+            TimedOffset(offset: $0.offset, timestamp: $0.timestamp, leaderEpoch: $0.leaderEpoch)
+        }
+        return try tiered.log.offsetOfMaxTimestamp(
+            among: offsets, orElse: known, in: tiered.pointer, for: reader(),
+            expandingTo: limit, taking: memory)
     }
 
     /// Looks in the log.

@@ -1,6 +1,5 @@
 package import KafkaProtocol
 package import LogEngine
-import LogTier
 import Syscalls
 
 /// What a fetch asks of a partition.
@@ -188,14 +187,14 @@ extension ReadResult {
 }
 
 extension ReadResult {
-    /// Takes the batches from `offset` on out of the object store.
+    /// Takes the batches from `offset` on out of the object store, or notes that they are being loaded: see ``RemoteLog``.
     fileprivate mutating func take(
         from tiered: TieredRange, _ readSnapshot: Replica.ReadSnapshot, at offset: Offset,
         _ request: ReadRequest, for reader: @autoclosure () -> TierReader
     ) throws(ReplicaError) {
         guard request.replicaID < 0 else { throw .movedToTier }
         let end = request.end(readSnapshot)
-        do throws(ReadPending) {
+        do throws(ReplicaError) {
             let found = try tiered.log.read(
                 from: offset, upTo: end, maxBytes: request.maxBytes,
                 wholeFirstBatch: request.wholeFirstBatch, in: tiered.pointer, for: reader())
@@ -203,7 +202,7 @@ extension ReadResult {
             hasMore = found.map { $0.end < end } ?? !request.wholeFirstBatch
             if request.seesCommittedOnly { aborted = found?.aborted ?? [] }
         } catch {
-            guard error == .loading else { throw ReplicaError(error) }
+            guard case .awaitsTier = error else { throw error }
             awaitsTier = true
         }
     }

@@ -1,7 +1,5 @@
 package import KafkaProtocol
 package import LogEngine
-import LogTier
-package import ObjectStorage
 
 /// Why a replica refused a request.
 package enum ReplicaError: Error, Equatable, Sendable {
@@ -26,17 +24,7 @@ package enum ReplicaError: Error, Equatable, Sendable {
     /// Records are being loaded from the object store; whoever waits is told.
     case awaitsTier
     /// The object store does not give the records now.
-    case tier(ObjectStoreError)
+    case tier(reason: String)
     /// What the log says.
     case log(LogError)
-}
-
-extension ReplicaError {
-    init(_ pause: ReadPending) {
-        self =
-            switch pause {
-            case .loading: .awaitsTier
-            case .failed(let error): .tier(error)
-            }
-    }
 }

@@ -1,33 +1,23 @@
-import Configuration
 import KafkaProtocol
-package import LogEngine
-import LogTier
-import ObjectStorage
-import Syscalls
+import LogEngine
 
 /// What a replica knows of its partition in the object store.
 ///
 /// The replica's lock guards it.
 package final class ReplicaTier {
-    /// Nil if this broker was started without the object store.
-    let log: TieredLog?
+    /// Both are nil if this broker was started without the object store.
+    let log: (any RemoteLog)?
+    let observer: (any TierObserver)?
     /// What the object store holds, as the metadata log says; nil for nothing.
-    package var pointer: TierPointer?
+    var pointer: TierPointer?
     /// Records before it were deleted.
     var deletedBefore: Offset
     /// The store has shown this broker the segments up to here: the leader may write to another one by mistake.
     var confirmedEnd = Offset.zero
-    /// The segment there was lost; the store is asked again at this time.
-    var nextConfirmation: Instant?
-    /// What the leader does there.
-    var copying = TierCopying()
-    /// What the last round began with, and whether it found nothing to do.
-    var lastRound: (basis: TierRound.Basis, isSettled: Bool)?
-    /// No compaction is due before this time, while pointer and settings stay.
-    var nextCompaction: (time: Timestamp, pointer: TierPointer, configuration: TopicConfiguration)?
 
-    init(_ log: TieredLog?, deletedBefore: Offset) {
+    init(_ log: (any RemoteLog)?, _ observer: (any TierObserver)?, deletedBefore: Offset) {
         self.log = log
+        self.observer = observer
         self.deletedBefore = deletedBefore
     }
 
@@ -49,12 +39,12 @@ package final class ReplicaTier {
 
 /// Records that the object store has, and the log of this broker has no more.
 struct TieredRange: Sendable {
-    let source: TieredLog?
+    let source: (any RemoteLog)?
     let pointer: TierPointer
 
-    var log: TieredLog {
-        get throws(ReadPending) {
-            guard let source else { throw .failed(.refused("strom.tier is not set")) }
+    var log: any RemoteLog {
+        get throws(ReplicaError) {
+            guard let source else { throw .tier(reason: "strom.tier is not set") }
             return source
         }
     }

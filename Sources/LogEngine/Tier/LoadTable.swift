@@ -1,3 +1,4 @@
+import LogEngine
 import ObjectStorage
 import Syscalls
 

@@ -1,3 +1,4 @@
+import LogEngine
 import Syscalls
 
 /// The chunks that readers still need, and the readers that wait for room in the cache.

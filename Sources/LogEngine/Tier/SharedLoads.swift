@@ -1,4 +1,6 @@
+import LogEngine
 package import ObjectStorage
+import Scheduling
 import Syscalls
 
 /// Why a read from the object store gives nothing yet.
@@ -9,18 +11,6 @@ package enum ReadPending: Error, Equatable, Sendable {
     case failed(ObjectStoreError)
 }
 
-/// Somebody who is told when to read again.
-package struct TierReader: Sendable {
-    let id: ObjectIdentifier
-    let tell: @Sendable () -> Void
-
-    /// A reader that is told once, however many of its reads wait.
-    package init(_ id: ObjectIdentifier, tell: @escaping @Sendable () -> Void) {
-        self.id = id
-        self.tell = tell
-    }
-}
-
 /// Things from the object store that are loaded once for all who need them, and kept while there is room.
 final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     /// Loads a value, and says how many bytes it takes.
@@ -29,7 +19,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private let state = Lock(LoadTable<Key, Value>())
     private let limit: Lock<Int>
     private let clock: @Sendable () -> Instant
-    private let run: Tier.Executor
+    private let run: Execution.Scheduler
     private let discard: @Sendable (Value) -> Void
 
     /// Who asks during that time after a failure gets the same error.
@@ -37,7 +27,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
 
     /// Keeps at most `limit` bytes, and the two values that were used last.
     init(
-        limit: Int, clock: @escaping @Sendable () -> Instant, run: @escaping Tier.Executor,
+        limit: Int, clock: @escaping @Sendable () -> Instant, run: @escaping Execution.Scheduler,
         discard: @escaping @Sendable (Value) -> Void = { _ in }
     ) {
         self.limit = Lock(limit)

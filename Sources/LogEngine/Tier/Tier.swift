@@ -2,15 +2,13 @@ package import Bytes
 package import KafkaProtocol
 package import LogEngine
 package import ObjectStorage
+package import Scheduling
 package import Syscalls
 
 /// The object store of a cluster, and what this broker keeps of it: manifests and details in memory, batches on the disk.
 ///
 /// Nobody waits for the object store on an event loop: see ``TieredLog``.
 package final class Tier: Sendable {
-    /// Runs work that may wait for the object store.
-    package typealias Executor = @Sendable (@escaping @Sendable () -> Void) -> Void
-
     /// What a tier works with.
     package struct Dependencies: Sendable {
         package var store: any ObjectStore
@@ -21,7 +19,8 @@ package final class Tier: Sendable {
         package var cacheBytes: Int
         /// How many bytes of manifests, details and producers may lie in memory.
         package var memoryBytes: Int
-        package var run: Executor
+        /// Runs loads, which may wait for the object store.
+        package var run: Execution.Scheduler
         /// Is called before batches are loaded for readers; it may wait, and returns false to give up.
         package var pace: @Sendable (Int) -> Bool
         /// Gives new objects their names.
@@ -33,7 +32,8 @@ package final class Tier: Sendable {
         package init(
             store: any ObjectStore, files: OpenFiles,
             clock: @escaping @Sendable () -> Instant, cacheBytes: Int, memoryBytes: Int,
-            run: @escaping Executor, pace: @escaping @Sendable (Int) -> Bool = { _ in true },
+            run: @escaping Execution.Scheduler,
+            pace: @escaping @Sendable (Int) -> Bool = { _ in true },
             random: any RandomNumberGenerator & Sendable,
             segmentsInPage: Int = ManifestPage.usualCount,
             report: @escaping TierObjects.Report

@@ -32,15 +32,6 @@ package struct TieredLog: Sendable {
 
     // MARK: Batches
 
-    /// What a reader gets.
-    package struct Batches: Sendable {
-        package let slice: FileSlice
-        /// An offset behind all batches, and at or before the next one.
-        package let end: Offset
-        /// The aborted transactions to which records of them may belong.
-        package let aborted: [AbortedTransaction]
-    }
-
     /// Finds whole batches, beginning with the one that holds `offset`.
     ///
     /// The parameters are those of ``LogView/read(from:upTo:maxBytes:wholeFirstBatch:)``.
@@ -49,7 +40,7 @@ package struct TieredLog: Sendable {
     package func read(
         from offset: Offset, upTo end: Offset, maxBytes: Int, wholeFirstBatch: Bool,
         in pointer: TierPointer, for reader: TierReader
-    ) throws(ReadPending) -> Batches? {
+    ) throws(ReadPending) -> RemoteBatches? {
         let manifest = try manifest(pointer, for: reader)
         var next = offset
         while next < min(end, pointer.endOffset) {
@@ -76,7 +67,7 @@ package struct TieredLog: Sendable {
                 let aborted = place.details.aborted.filter {
                     $0.lastOffset >= offset && $0.firstOffset < behind
                 }
-                return Batches(slice: batches, end: behind, aborted: aborted)
+                return RemoteBatches(slice: batches, end: behind, aborted: aborted)
             }
             // The last records of a chunk may have been compacted away.
             let isBehindAll = try use(place, for: reader) { () throws(LogError) in

@@ -6,7 +6,8 @@ import EventLoop
 import KafkaMessages
 import KafkaProtocol
 import LogEngine
-import LogTier
+import Scheduling
+import Server
 import Simulation
 import Syscalls
 import Telemetry
@@ -297,7 +298,7 @@ extension LocalBroker {
     /// A broker that has just begun, with two listeners; it has no threads.
     static func onSimulatedDisk(
         _ configuration: BrokerConfiguration, _ disk: SimulatedDisk = SimulatedDisk(seed: 1),
-        memory: Int = 0, store: SimulatedStore? = nil, storeWork: Tier.Executor? = nil
+        memory: Int = 0, store: SimulatedStore? = nil, storeWork: Execution.Scheduler? = nil
     ) throws -> LocalBroker {
         var environment = BrokerEnvironment(
             disk: disk, clusterID: "4L6g3nShT-eMCtK--X86sw",
@@ -308,8 +309,8 @@ extension LocalBroker {
             ], memory: memory)
         environment.nodeEndpoints[0] = Endpoint(
             name: "PLAINTEXT", host: "one.example", port: 9092, securityProtocol: 0)
-        environment.store = store
-        environment.storeWork = storeWork
+        environment.services = Services.all(store: store)
+        environment.serviceWork = storeWork
         return try LocalBroker.start(
             environment,
             configuration: configuration, random: SeededGenerator(seed: 1),

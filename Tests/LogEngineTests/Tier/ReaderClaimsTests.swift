@@ -1,3 +1,4 @@
+import LogEngine
 import Syscalls
 import Testing
 

@@ -124,8 +124,7 @@ final class ClusterNode {
         let node = try Node(startup, directories, now: stage.wallTime(at: index), threads: false) {
             environment in
             equip(&environment, on: stage)
-            environment.store = world.store
-            environment.segmentsInPage = 3
+            environment.services = Services.all(store: world.store, segmentsInPage: 3)
         }
         life = try SimulatedProcess(
             node: process.node, number: process.number, broker: node.broker, disks: disks,
@@ -150,7 +149,7 @@ final class ClusterNode {
         environment.later = { work in
             stage.add(to: (node, number), within: 0..<2_000) { _ in work() }
         }
-        environment.storeWork = { work in
+        environment.serviceWork = { work in
             stage.add(to: (node, number), within: 0..<100_000) { _ in work() }
         }
     }

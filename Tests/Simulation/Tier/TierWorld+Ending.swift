@@ -7,6 +7,7 @@ internal import LogEngine
 internal import LogTier
 internal import ObjectStorage
 internal import Syscalls
+internal import Tiering
 
 extension TierWorld {
     /// TI12: a broker without news does not call the object store.
@@ -70,7 +71,7 @@ extension TierWorld {
         note("restore \(stored.partitions[0].stored)")
         disk = SimulatedDisk(seed: random.next())
         broker = try self.start(clean: false)
-        _ = try broker.restore(stored, now: Timestamp(rawValue: wall))
+        _ = try ClusterRestorer(on: broker).restore(stored, now: Timestamp(rawValue: wall))
         values.removeLast(values.count - Int(end.rawValue))
         acknowledged = end.rawValue
         (deletedTo, toldDeletedTo) = (

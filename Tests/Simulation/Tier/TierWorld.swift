@@ -4,6 +4,7 @@ internal import ClusterController
 internal import Configuration
 internal import KafkaProtocol
 internal import LogEngine
+internal import Server
 internal import Syscalls
 
 /// A broker whose only topic keeps little on the disk: a seed decides when the machine stops, and what the object store
@@ -85,9 +86,8 @@ package final class TierWorld: CrashWorld {
     ) throws -> LocalBroker {
         var environment = BrokerEnvironment.alone(on: disk, wasStoppedClean: clean)
         environment.clock = { Instant(nanoseconds: time.withLock { $0 } * 1_000_000) }
-        environment.store = store
-        environment.segmentsInPage = 1 + Int(seed % 4)
-        environment.storeWork = { body in work.withLock { $0.append(body) } }
+        environment.services = Services.all(store: store, segmentsInPage: 1 + Int(seed % 4))
+        environment.serviceWork = { body in work.withLock { $0.append(body) } }
         return try LocalBroker.start(
             environment, configuration: configuration, random: SeededGenerator(seed: seed),
             now: Timestamp(rawValue: time.withLock { $0 }), threads: false)

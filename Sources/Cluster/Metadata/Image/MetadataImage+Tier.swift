@@ -15,6 +15,11 @@ extension MetadataImage {
     /// objects of the lost one for its own orphans.
     package var tierName: String? { overrides(of: .cluster)[Self.tierNameKey] }
 
+    /// Whether the object store has records of any partition.
+    package var hasTieredPartitions: Bool {
+        tierName != nil && topics.all.contains { $0.partitions.contains { $0.tier != nil } }
+    }
+
     /// The finalized level of ``SupportedFeature/tierVersion``.
     package var tierVersion: Int16 { features[SupportedFeature.tierVersion, default: 0] }
 

@@ -4,6 +4,7 @@ import ClusterMetadata
 import ClusterReplication
 package import KafkaMessages
 package import KafkaProtocol
+import Mirroring
 import Syscalls
 
 /// DescribeProducers (key 61): who writes to a partition with sequence numbers, and whose transaction
@@ -23,7 +24,9 @@ package enum DescribeProducers: Api {
         in context: RequestContext
     ) -> Outcome {
         var response = DescribeProducersResponse()
-        if !request.mirror.id.isZero { response.mirror = context.broker.mirror(request.mirror) }
+        if !request.mirror.id.isZero, let mirror = context.broker.service(MirrorService.self) {
+            response.mirror = mirror.answer(request.mirror, on: context.broker)
+        }
         var told = 0
         for asked in request.topics {
             var topic = DescribeProducersResponse.Topics()

@@ -8,6 +8,7 @@ import LogEngine
 import ObjectStorage
 import Server
 import Syscalls
+import Tiering
 
 /// `strom cluster restore`.
 struct ClusterRestore: ParsableCommand {
@@ -86,7 +87,7 @@ struct ClusterRestore: ParsableCommand {
         try broker.run(with: store, failure: "is incomplete; empty it before you try again") {
             broker throws(ClusterError) in
             id = broker.clusterID
-            return try broker.restore(cluster, now: .now())
+            return try ClusterRestorer(on: broker).restore(cluster, now: .now())
         }
         return RestoreReport.NewCluster(id: id, directory: path, settings: given)
     }

@@ -5,6 +5,7 @@ import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry
+import Tiering
 
 /// What `strom cluster restore` prints.
 struct RestoreReport {

@@ -2,6 +2,7 @@ import ClusterBroker
 import Configuration
 import KafkaClient
 import KafkaMessages
+import Mirroring
 import Security
 import Server
 import TLS

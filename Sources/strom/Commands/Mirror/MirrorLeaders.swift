@@ -3,6 +3,7 @@ import ClusterBroker
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Mirroring
 import Server
 import Syscalls
 import Text

@@ -7,6 +7,7 @@ import ObjectStorage
 import Server
 import Syscalls
 import Telemetry
+import Tiering
 
 /// The options of commands that read what an object store knows of a cluster.
 struct CatalogOptions: ParsableArguments {

@@ -6,6 +6,7 @@ import LogEngine
 import LogTier
 import ObjectStorage
 import Server
+import Tiering
 
 /// `strom tier verify`.
 struct TierVerify: ParsableCommand {

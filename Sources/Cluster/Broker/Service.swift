@@ -1,0 +1,100 @@
+package import ClusterAlerts
+package import ClusterMetadata
+package import ClusterReplication
+package import Configuration
+package import EventLoop
+package import LogEngine
+package import Scheduling
+package import Syscalls
+package import Telemetry
+
+/// A feature that runs in a broker, beside metadata, replication and the coordinators.
+///
+/// The broker knows its services only through this protocol; `Sources/Server/Services.swift` lists them. A service
+/// owns its state. It starts no thread before it has work, and it does not keep the broker, which keeps it. Each
+/// requirement has a default that does nothing.
+///
+/// - **A job on a partition's leader** is one of the ``tasks``. It goes through `broker.replicas.inUse`, and hands
+///   what may block to a `ThreadPool` with the ``ServiceContext/execution``. A `BlockingThrottler` limits its rate.
+/// - **A request** reaches a service from its API, which calls ``LocalBroker/service(_:)``.
+package protocol Service: AnyObject, Sendable {
+    /// What the service does periodically; the broker asks once, when it starts.
+    ///
+    /// The tasks run in this order on the thread that looks after files. Each gets the broker, and so its newest image.
+    var tasks: [PeriodicTask] { get }
+
+    /// Tells of a replica that was opened, or whose partition or settings have changed.
+    ///
+    /// The replica takes its new role after the call. The thread that publishes images calls it, so it must not wait.
+    /// At a start several threads call it at once, for different replicas.
+    func follow(
+        _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
+        in image: MetadataImage)
+
+    /// Writes the ``ServiceFactory/metrics``, in their order.
+    func writeMetrics(of broker: LocalBroker, to page: inout MetricsPage)
+
+    /// Ends the service's work, within a second or two.
+    ///
+    /// Requests and tasks have ended, and the logs are still open. Services stop in the reverse order of their list.
+    func stop()
+}
+
+extension Service {
+    package var tasks: [PeriodicTask] { [] }
+
+    package func follow(
+        _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
+        in image: MetadataImage
+    ) {}
+
+    package func writeMetrics(of broker: LocalBroker, to page: inout MetricsPage) {}
+
+    package func stop() {}
+}
+
+/// Makes a service when a broker starts, before its logs are opened.
+package struct ServiceFactory: Sendable {
+    /// The service's rows in the table of metrics.
+    package let metrics: [Metric]
+    let make: @Sendable (ServiceContext) throws(Errno) -> (any Service)?
+
+    /// `make` returns nil if this broker does without the service.
+    package init(
+        metrics: [Metric] = [],
+        _ make: @escaping @Sendable (ServiceContext) throws(Errno) -> (any Service)?
+    ) {
+        self.metrics = metrics
+        self.make = make
+    }
+}
+
+/// What a service is made with.
+///
+/// A service that takes time, files, random numbers and threads only from here runs in the simulation.
+package struct ServiceContext: Sendable {
+    /// What the broker was started with.
+    package let configuration: BrokerConfiguration
+    package let clock: @Sendable () -> Instant
+    /// The files of the data directory with the metadata log.
+    package let files: OpenFiles
+    /// Each service gets a copy in the same state.
+    package let random: any RandomNumberGenerator & Sendable
+    /// Who does the work of the service's pools and queues.
+    package let execution: Execution
+    package let memory: MemoryLedger
+    /// Counts the bytes that producers write, so that background work can make way for them.
+    package let produced: ChangeCount
+    package let log: Log
+    package let alerts: NodeAlerts
+}
+
+extension LocalBroker {
+    /// The service of a type; nil if this broker does without it.
+    ///
+    /// It searches and casts, so it is not for the way of a record.
+    package func service<Wanted: Service>(_ type: Wanted.Type) -> Wanted? {
+        for case let service as Wanted in services { return service }
+        return nil
+    }
+}

@@ -1,0 +1,80 @@
+package import Configuration
+package import KafkaProtocol
+package import LogEngine
+import Syscalls
+
+/// What the service that fills the object store keeps for a replica; the replica's lock guards it.
+package protocol TierObserver: AnyObject {
+    /// Tells what the metadata log says now, in the moment in which the replica takes it over.
+    func follow(_ pointer: TierPointer?, in epoch: LeaderEpoch)
+}
+
+/// What that service sees of a replica, and may change, while it has the replica's lock.
+package struct TierView {
+    package let isOnline: Bool
+    package let isLeading: Bool
+    package let leaderEpoch: LeaderEpoch
+    package let configuration: TopicConfiguration
+    /// Nil where it failed to open.
+    package let log: PartitionLog?
+    package let startOffset: Offset
+    package let lastStableOffset: Offset
+    package let pointer: TierPointer?
+    /// The store has shown the segments up to here, so retention may delete their copies.
+    package var confirmedEnd: Offset
+    /// The first error of a reader who came to a batch that cannot be read.
+    package var unreadable: LogError?
+}
+
+/// How a service connects a replica to an object store.
+extension Replica {
+    /// Gives the replica its remote log, unless it knows of the object store already.
+    package func attachTier(_ make: @Sendable () -> (any RemoteLog, any TierObserver)) {
+        state.withLock { state in
+            guard state.tier == nil else { return }
+            let (log, observer) = make()
+            state.tier = ReplicaTier(log, observer, deletedBefore: state.recordedStart)
+        }
+    }
+
+    /// Runs `body` under the lock, so it must not wait; nil if no such observer was attached.
+    package func withTier<Observer: TierObserver, Result: Sendable>(
+        _ body: @Sendable (Observer, inout TierView) -> Result?
+    ) -> Result? {
+        state.withLock { state in
+            guard let tier = state.tier, let observer = tier.observer as? Observer else {
+                return nil
+            }
+            var view = TierView(
+                isOnline: state.isOnline, isLeading: state.isLeading,
+                leaderEpoch: state.leaderEpoch, configuration: state.configuration, log: state.log,
+                startOffset: state.startOffset, lastStableOffset: state.lastStableOffset,
+                pointer: tier.pointer, confirmedEnd: tier.confirmedEnd,
+                unreadable: state.unreadable)
+            let result = body(observer, &view)
+            (tier.confirmedEnd, state.unreadable) = (view.confirmedEnd, view.unreadable)
+            return result
+        }
+    }
+
+    /// How much of a partition is in the object store, and how much is due there.
+    package struct TierSizes: Sendable {
+        package let storedBytes: Int64
+        /// The size of the closed segments that are not there yet.
+        package let lagBytes: Int64
+    }
+
+    /// Nil unless the partition is tiered and this broker leads it.
+    package var tierSizes: TierSizes? {
+        state.withLock { state in
+            guard state.isLeading, state.isTiered, let log = state.log else { return nil }
+            let pointer = state.tier?.pointer
+            return TierSizes(
+                storedBytes: pointer?.byteCount ?? 0,
+                lagBytes: log.closedByteCount(after: pointer?.endOffset ?? .zero))
+        }
+    }
+
+    /// The epoch of the partition that this broker knows.
+    package var partitionEpoch: Int32 { state.withLock { $0.inSync.partitionEpoch } }
+}

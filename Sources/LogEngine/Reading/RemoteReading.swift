@@ -1,0 +1,28 @@
+package import KafkaProtocol
+
+/// Somebody who waits for records that are not on the disk, and is told when to read again.
+package struct TierReader: Sendable {
+    package let id: ObjectIdentifier
+    package let tell: @Sendable () -> Void
+
+    /// A reader that is told once, however many of its reads wait.
+    package init(_ id: ObjectIdentifier, tell: @escaping @Sendable () -> Void) {
+        self.id = id
+        self.tell = tell
+    }
+}
+
+/// What such a reader gets.
+package struct RemoteBatches: Sendable {
+    package let slice: FileSlice
+    /// An offset behind all batches, and at or before the next one.
+    package let end: Offset
+    /// The aborted transactions to which records of them may belong.
+    package let aborted: [AbortedTransaction]
+
+    package init(slice: FileSlice, end: Offset, aborted: [AbortedTransaction]) {
+        self.slice = slice
+        self.end = end
+        self.aborted = aborted
+    }
+}

@@ -1,0 +1,178 @@
+import Bytes
+import ClusterBroker
+import ClusterRaft
+import ClusterReplication
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// The requests to the other cluster.
+extension MirrorCopier {
+    /// How long a partition rests that has no new records, and one that has failed.
+    private static let restMs: (idle: Int64, failed: Int64) = (500, 1000)
+
+    /// Fetches the next batches of the partitions, and appends them.
+    func fetch(_ copies: [Copy], maxBytes: Int, _ settings: MirrorSource) {
+        let client: KafkaClient
+        do throws(ClientError) {
+            client = try connect(settings)
+        } catch {
+            return fail(copies, error)
+        }
+        findLeaders(of: copies.filter { originals[$0.key]?.leader == nil }, client)
+        let byLeader = Dictionary(grouping: copies) { originals[$0.key]?.leader }
+        for case (let leader?, let copies) in byLeader {
+            do throws(ClientError) {
+                var fetched = try client.fetchBatches(
+                    copies.map(\.position), maxBytes: maxBytes / byLeader.count + 1, at: leader)
+                for copy in copies { take(copy, from: &fetched, client) }
+            } catch {
+                fail(copies, error)
+            }
+        }
+    }
+
+    private func connect(_ settings: MirrorSource) throws(ClientError) -> KafkaClient {
+        if let source { return source }
+        let client = try settings.client { [job, broker] in
+            job.order(at: broker.clock())?.source.password ?? ""
+        }
+        source = client
+        return client
+    }
+
+    private func findLeaders(of copies: [Copy], _ client: KafkaClient) {
+        guard !copies.isEmpty else { return }
+        var topics: [String: MetadataResponse.Topics] = [:]
+        do throws(ClientError) {
+            let names = Set(copies.map(\.position.partition.topic))
+            for topic in try client.metadata(of: Array(names)).topics {
+                topics[topic.name ?? ""] = topic
+            }
+        } catch {
+            return fail(copies, error)
+        }
+        let leaders = topics.mapValues { topic in
+            Dictionary(topic.partitions.map { ($0.partitionIndex, $0.leaderId) }) { $1 }
+        }
+        for copy in copies {
+            let partition = copy.position.partition
+            do throws(ClientError) {
+                try copy.check(topics[partition.topic])
+                guard let leader = leaders[partition.topic]?[partition.index], leader >= 0 else {
+                    throw .noLeader(topic: partition.topic, partition: partition.index)
+                }
+                originals[copy.key]?.leader = leader
+            } catch {
+                fail([copy], error)
+            }
+        }
+    }
+
+    /// Takes what the other cluster has answered for a partition.
+    private func take(_ copy: Copy, from fetched: inout FetchedBatches, _ client: KafkaClient) {
+        do throws(ClientError) {
+            guard let part = fetched.parts[copy.position.partition] else {
+                if fetched.isThrottled { return }
+                throw copy.refusal(.unknownServerError, "The other cluster has left it out.")
+            }
+            guard part.code != .offsetOutOfRange else { return try passDeleted(copy, client) }
+            guard part.code == .none else { throw copy.refusal(part.code) }
+            try append(part, in: &fetched.frame, to: copy)
+            // Without batches it waits only if no other partition has filled the response.
+            if part.batches.isEmpty, part.end <= copy.position.offset || fetched.isEmpty {
+                rest(copy, forMs: Self.restMs.idle)
+            }
+            note(part, of: copy)
+        } catch {
+            fail([copy], error)
+        }
+    }
+
+    private func append(
+        _ part: FetchedBatches.Part, in frame: inout ByteBuffer, to copy: Copy
+    ) throws(ClientError) {
+        let (start, epoch) = (copy.position.offset, copy.status.leaderEpoch)
+        let now = broker.wallTime
+        do throws(ReplicaError) {
+            if !part.batches.isEmpty {
+                var bytes = frame.mutableBytes
+                try copy.replica.append(
+                    mirrored: &bytes, at: part.batches, from: start, in: epoch, now: now)
+                job.count(part.batches.count)
+            } else if part.end == start, copy.status.endOffset < start {
+                try copy.replica.skip(to: start, in: epoch, now: now)
+            }
+        } catch {
+            throw copy.refusal(error)
+        }
+    }
+
+    private func note(_ part: FetchedBatches.Part, of copy: Copy) {
+        guard var original = originals[copy.key] else { return }
+        original.start = max(original.start, part.start)
+        (original.end, original.trouble) = (part.end, nil)
+        original.awaited = copy.status.endOffset
+        originals[copy.key] = original
+    }
+
+    /// Goes on at the first record that the other cluster still has.
+    private func passDeleted(_ copy: Copy, _ client: KafkaClient) throws(ClientError) {
+        let (topic, index) = (copy.position.partition.topic, copy.position.partition.index)
+        let start = try client.offset(.beginning, topic: topic, partition: index)
+        // These requests name the topic, not its id.
+        try copy.check(try client.topic(topic, fresh: true))
+        guard start > copy.position.offset else {
+            throw copy.refusal(
+                .offsetOutOfRange,
+                "The copy has more records than the other cluster. If the topic was created again there, delete the copy."
+            )
+        }
+        originals[copy.key]?.start = start
+    }
+
+    private func fail(_ copies: [Copy], _ error: ClientError) {
+        for copy in copies {
+            originals[copy.key]?.leader = nil
+            originals[copy.key]?.end = nil
+            originals[copy.key]?.trouble = error.message
+            rest(copy, forMs: Self.restMs.failed)
+        }
+    }
+
+    private func rest(_ copy: Copy, forMs milliseconds: Int64) {
+        originals[copy.key]?.restsUntil = broker.clock().advanced(byMilliseconds: milliseconds)
+    }
+}
+
+extension MirrorCopier.Copy {
+    fileprivate func refusal(_ code: ErrorCode, _ message: String? = nil) -> ClientError {
+        let partition = position.partition
+        return .refused(
+            code, subject: "partition \(partition.index) of \(partition.topic)", message: message)
+    }
+
+    /// Says why the replica does not take records.
+    fileprivate func refusal(_ error: ReplicaError) -> ClientError {
+        switch error {
+        case .policyViolation: refusal(.policyViolation, "The topic is no copy any more.")
+        case .notEnoughReplicas: refusal(.notEnoughReplicas, "Too few copies are in sync.")
+        case .log(.full): refusal(.kafkaStorageError, "The disk is full.")
+        case .log(.corruptBatch): refusal(.corruptMessage, "The other cluster has a damaged batch.")
+        case .log(let error): refusal(.kafkaStorageError, "The copy cannot be written: \(error).")
+        default: refusal(.notLeaderOrFollower, "The copy has another leader now.")
+        }
+    }
+
+    /// Refuses a topic that the other cluster does not show, or that is a later one of the same name.
+    fileprivate func check(_ topic: MetadataResponse.Topics?) throws(ClientError) {
+        guard let topic else { throw .noSuchTopic(position.partition.topic) }
+        guard topic.errorCode == 0 else { throw refusal(ErrorCode(rawValue: topic.errorCode)) }
+        guard topic.topicId == position.topicID else {
+            throw refusal(
+                .inconsistentTopicId, "The topic has another ID in the other cluster now.")
+        }
+    }
+}

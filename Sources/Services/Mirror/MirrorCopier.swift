@@ -1,0 +1,135 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
+import Configuration
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import Scheduling
+import Syscalls
+
+/// Copies a share of the mirrored partitions that this broker leads, on a thread of its own.
+///
+/// It takes turns: it looks at the replicas, and sends one fetch to each leader in the other cluster. The end of a
+/// replica is the only record of how far it is copied, so a new leader goes on there.
+///
+/// `MirrorCopier+Fetching` talks to the other cluster.
+final class MirrorCopier {
+    let job: MirrorJob
+    let broker: LocalBroker
+    private let share: (number: Int, count: Int)
+    var source: KafkaClient?
+    var originals: [PartitionKey: Original] = [:]
+    private var turns = 0
+
+    /// What is known of a partition in the other cluster.
+    struct Original {
+        /// Nil if the metadata has to be asked.
+        var leader: Int32?
+        var start = Offset.zero
+        /// Nil before the first fetch, and after a failure.
+        var end: Offset?
+        var trouble: String?
+        /// It is not fetched before this time.
+        var restsUntil: Instant?
+        /// It is not fetched before the copy has committed this offset: followers are at most two fetches behind.
+        var awaited = Offset.zero
+    }
+
+    /// A partition that is fetched in this turn.
+    struct Copy {
+        let key: PartitionKey
+        let replica: Replica
+        let status: Replica.Status
+        let position: FetchedBatches.Position
+    }
+
+    /// How long the thread sleeps: without work, for the rate, and longer by so much while it awaits a commit.
+    private static let sleepMs = (idle: 250, rate: 50, commit: 2)
+    private static let fetchBytes: Int64 = 4 << 20
+
+    init(_ job: MirrorJob, share number: Int, of count: Int, on broker: LocalBroker) {
+        self.job = job
+        self.broker = broker
+        share = (number, count)
+    }
+
+    /// Copies until the job ends.
+    func run() {
+        var restMs = 0
+        while let order = job.order(at: broker.clock()) {
+            let (due, awaitsCommit) = look(at: order.topics)
+            let rate = order.bytesPerSecond > 0 ? order.bytesPerSecond : .max
+            if !due.isEmpty, job.throttle.allows(rate: rate, at: broker.clock()) {
+                fetch(inTurn(due), maxBytes: Int(min(Self.fetchBytes, rate / 4 + 1)), order.source)
+                restMs = 0
+            } else {
+                let longest = due.isEmpty ? Self.sleepMs.idle : Self.sleepMs.rate
+                restMs = awaitsCommit ? min(restMs + Self.sleepMs.commit, longest) : longest
+                Thread.sleep(milliseconds: restMs)
+            }
+        }
+    }
+
+    /// Lets another partition come first each time: the first ones may fill the response.
+    private func inTurn(_ copies: [Copy]) -> [Copy] {
+        turns += 1
+        let first = turns % copies.count
+        return Array(copies[first...] + copies[..<first])
+    }
+
+    /// Reports how far the partitions are, and returns those that are to be fetched now.
+    private func look(at topics: [MirrorJob.Order.Topics]) -> (due: [Copy], awaitsCommit: Bool) {
+        let now = broker.clock()
+        var (due, awaitsCommit, led) = ([Copy](), false, [PartitionKey: Original]())
+        for (topic, key, replica) in replicas(of: topics) {
+            let status = replica.status
+            guard status.isLeader, status.isOnline else { continue }
+            var original = originals[key] ?? Original()
+            trim(replica, status, to: original.start)
+            job.note(key, copied: status.highWatermark, of: original.end, trouble: original.trouble)
+            // A new leader may have less than was appended before.
+            original.awaited = min(original.awaited, status.endOffset)
+            led[key] = original
+            awaitsCommit = awaitsCommit || status.highWatermark < status.endOffset
+            guard status.highWatermark >= original.awaited, original.restsUntil ?? now <= now
+            else { continue }
+            let position = FetchedBatches.Position(
+                PartitionName(topic.name, key.partition), topicID: topic.originalId,
+                offset: max(status.endOffset, original.start))
+            due.append(Copy(key: key, replica: replica, status: status, position: position))
+        }
+        for key in originals.keys where led[key] == nil { job.forget(key) }
+        originals = led
+        return (due, awaitsCommit)
+    }
+
+    /// This copier's share of the replicas on this broker.
+    private func replicas(
+        of topics: [MirrorJob.Order.Topics]
+    ) -> [(MirrorJob.Order.Topics, PartitionKey, Replica)] {
+        let image = broker.image
+        var found: [(MirrorJob.Order.Topics, PartitionKey, Replica)] = []
+        for topic in topics {
+            let present = Int32(image.topics[topic.name]?.partitions.count ?? 0)
+            for index in 0..<max(0, min(topic.partitionCount, present)) {
+                let key = PartitionKey(topic: topic.topicId, partition: index)
+                guard key.share(of: share.count) == share.number,
+                    let replica = broker.replica(of: key.topic, index)
+                else { continue }
+                found.append((topic, key, replica))
+            }
+        }
+        return found
+    }
+
+    /// Deletes the records that the other cluster has deleted.
+    ///
+    /// A compacted topic refuses that, and keeps all keys.
+    private func trim(_ replica: Replica, _ status: Replica.Status, to start: Offset) {
+        let goal = min(start, status.highWatermark)
+        guard goal > status.startOffset, replica.configuration.isMirror else { return }
+        _ = try? broker.deleteRecords(of: replica, before: goal)
+    }
+}

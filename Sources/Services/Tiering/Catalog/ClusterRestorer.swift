@@ -1,0 +1,132 @@
+import Bytes
+package import ClusterBroker
+import ClusterController
+import ClusterCoordination
+import ClusterGroups
+package import ClusterMetadata
+import ClusterReplication
+import Configuration
+import KafkaMessages
+package import KafkaProtocol
+import LogEngine
+import LogTier
+import ObjectStorage
+package import Syscalls
+
+/// A new cluster takes over what the object store has of a lost one (TI6).
+package struct ClusterRestorer {
+    private let broker: LocalBroker
+    private let tier: Tier
+
+    /// So many producer ids are skipped: more than the lost cluster can have given out after its last catalog.
+    private static let unknownProducerIDs: Int64 = 100_000_000
+
+    /// The broker is new, alone, has the object store, and has no threads.
+    package init(on broker: LocalBroker) {
+        guard let service = broker.service(TieringService.self) else {
+            preconditionFailure("there is an object store")
+        }
+        self.broker = broker
+        tier = service.tier
+    }
+
+    /// Creates the topics with one replica on the broker, their settings, ACLs, quotas and the offsets of groups.
+    ///
+    /// No object of the other cluster is changed.
+    ///
+    /// - Returns: the offset in the metadata log at which all is in force.
+    package func restore(_ stored: StoredCluster, now: Timestamp) throws(ClusterError) -> Offset {
+        var rest = try records(of: stored, as: broker.controller.nameTier(now: now).value)[...]
+        let offset = try broker.controller.decideInPieces(now: now) { draft in
+            while draft.room > 0, let record = rest.popFirst() { draft.add(record) }
+            return !rest.isEmpty
+        }
+        if !stored.positions.isEmpty {
+            _ = try broker.createAutomatically(TopicName.consumerOffsets, now: now)
+        }
+        while broker.syncs.runRound() {}
+        if let replica = broker.replicas.all.first(where: { !$0.status.isOnline }) {
+            throw .storage("the log of \(replica.partition) cannot be created")
+        }
+        let ends = Dictionary(
+            uniqueKeysWithValues: stored.partitions.map { ($0.name, $0.stored.upperBound) })
+        for position in stored.positions {
+            guard let end = ends[position.partition] else { continue }
+            try restore(position, upTo: end, now: now)
+        }
+        return offset
+    }
+
+    private func records(of stored: StoredCluster, as name: String) throws(ClusterError)
+        -> [MetadataRecord]
+    {
+        var producers = ProducerIdsRecord()
+        producers.nextProducerId = stored.image.nextProducerID + Self.unknownProducerIDs
+        var records: [MetadataRecord] = [
+            .featureLevel(
+                .init(name: SupportedFeature.tierVersion, level: broker.image.firstTierVersion)),
+            .producerIDs(producers),
+        ]
+        stored.image.forEachRecord { record in
+            switch record {
+            case .partition, .producerIDs: return
+            case .topic(let topic) where TopicName.isInternal(topic.name): return
+            case .config(let config) where TopicName.isInternal(config.resourceName): return
+            default: records.append(record)
+            }
+        }
+        let kept = stored.keptRetention(beside: broker.configuration.layers.given)
+        for topic in kept.keys.sorted() {
+            for (name, value) in kept[topic, default: [:]].sorted(by: { $0.key < $1.key }) {
+                records.append(.config(ConfigRecord(.topic(topic), name: name, value: value)))
+            }
+        }
+        for partition in stored.partitions {
+            records.append(.partition(try record(of: partition, in: stored, as: name)))
+        }
+        return records
+    }
+
+    private func record(
+        of partition: StoredCluster.Partition, in old: StoredCluster, as name: String
+    ) throws(ClusterError) -> PartitionRecord {
+        let (nodeID, image) = (broker.nodeID, broker.image)
+        let (topic, index) = (partition.objects.folder.topicID, partition.name.partition)
+        let epoch = max(
+            old.image.topics[topic]?.partition(index.rawValue)?.leaderEpoch ?? .none,
+            partition.pointer?.lastEpoch ?? .none)
+        var new = PartitionImage(
+            replicas: [nodeID], isr: [nodeID], leader: nodeID,
+            leaderEpoch: LeaderEpoch(rawValue: epoch.rawValue + 1), partitionEpoch: 0,
+            directories: [image.directoryOfNewReplica(on: nodeID)])
+        if let pointer = partition.pointer {
+            do throws(ObjectStoreError) {
+                new.tier = try tier.log(of: topic, index, in: name).inherit(
+                    pointer, of: old.name, inPages: image.firstTierVersion >= 2)
+            } catch {
+                throw .storage(
+                    "the manifest of \(partition.name) cannot be copied: \(error.reason)")
+            }
+        }
+        return PartitionRecord(new, index: index.rawValue, topic: topic)
+    }
+
+    /// New records get the offsets from `end` on, so no group begins behind it.
+    private func restore(
+        _ position: GroupPosition, upTo end: Offset, now: Timestamp
+    ) throws(ClusterError) {
+        var committed = CommittedOffset(
+            offset: min(position.committed.offset, end.rawValue), commitTimestamp: now)
+        committed.metadata = position.committed.metadata
+        committed.topicID = position.committed.topicID
+        var request = CommitRequest()
+        request.offsets = [(position.partition, committed)]
+        do throws(GroupError) {
+            let refusals = try broker.groups.partition(of: position.group, in: broker.image)
+                .commit(request, for: position.group, now: broker.clock(), wallTime: now)
+            if let refusal = refusals.value[0] { throw refusal }
+        } catch {
+            throw .storage("the offsets of group \(position.group) cannot be stored: \(error)")
+        }
+    }
+}

@@ -1,0 +1,200 @@
+import Bytes
+import ClusterAlerts
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import Configuration
+import KafkaProtocol
+import LogTier
+import ObjectStorage
+import Syscalls
+import Telemetry
+
+/// The active controller looks whether another history uses the cluster's name in the object store (``TierHistory``).
+///
+/// It does so when it begins to lead, after each change of the catalog's metadata, and before each sweep. A check draws a
+/// mark, waits until that is committed, compares the store's marks with the metadata log, and stores its own.
+final class HistoryCheck: Sendable {
+    private enum Verdict {
+        case alone
+        /// Another history came later; it writes no catalog.
+        case first
+        case behind
+    }
+
+    private struct State {
+        /// The epoch in which this node is the controller.
+        var epoch: LeaderEpoch?
+        var verdict: Verdict?
+        var isWanted = true
+        var hasFailed = false
+        /// The mark that is not committed yet.
+        var drawn: Int64?
+        /// The time for a sweep that waits for the check.
+        var sweepTime: Timestamp?
+        /// Processes whose marks have left the store.
+        var gone: [Uuid] = []
+    }
+
+    private let state = Lock(State())
+    private let tier: Tier
+    private let jobs: TierJobs
+    private let sweeper: OrphanSweeper
+    private let log: Log
+    /// Stands for this process in its marks.
+    private let process: Uuid
+
+    /// The metadata log keeps the marks of so many processes in any case: an upload can arrive late.
+    private static let keptProcesses = 16
+
+    init(_ tier: Tier, _ jobs: TierJobs, _ log: Log) {
+        self.tier = tier
+        self.jobs = jobs
+        self.log = log
+        sweeper = OrphanSweeper(tier, jobs, log)
+        process = tier.newID()
+    }
+
+    /// Asks for a check, which stores a new mark.
+    func renewMark() { state.withLock { $0.isWanted = true } }
+
+    func repeatIfFailed() { state.withLock { if $0.hasFailed { $0.isWanted = true } } }
+
+    /// Asks for a check, and for a sweep if that finds no other history.
+    func sweep(at time: Timestamp) {
+        state.withLock { ($0.isWanted, $0.sweepTime) = (true, time) }
+    }
+
+    /// Whether the last check found no other history.
+    private var isAlone: Bool { state.withLock { $0.verdict == .alone } }
+
+    func mayWriteCatalog(in epoch: LeaderEpoch) -> Bool {
+        state.withLock { $0.epoch == epoch && $0.verdict ?? .behind != .behind }
+    }
+
+    /// Takes the next step of a check, if one is due.
+    func proceed(on broker: LocalBroker, now: Timestamp) {
+        guard !jobs.isRunning(.history), let name = broker.image.tierName else { return }
+        let epoch = broker.controller.epoch
+        if state.withLock({ $0.epoch != epoch }) {
+            state.withLock { $0 = State(epoch: epoch) }
+            // What other controllers have decided meanwhile is not known.
+            sweeper.forgetOrphans()
+            broker.alerts.clear(.otherHistory, subject: name)
+        }
+        guard epoch != nil else { return }
+        if let number = state.withLock({ $0.drawn }) {
+            guard TierHistory(broker.image).marks[process] == number else { return }
+            state.withLock { $0.drawn = nil }
+            jobs.run(.history) { [weak broker, self] in
+                if let broker { run(number, of: name, for: broker, now: now) }
+            }
+        }
+        guard !jobs.isRunning(.history), let gone = state.withLock({ $0.isWanted ? $0.gone : nil })
+        else { return }
+        state.withLock { ($0.isWanted, $0.gone) = (false, []) }
+        let number = try? broker.controller.drawTierMark(for: process, forgetting: gone, now: now)
+        state.withLock { ($0.drawn, $0.hasFailed) = (number?.value, number == nil) }
+    }
+
+    private func run(
+        _ number: Int64, of name: String, for broker: LocalBroker,
+        now: Timestamp
+    ) {
+        let (store, catalog) = (tier.store, TierCatalog(of: name, in: tier.store))
+        let sweepTime = state.withLock { $0.sweepTime.take() }
+        do throws(ObjectStoreError) {
+            let versions = try catalog.versions()
+            let history = TierHistory(broker.image)
+            // This node has lost the lead without knowing it yet.
+            guard history.lastNumber == number else { return }
+            let verdict = try judge(versions, history, of: name, for: broker, now: now)
+            let stored = Set(versions.map(\.id))
+            let gone = history.marks.sorted { $0.value > $1.value }.dropFirst(Self.keptProcesses)
+                .map(\.key).filter { !stored.contains($0) }.prefix(100)
+            state.withLock { ($0.verdict, $0.gone) = (verdict, Array(gone)) }
+            // A store that is full takes no mark, and must be swept all the same.
+            if verdict == .alone, let sweepTime {
+                sweeper.sweep(on: broker, now: sweepTime) { self.isAlone }
+            }
+            if verdict != .alone { sweeper.forgetOrphans() }
+            let nothing = ByteBuffer()
+            try catalog.add(
+                TierCatalog.marks, version: [number, verdict == .behind ? 1 : 0], as: process,
+                nothing.bytes)
+            // Old marks do no harm, and the next check tries again.
+            try? store.delete(versions.filter { $0.isMark && history.has($0) }.map(\.key))
+        } catch {
+            state.withLock { $0.hasFailed = true }
+            guard !broker.isStopping else { return }
+            log.warning(
+                "cannot check or mark the cluster's history in the object store; trying again later",
+                ["reason": error.reason])
+        }
+    }
+
+    /// Tells the operator of other histories, or removes them from the catalog if the settings call all of them dead.
+    private func judge(
+        _ versions: [TierCatalog.Version], _ history: TierHistory, of name: String,
+        for broker: LocalBroker, now: Timestamp
+    ) throws(ObjectStoreError) -> Verdict {
+        var others = versions.filter { $0.isMark && !history.has($0) }
+        if others.isEmpty, history.leader == nil { others = later(versions, than: broker.image) }
+        let leader = history.leader ?? others.first { !$0.isMark || $0.numbers.last == 0 }?.label
+        let labels = Set(others.map(\.label) + [leader].compactMap(\.self)).sorted()
+        let isOver = labels.allSatisfy(jobs.configuration.inheritedClusters.contains)
+        if isOver {
+            let pages = leader == nil ? [] : versions.filter { !$0.isMark }
+            try tier.store.delete((pages + others).map(\.key))
+            broker.alerts.clear(.otherHistory, subject: name)
+        } else {
+            report(labels, of: name, isBehind: leader != nil, to: broker)
+        }
+        if history.leader != (isOver ? nil : leader) {
+            do throws(ClusterError) {
+                try broker.controller.leaveCatalog(
+                    to: isOver ? nil : leader, atMark: history.lastNumber, now: now)
+            } catch {
+                state.withLock { $0.hasFailed = true }
+            }
+        }
+        return isOver ? .alone : leader == nil ? .first : .behind
+    }
+
+    /// The pages of metadata that this history has not reached; builds without marks leave only those.
+    private func later(
+        _ versions: [TierCatalog.Version], than image: MetadataImage
+    ) -> [TierCatalog.Version] {
+        // Before its first check a controller writes no page.
+        let epoch = Int64(image.epoch.rawValue) - (state.withLock { $0.verdict == nil } ? 1 : 0)
+        return versions.filter {
+            $0.page == MetadataPage.name && $0.numbers.count == 2
+                && ($0.numbers[0] > epoch || $0.numbers[1] > image.offset.rawValue)
+        }
+    }
+
+    private func report(_ labels: [String], of name: String, isBehind: Bool, to broker: LocalBroker)
+    {
+        let alert = NodeAlert(
+            .otherHistory, subject: name,
+            problem: isBehind
+                ? "the object store has a history of \(name) that these disks lack, "
+                    + "so no object is deleted and no catalog is written"
+                : "a copy or backup of this cluster has used \(name) in the object store, "
+                    + "so no object is deleted",
+            advice: (isBehind
+                ? "If they are a backup, `strom cluster restore` may save newer records. " : "")
+                + "When the other cluster is gone for good, start the controllers with "
+                + "strom.tier.inherited.clusters=\(labels.joined(separator: ",")); "
+                + "the objects that only it needs are then deleted.")
+        guard broker.alerts.raise(alert) else { return }
+        log.error(alert.problem, ["advice": alert.advice])
+    }
+}
+
+extension TierCatalog.Version {
+    fileprivate var isMark: Bool { page == TierCatalog.marks }
+
+    /// How an operator names the history that has left it; one that lives soon has another label.
+    fileprivate var label: String { "\(id)@\(numbers.first ?? 0)" }
+}

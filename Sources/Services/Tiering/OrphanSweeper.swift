@@ -1,0 +1,113 @@
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import Configuration
+import KafkaProtocol
+import LogEngine
+import LogTier
+import ObjectStorage
+import Syscalls
+import Telemetry
+
+/// The active controller deletes the objects that brokers have made and no partition refers to any more.
+///
+/// Its metadata can prove that only while no other history uses the store: see ``HistoryCheck``.
+final class OrphanSweeper: Sendable {
+    private let tier: Tier
+    private let jobs: TierJobs
+    private let log: Log
+    /// What the last pass over the objects found, by cluster; empty if this node did not make it as the controller.
+    private let sweeps = Lock<[String: OrphanSweep]>([:])
+
+    init(_ tier: Tier, _ jobs: TierJobs, _ log: Log) {
+        self.tier = tier
+        self.jobs = jobs
+        self.log = log
+    }
+
+    /// Forgets the orphans that earlier passes have found.
+    func forgetOrphans() { sweeps.withLock { $0 = [:] } }
+
+    /// Begins a pass over the objects of this cluster, and of those that it has inherited.
+    ///
+    /// The pass ends when `isAlone` no longer says that this is the only history.
+    func sweep(
+        on broker: LocalBroker, now: Timestamp, while isAlone: @escaping @Sendable () -> Bool
+    ) {
+        jobs.run(.sweep) { [weak broker, self] in
+            guard let broker, let name = broker.image.tierName else { return }
+            // The others are labels of this cluster's own histories.
+            let inherited = jobs.configuration.inheritedClusters.filter { !$0.contains("@") }
+            for cluster in Set([name] + inherited).sorted() {
+                do throws(ObjectStoreError) {
+                    if cluster != name, try !hasEnded(cluster, now: now) { continue }
+                    try sweep(cluster, on: broker, now: now, isAlone)
+                } catch {
+                    guard !broker.isStopping else { return }
+                    log.warning(
+                        "cannot look for objects that no partition refers to; trying again later",
+                        ["reason": error.reason])
+                }
+            }
+        }
+    }
+
+    /// A cluster that runs leaves a mark in its catalog every hour.
+    private func hasEnded(_ cluster: String, now: Timestamp) throws(ObjectStoreError) -> Bool {
+        let versions = try TierCatalog(of: cluster, in: tier.store).versions()
+        guard let last = versions.map(\.modified).max(),
+            last.rawValue >= now.rawValue - OrphanSweep.grace
+        else { return true }
+        log.info(
+            "the objects of an inherited cluster stay until it has been silent for a day",
+            ["cluster": cluster, "last": last.iso8601])
+        return false
+    }
+
+    private func sweep(
+        _ cluster: String, on broker: LocalBroker, now: Timestamp, _ isAlone: () -> Bool
+    ) throws(ObjectStoreError) {
+        var sweep =
+            sweeps.withLock { $0[cluster] } ?? OrphanSweep(tier.store, prefix: cluster + "/")
+        defer { sweeps.withLock { [sweep] in $0[cluster] = sweep } }
+        let result = try sweep.pass(at: now) { keys throws(ObjectStoreError) in
+            try references(to: keys, of: cluster, on: broker, isAlone)
+        }
+        if result.deleted > 0 {
+            log.info(
+                "deleted objects that no partition refers to", ["objects": "\(result.deleted)"])
+        }
+        guard let reason = result.firstFailure, !broker.isStopping else { return }
+        log.warning(
+            "cannot delete some objects that no partition refers to; trying again later",
+            ["failures": "\(result.failures)", "first": reason])
+    }
+
+    /// The objects that the partitions of the newest image refer to, and those that no broker has made.
+    private func references(
+        to keys: [String], of cluster: String, on broker: LocalBroker, _ isAlone: () -> Bool
+    ) throws(ObjectStoreError) -> Set<String> {
+        let image = broker.image
+        guard broker.controller.isActive, isAlone(), !broker.isStopping, let name = image.tierName
+        else { throw .unavailable("this node is not the cluster's only controller any more") }
+        var used: Set<String> = []
+        var partitions: [TierFolder: [String]] = [:]
+        for key in keys {
+            let folder = TierObjectName(key).map {
+                TierFolder(cluster: name, topicID: $0.topicID, partition: $0.partition)
+            }
+            if let folder, key.hasPrefix(folder.path(in: cluster)) {
+                partitions[folder, default: []].append(key)
+            } else {
+                used.insert(key)
+            }
+        }
+        for (folder, keys) in partitions.sorted(by: { $0.value[0] < $1.value[0] }) {
+            let partition = image.topics[folder.topicID]?.partition(folder.partition.rawValue)
+            guard let pointer = partition?.tier else { continue }
+            let log = tier.log(of: folder.topicID, folder.partition, in: name)
+            used.formUnion(log.references(to: keys, from: pointer))
+        }
+        return used
+    }
+}

@@ -1,0 +1,133 @@
+import KafkaProtocol
+import LogEngine
+import LogTier
+import ObjectStorage
+import Scheduling
+import Syscalls
+
+/// What the leader of a partition does in the object store: one step after the other.
+///
+/// A thread runs a ``TierRound``. Then the controller is asked to take the new pointer. Its answer may be lost, so only
+/// the next images tell what has become of it.
+struct TierCopying {
+    /// A pointer that the controller is to take.
+    struct Proposal: Sendable {
+        /// Nil if nothing is to be left in the object store.
+        let pointer: TierPointer?
+        /// What it replaces.
+        let previous: TierPointer?
+        let leaderEpoch: LeaderEpoch
+        var askedAt: Instant
+    }
+
+    private enum Stage {
+        case idle
+        case atWork
+        case proposing(Proposal)
+    }
+
+    private var stage = Stage.idle
+    private var begunAt = Instant(nanoseconds: 0)
+    private var failures = 0
+    private var restsUntil: Instant?
+    /// What a compaction has stored, until a round has dealt with it.
+    private var compacted: (part: CompactedPart, begunAt: Instant, isTaken: Bool)?
+    /// The pause after a compaction that has failed.
+    private var compactionRest: (milliseconds: Int64, until: Instant)?
+
+    /// An answer of the controller that takes longer is not waited for.
+    private static let answerMs: Int64 = 2000
+    /// What a longer round has uploaded may be swept before the metadata log refers to it: see ``ObjectStorage/OrphanSweep``.
+    private static let longestMs = OrphanSweep.grace / 2
+    /// The same for a compaction, which a round follows.
+    static let longestCompactionMs = OrphanSweep.grace / 3
+
+    /// Begins a round, unless the last one has not ended, or it `rests` after a failure.
+    mutating func begin(at now: Instant, rests: Bool = true) -> Bool {
+        guard case .idle = stage, !rests || restsUntil ?? now <= now else { return false }
+        stage = .atWork
+        begunAt = now
+        return true
+    }
+
+    /// Whether the last compaction was dealt with, or has failed long enough ago.
+    func mayCompact(at now: Instant) -> Bool {
+        compacted == nil && compactionRest?.until ?? now <= now
+    }
+
+    /// Rests longer after each failure, and at least as long as the attempt took: it leaves orphans for a day.
+    mutating func failCompaction(begunAt: Instant, at now: Instant) {
+        let doubled = min(2 * (compactionRest?.milliseconds ?? 5000), Self.longestCompactionMs)
+        let rest = max(doubled, now.milliseconds(since: begunAt))
+        compactionRest = (rest, now.advanced(byMilliseconds: rest))
+    }
+
+    /// Keeps the result of a compaction for the next round.
+    mutating func offer(_ part: CompactedPart, begunAt: Instant) {
+        compacted = (part, begunAt, false)
+        compactionRest = nil
+    }
+
+    /// The result of a compaction for the round that begins; the next one gets it again if this one fails.
+    mutating func takeCompacted(at now: Instant) -> CompactedPart? {
+        guard let (part, begunAt, isTaken) = compacted, !isTaken || failures > 0,
+            now.milliseconds(since: begunAt) < Self.longestCompactionMs
+        else {
+            compacted = nil
+            return nil
+        }
+        compacted?.isTaken = true
+        return part
+    }
+
+    /// Whether the result of the round can still become valid.
+    func isInTime(at now: Instant) -> Bool { now.milliseconds(since: begunAt) < Self.longestMs }
+
+    /// Ends a round that has changed nothing.
+    mutating func end() {
+        stage = .idle
+        failures = 0
+        restsUntil = nil
+    }
+
+    /// Ends a round that has failed.
+    mutating func fail(at now: Instant, backoff: Backoff) {
+        stage = .idle
+        failures += 1
+        restsUntil = now.advanced(byMilliseconds: backoff.delayMs(afterFailures: failures))
+    }
+
+    /// Ends a round whose result is to be valid.
+    mutating func propose(_ proposal: Proposal) {
+        stage = .proposing(proposal)
+        failures = 0
+        restsUntil = nil
+    }
+
+    /// Takes what the metadata log says now.
+    ///
+    /// A pointer that was not taken is forgotten; its objects are removed as all that no manifest names.
+    mutating func follow(_ pointer: TierPointer?, in epoch: LeaderEpoch) {
+        guard case .proposing(let proposal) = stage else { return }
+        if epoch != proposal.leaderEpoch || pointer != proposal.previous { stage = .idle }
+    }
+
+    /// Whether the controller has not decided about a pointer yet.
+    var isProposing: Bool {
+        if case .proposing = stage { true } else { false }
+    }
+
+    /// The proposal that the controller is to be asked for again.
+    mutating func takeOverdue(at now: Instant) -> Proposal? {
+        guard case .proposing(var proposal) = stage,
+            now.milliseconds(since: proposal.askedAt) >= Self.answerMs
+        else { return nil }
+        guard isInTime(at: now) else {
+            stage = .idle
+            return nil
+        }
+        proposal.askedAt = now
+        stage = .proposing(proposal)
+        return proposal
+    }
+}

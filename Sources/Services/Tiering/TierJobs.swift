@@ -1,0 +1,106 @@
+import ClusterBroker
+import ClusterReplication
+import Configuration
+import LogTier
+import Scheduling
+import Syscalls
+
+/// The threads that wait for the object store, their rate limits, and the settings in force.
+final class TierJobs: Sendable {
+    /// Work for all partitions; each has a thread, so that it does not wait for uploads.
+    enum Job: CaseIterable {
+        case sweep, history, catalog, compaction, cache, lostObjects
+    }
+
+    private let settings: Lock<TieringConfiguration>
+    private let running = Lock<Set<Job>>([])
+    private let readers: ThreadPool
+    private let copiers: ThreadPool
+    private let workers: ThreadPool
+    private let mostReaders: Int
+    private let uploads: BlockingThrottler
+    private let downloads: BlockingThrottler
+    private let coldReads: ColdReadThrottler
+    private let clock: @Sendable () -> Instant
+    /// False in a simulation, where nobody may sleep.
+    private let hasThreads: Bool
+
+    /// The readers together hold at most `memoryBytes`.
+    init(_ context: ServiceContext, memoryBytes: Int) {
+        let configuration = TieringConfiguration(context.configuration.layers)
+        let execution = context.execution
+        settings = Lock(configuration)
+        // Each thread has a chunk in memory.
+        mostReaders = max(memoryBytes / Tier.largestChunk, 1)
+        readers = ThreadPool(
+            name: "strom-tier-read", limit: min(configuration.readThreads, mostReaders),
+            execution: execution)
+        copiers = ThreadPool(
+            name: "strom-tier-copy", limit: configuration.copyThreads, execution: execution)
+        workers = ThreadPool(name: "strom-tier", limit: Job.allCases.count, execution: execution)
+        uploads = BlockingThrottler(rate: configuration.copyBytesPerSecond, clock: context.clock)
+        downloads = BlockingThrottler(rate: configuration.fetchBytesPerSecond, clock: context.clock)
+        coldReads = ColdReadThrottler(beside: ProducerActivity(context.produced))
+        clock = context.clock
+        hasThreads = if case .threads = execution { true } else { false }
+    }
+
+    /// The settings in force.
+    var configuration: TieringConfiguration { settings.withLock { $0 } }
+
+    /// Takes over settings that were changed while the broker runs.
+    func configure(_ configuration: TieringConfiguration) {
+        settings.withLock { $0 = configuration }
+        readers.resize(to: min(configuration.readThreads, mostReaders))
+        copiers.resize(to: configuration.copyThreads)
+        uploads.setRate(configuration.copyBytesPerSecond)
+        downloads.setRate(configuration.fetchBytesPerSecond)
+    }
+
+    /// How long a partition waits after failures.
+    var backoff: Backoff {
+        settings.withLock { Backoff(firstMs: $0.retryMs, longestMs: $0.mostRetryMs) }
+    }
+
+    /// Runs a load for readers.
+    func runLoad(_ load: @escaping @Sendable () -> Void) { readers.run(load) }
+
+    /// Runs a step of a partition.
+    func runUpload(_ step: @escaping @Sendable () -> Void) { copiers.run(step) }
+
+    /// Runs a job, unless it is still running.
+    func run(_ job: Job, _ body: @escaping @Sendable () -> Void) {
+        guard running.withLock({ $0.insert(job).inserted }) else { return }
+        workers.run { [running] in
+            body()
+            running.withLock { _ = $0.remove(job) }
+        }
+    }
+
+    func isRunning(_ job: Job) -> Bool { running.withLock { $0.contains(job) } }
+
+    /// Keeps uploads and compaction below `remote.log.manager.copy.max.bytes.per.second`.
+    ///
+    /// - Returns: false if the broker stops.
+    func throttleUpload(_ byteCount: Int) -> Bool { uploads.take(byteCount) }
+
+    /// Keeps loads for readers below their rate, and below a lower one while producers write.
+    ///
+    /// - Returns: false if the broker stops.
+    func throttleDownload(_ byteCount: Int) -> Bool {
+        let rate =
+            settings.withLock { $0.busyFetchBytesPerSecond }
+            ?? ColdReadThrottler.bytesPerProcessor * Int64(Machine.processors)
+        let delayMs = coldReads.delayMs(for: byteCount, rate: rate, at: clock())
+        return (!hasThreads || downloads.sleep(milliseconds: delayMs)) && downloads.take(byteCount)
+    }
+
+    /// Ends the threads.
+    ///
+    /// What they were at is done again by the next leader.
+    func stop() {
+        uploads.stop()
+        downloads.stop()
+        for pool in [copiers, readers, workers] { pool.stop(waitingMs: 400) }
+    }
+}

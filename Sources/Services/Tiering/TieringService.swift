@@ -1,0 +1,144 @@
+import ClusterAlerts
+package import ClusterBroker
+package import ClusterMetadata
+package import ClusterReplication
+package import Configuration
+import KafkaProtocol
+import LogEngine
+import LogTier
+package import ObjectStorage
+import Syscalls
+package import Telemetry
+
+/// Tiered storage (KIP-405): closed segments go to an object store, and replicas read them there.
+///
+/// | part | runs on | does |
+/// |---|---|---|
+/// | ``SegmentUploader`` | leaders | copies segments, applies retention, and has the controller take the result |
+/// | ``TierCompactor`` | leaders | compacts the copies |
+/// | ``CatalogWriter`` | all nodes | stores what ``ClusterRestorer`` needs after the loss of all disks |
+/// | ``HistoryCheck`` | the controller | looks for a backup of the cluster that uses the same objects |
+/// | ``OrphanSweeper`` | the controller | deletes the objects that no partition refers to |
+/// | ``LostObjects`` | brokers | raises alerts for missing and damaged objects |
+package final class TieringService: Service {
+    let tier: Tier
+    private let jobs: TierJobs
+    private let uploader: SegmentUploader
+    private let compactor: TierCompactor
+    private let catalog: CatalogWriter
+    private let history: HistoryCheck
+    private let lostObjects: LostObjects
+    private let producers: Lock<ProducerActivity>
+
+    /// The service of a broker with this store; a broker without one has no such service.
+    ///
+    /// `segmentsInPage` is how many segments a page of a manifest lists; a simulation takes few.
+    package static func factory(
+        _ store: (any ObjectStore)?, segmentsInPage: Int = ManifestPage.usualCount
+    ) -> ServiceFactory {
+        ServiceFactory(metrics: TierMetrics.all) { context throws(Errno) in
+            guard let store else { return nil }
+            return try TieringService(store, segmentsInPage: segmentsInPage, context)
+        }
+    }
+
+    private init(
+        _ store: any ObjectStore, segmentsInPage: Int, _ context: ServiceContext
+    ) throws(Errno) {
+        let (clock, log) = (context.clock, context.log)
+        let memoryBytes = context.memory.ceiling / 16
+        let jobs = TierJobs(context, memoryBytes: memoryBytes)
+        let lostObjects = LostObjects(reportingTo: context.alerts)
+        let warnings = Lock<Set<String>>([])
+        tier = try Tier(
+            Tier.Dependencies(
+                store: store, files: context.files, clock: clock,
+                cacheBytes: jobs.configuration.cacheBytes, memoryBytes: memoryBytes,
+                run: jobs.runLoad, pace: jobs.throttleDownload, random: context.random,
+                segmentsInPage: segmentsInPage
+            ) { key, error in
+                if error.isLoss { lostObjects.suspect(key, at: clock()) }
+                guard warnings.withLock({ $0.count < 100 && $0.insert(key).inserted }) else {
+                    return
+                }
+                log.error(
+                    "cannot read from the object store", ["object": key, "reason": error.reason])
+            })
+        self.jobs = jobs
+        self.lostObjects = lostObjects
+        producers = Lock(ProducerActivity(context.produced))
+        uploader = SegmentUploader(store, jobs, log)
+        compactor = TierCompactor(uploader: uploader, jobs: jobs, log: log)
+        history = HistoryCheck(tier, jobs, log)
+        catalog = CatalogWriter(tier, history, jobs, log)
+    }
+
+    package var tasks: [PeriodicTask] {
+        let configuration = jobs.configuration
+        return [
+            PeriodicTask(everyMs: configuration.intervalMs) { [self] broker, round in
+                configure(from: broker)
+                for replica in broker.replicas.inUse {
+                    uploader.proceed(with: TieredPartition(replica), on: broker, round)
+                }
+                compactor.compact(on: broker, now: round.trustedTime)
+            },
+            PeriodicTask(everyMs: OrphanSweep.intervalMs) { [self] _, round in
+                history.sweep(at: round.trustedTime)
+            },
+            PeriodicTask { [self] broker, round in
+                // The other history's catalog will be deleted, so all pages are due again.
+                if TierHistory.isBehind(broker.image) { catalog.forgetPages() }
+                history.proceed(on: broker, now: round.wallTime)
+            },
+            PeriodicTask(everyMs: configuration.catalogIntervalMs) { [self] broker, round in
+                catalog.write(for: broker, now: round.wallTime)
+            },
+            PeriodicTask { [self] broker, round in
+                tidyCache(at: round.now)
+                reviewLostObjects(against: broker.image, at: round.now)
+                uploader.proceedWithPending(on: broker, round)
+            },
+        ]
+    }
+
+    package func follow(
+        _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
+        in image: MetadataImage
+    ) {
+        guard configuration.remoteStorageEnable || partition.tier != nil, let name = image.tierName
+        else { return }
+        TieredPartition(replica).attach(
+            tier.log(of: replica.topicID, replica.partition.partition, in: name))
+    }
+
+    package func writeMetrics(of broker: LocalBroker, to page: inout MetricsPage) {
+        TierMetrics(of: tier, broker.replicas.inUse).write(to: &page)
+    }
+
+    package func stop() { jobs.stop() }
+
+    /// Takes over settings that were changed while the broker runs.
+    private func configure(from broker: LocalBroker) {
+        let configuration = TieringConfiguration(
+            broker.image.layers(ofBroker: broker.nodeID, given: broker.configuration.layers.given))
+        guard configuration != jobs.configuration else { return }
+        jobs.configure(configuration)
+        tier.resizeCache(to: configuration.cacheBytes)
+    }
+
+    /// Shrinks the cache where it would harm producers.
+    private func tidyCache(at now: Instant) {
+        let isBusy = producers.withLock { $0.takeCredit(at: now) != nil }
+        guard tier.hasCachedChunks else { return }
+        jobs.run(.cache) { [tier] in tier.tidyCache(besideProducers: isBusy) }
+    }
+
+    /// Looks again at objects that could not be read.
+    private func reviewLostObjects(against image: MetadataImage, at now: Instant) {
+        guard lostObjects.isReviewDue(at: now) else { return }
+        jobs.run(.lostObjects) { [lostObjects, store = tier.store] in
+            lostObjects.review(in: store, against: image, at: now)
+        }
+    }
+}
