@@ -132,8 +132,8 @@ let layers: [(target: String, imports: [String])] = [
         "Mirroring",
         [
             "Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS",
-            "KafkaProtocol", "KafkaMessages", "LogEngine", "KafkaClient", "ClusterAlerts",
-            "ClusterMetadata", "ClusterReplication", "ClusterRaft", "ClusterBroker",
+            "KafkaProtocol", "KafkaMessages", "LogEngine", "KafkaClient", "ClusterMetadata",
+            "ClusterReplication", "ClusterBroker",
         ]
     ),
     ("Authorization", ["Syscalls", "Telemetry", "Security", "Configuration", "ClusterMetadata"]),

@@ -43,7 +43,7 @@ extension Replica {
 
 extension Replica.State {
     /// Whether the object store has records of the partition, or is to get some.
-    package var isTiered: Bool { configuration.remoteStorageEnable || tier?.pointer != nil }
+    var isTiered: Bool { configuration.remoteStorageEnable || tier?.pointer != nil }
 
     fileprivate mutating func follow(tierOf image: PartitionImage) {
         if tier == nil, image.tier != nil {

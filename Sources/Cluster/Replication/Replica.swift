@@ -47,7 +47,7 @@ package final class Replica: Sendable {
         /// What was known of a log that failed to open; the checkpoints go on saying it.
         var unopened: LogHistory?
         /// The partition's part in the object store; nil where it has none.
-        package var tier: ReplicaTier?
+        var tier: ReplicaTier?
         /// Records before it were deleted, as the checkpoint says or clients have asked for since.
         var recordedStart = Offset.zero
         package var service = Service.online

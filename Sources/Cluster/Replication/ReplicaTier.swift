@@ -4,7 +4,7 @@ import LogEngine
 /// What a replica knows of its partition in the object store.
 ///
 /// The replica's lock guards it.
-package final class ReplicaTier {
+final class ReplicaTier {
     /// Both are nil if this broker was started without the object store.
     let log: (any RemoteLog)?
     let observer: (any TierObserver)?

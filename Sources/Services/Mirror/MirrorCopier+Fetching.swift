@@ -1,6 +1,5 @@
 import Bytes
 import ClusterBroker
-import ClusterRaft
 import ClusterReplication
 import KafkaClient
 import KafkaMessages

@@ -1,5 +1,4 @@
 import Bytes
-import ClusterAlerts
 package import ClusterBroker
 package import KafkaMessages
 import KafkaProtocol
