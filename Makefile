@@ -57,8 +57,8 @@ sanitize: test-dependencies ## Runs unit tests with a sanitizer (SANITIZER=addre
 	ASAN_OPTIONS=detect_leaks=0 TEST_BUILD=.build-$(SANITIZER) TIME_LIMITS=0 scripts/swift-tests $(SANITIZED_$(SANITIZER))
 
 LINTED = $(if $(CHANGED),$(sort Package.swift $(wildcard $(filter $(SOURCES:=/%.swift),$(shell scripts/changed-files)))),$(SOURCES))
-lint: ## Checks the format of Swift, C and JavaScript, and lints C, JavaScript, shell and Python (CHANGED=yes: only changed Swift files).
-	@status=0; $(SWIFT) format lint --strict --recursive --parallel $(LINTED) || status=1; scripts/lint || status=1; exit $$status
+lint: ## Checks the format of Swift, C and JavaScript, and lints C, JavaScript, shell, Python and links (CHANGED=yes: only changed Swift files).
+	@status=0; $(SWIFT) format lint --strict --recursive --parallel $(LINTED) || status=1; scripts/lint || status=1; scripts/check-links || status=1; exit $$status
 
 format: ## Formats Swift, C and JavaScript files.
 	$(SWIFT) format --in-place --recursive --parallel $(SOURCES)

@@ -15,6 +15,8 @@ import subprocess
 import sys
 import tempfile
 
+from lib.timing import time_out
+
 EXAMPLES = os.path.abspath(f"{os.path.dirname(__file__)}/../../examples")
 NETWORK = "172.31.255"
 
@@ -26,21 +28,6 @@ while [ "$1" != -- ]; do
     mount --rbind "$1" "$root$2"; shift 2
 done; shift
 exec chroot --userspec="$user" --groups= "$root" "$@" """
-
-
-@contextlib.contextmanager
-def patience(seconds=60):
-    """Raises TimeoutError if the block takes longer."""
-
-    def give_up(*_):
-        raise TimeoutError(f"nothing happened for {seconds} s")
-
-    signal.signal(signal.SIGALRM, give_up)
-    signal.alarm(seconds)
-    try:
-        yield
-    finally:
-        signal.alarm(0)
 
 
 def run(*words, **options):
@@ -191,7 +178,7 @@ class Container:
 
     def wait_for(self, text):
         """Reads what the container prints, up to a line with this text."""
-        with patience():
+        with time_out(60):
             for line in self.process.stdout:
                 if text in line:
                     return
@@ -208,7 +195,7 @@ class Container:
     def __exit__(self, *_):
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGTERM)
-        with patience():
+        with time_out(60):
             os.read(self.alive, 1)
         os.close(self.alive)
         self.process.communicate()
