@@ -24,6 +24,8 @@ package struct NodeAlert: Sendable, Equatable {
         case missingLogin
         /// A copy or backup of the cluster has used its name in the object store, or this is one.
         case otherHistory
+        /// Calls to the object store keep failing, or this node has none or another one than the cluster.
+        case failingStore
     }
 
     package let kind: Kind

@@ -65,7 +65,7 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.tier.inherited.clusters", .list, "",
-            "The clusters from which this one was restored, as `strom cluster restore` names them. The controller deletes all of their objects that this cluster does not use. Name a cluster only if it will never run or be restored again."
+            "The clusters from which this one was restored, as `strom cluster restore` names them. The controller deletes those of their objects that no other cluster in the store uses. A cluster that was not restored deletes none. Name a cluster only if it will never run or be restored again."
         ),
     ]
 }

@@ -23,12 +23,15 @@ package struct TierCatalog: Sendable {
     }
 
     /// The clusters that have a catalog, and when each wrote to it last; the latest comes first.
+    ///
+    /// A cluster that runs and changes nothing writes only ``marks``.
     package static func clusters(
-        in store: any ObjectStore
+        in store: any ObjectStore, countingMarks: Bool = false
     ) throws(ObjectStoreError) -> [(name: String, modified: Timestamp)] {
         let times = try store.listAll(root).compactMap { object in
             let parts = object.key.dropFirst(root.count).split(separator: "/")
-            return parts.count < 2 || parts[1] == marks ? nil : (String(parts[0]), object.modified)
+            let counts = parts.count >= 2 && (countingMarks || parts[1] != marks)
+            return counts ? (String(parts[0]), object.modified) : nil
         }
         return Dictionary(times, uniquingKeysWith: max).map { (name: $0.key, modified: $0.value) }
             .sorted { ($0.modified, $0.name) > ($1.modified, $1.name) }
@@ -50,9 +53,9 @@ package struct TierCatalog: Sendable {
         }
     }
 
-    /// All versions of all pages.
-    package func versions() throws(ObjectStoreError) -> [Version] {
-        try store.listAll(prefix).compactMap(Version.init)
+    /// All versions of the pages whose names begin with `name`.
+    package func versions(of name: String = "") throws(ObjectStoreError) -> [Version] {
+        try store.listAll(prefix + name).compactMap(Version.init)
     }
 
     /// Stores a version of a page, and returns its key.

@@ -61,6 +61,12 @@ package struct TierManifest: Sendable, Equatable {
         return index < pages.count && pages[index].span.baseOffset <= offset ? pages[index] : nil
     }
 
+    /// The contents of the page that lists `offset`, or else this manifest.
+    func list(holding offset: Offset, _ read: PageReader) throws(ObjectStoreError) -> TierManifest {
+        guard let page = page(holding: offset) else { return self }
+        return try read(page)
+    }
+
     /// The one of ``segments`` that holds `offset`.
     func segment(holding offset: Offset) -> TieredSegment? {
         let index = segments.partitioningIndex { $0.endOffset <= offset }

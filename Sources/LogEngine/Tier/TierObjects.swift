@@ -54,8 +54,10 @@ package struct TierObjects: Sendable {
     /// The pointer that reaches furthest: `known`, or that to a manifest which was stored after it and since `time`.
     ///
     /// A manifest names only committed records whose objects are stored, so it can be used without the metadata log.
+    /// A backup of the cluster writes to the same folder, so a manifest counts only if it continues `known`. If the
+    /// folder `isShared` with one, it must also keep all that `known` has.
     package func furthest(
-        after known: TierPointer?, since time: Timestamp
+        after known: TierPointer?, since time: Timestamp, isShared: Bool = false
     ) throws(ObjectStoreError) -> TierPointer? {
         let objects = try store.listAll(folder.manifestPrefix)
         let knownKey = known.map { folder.key(ofManifest: $0.manifest) }
@@ -66,18 +68,41 @@ package struct TierObjects: Sendable {
                 continue
             }
             do throws(ObjectStoreError) {
-                let found = try manifest(id, byteCount: object.size)
-                    .pointer(id, byteCount: object.size, from: known?.startOffset ?? .zero)
-                guard let found else { continue }
-                let isFurther = best.map {
-                    ($0.lastEpoch, $0.endOffset) < (found.lastEpoch, found.endOffset)
+                let manifest = try manifest(id, byteCount: object.size)
+                let start = known?.startOffset ?? .zero
+                guard let found = manifest.pointer(id, byteCount: object.size, from: start),
+                    best.map({ ($0.lastEpoch, $0.endOffset) < (found.lastEpoch, found.endOffset) })
+                        ?? true
+                else { continue }
+                if let known {
+                    let keepsAll = found.startOffset == start && found.cleanedTo == known.cleanedTo
+                    guard keepsAll || !isShared, try continues(manifest, known) else { continue }
                 }
-                if isFurther ?? true { best = found }
+                best = found
             } catch {
                 guard error.isLoss else { throw error }
             }
         }
         return best
+    }
+
+    /// Whether a manifest has the last record of `known`, or has expired it.
+    private func continues(
+        _ later: TierManifest, _ known: TierPointer
+    ) throws(ObjectStoreError) -> Bool {
+        guard later.endOffset ?? .zero >= known.endOffset else { return false }
+        let last = known.endOffset.advanced(by: -1)
+        let list = try later.list(holding: last, contents(of:))
+        guard let segment = list.segment(holding: last) else { return true }
+        guard list.epochs.epoch(at: last) == known.lastEpoch else { return false }
+        // Two histories can have the same epochs, but no object in common. Compaction replaces objects.
+        guard later.cleanedTo <= max(segment.baseOffset, known.cleanedTo) else { return true }
+        do throws(ObjectStoreError) {
+            return try manifest(known).segments.last.map { $0.id == segment.id } ?? true
+        } catch {
+            guard error.isLoss else { throw error }
+            return true
+        }
     }
 
     // MARK: Segments

@@ -2,6 +2,7 @@ import Bytes
 package import KafkaProtocol
 package import LogEngine
 package import ObjectStorage
+import Syscalls
 
 /// Which objects a manifest names, and whether the store has them; the caller waits for the object store.
 extension TieredLog {
@@ -10,22 +11,7 @@ extension TieredLog {
     /// Those count too that a manifest or a page may name which cannot be read.
     package func references(to keys: [String], from pointer: TierPointer) -> [String] {
         guard let manifest = try? manifest(pointer) else { return keys }
-        let lists = Set(
-            manifest.pages.map(folder.key(of:)) + [folder.key(ofManifest: pointer.manifest)])
-        var unreadable: Set<Uuid> = []
-        return keys.filter { key in
-            guard case .segment(let offset)? = TierObjectName(key)?.kind else {
-                return lists.contains(key)
-            }
-            let page = manifest.page(holding: offset)
-            if let page, unreadable.contains(page.id) { return true }
-            do throws(ObjectStoreError) {
-                return try segment(holding: offset, in: manifest).map(folder.key(of:)) == key
-            } catch {
-                if let page { unreadable.insert(page.id) }
-                return true
-            }
-        }
+        return manifest.references(to: keys, as: pointer.manifest, in: folder, contents(of:))
     }
 
     /// Has the store show each segment from `next` on with its size, so that copies on the disk can go.
@@ -35,7 +21,9 @@ extension TieredLog {
         let manifest = try manifest(pointer)
         next = max(next, pointer.startOffset)
         do throws(ObjectStoreError) {
-            while let segment = try segment(holding: next, in: manifest) {
+            while let segment = try manifest.list(holding: next, contents(of:))
+                .segment(holding: next)
+            {
                 try objects.checkSize(of: segment)
                 next = segment.endOffset
             }
@@ -43,13 +31,49 @@ extension TieredLog {
             guard error.isLoss else { throw error }
         }
     }
+}
 
-    private func segment(
-        holding offset: Offset, in manifest: TierManifest
-    ) throws(ObjectStoreError) -> TieredSegment? {
-        guard let page = manifest.page(holding: offset) else {
-            return manifest.segment(holding: offset)
+extension TierObjects {
+    /// Which of the objects a pointer of a catalog refers to, or may refer to.
+    ///
+    /// A catalog can be older than the last sweep. The newest manifest then stands in for the one that is gone.
+    package func references(to keys: [String], from pointer: TierPointer) -> [String] {
+        func references(_ pointer: TierPointer) throws(ObjectStoreError) -> [String] {
+            try manifest(pointer).references(
+                to: keys, as: pointer.manifest, in: folder, contents(of:))
         }
-        return try contents(of: page).segment(holding: offset)
+        do throws(ObjectStoreError) {
+            do throws(ObjectStoreError) { return try references(pointer) } catch .notFound {}
+            return try furthest(after: nil, since: Timestamp(rawValue: 0)).map(references) ?? []
+        } catch {
+            return keys
+        }
+    }
+}
+
+extension TierManifest {
+    /// Which of the objects the manifest `id` names; a page that cannot be read names all that it may.
+    ///
+    /// Keys in their order read each page once.
+    fileprivate func references(
+        to keys: [String], as id: Uuid, in folder: TierFolder, _ read: PageReader
+    ) -> [String] {
+        let lists = Set(pages.map(folder.key(of:)) + [folder.key(ofManifest: id)])
+        var last: (page: Uuid, contents: TierManifest?)?
+        var found: [String] = []
+        for key in keys {
+            guard case .segment(let offset)? = TierObjectName(key)?.kind else {
+                if lists.contains(key) { found.append(key) }
+                continue
+            }
+            var list: TierManifest? = self
+            if let page = page(holding: offset) {
+                if last?.page != page.id { last = (page.id, try? read(page)) }
+                list = last?.contents
+            }
+            let isNamed = list.map { $0.segment(holding: offset).map(folder.key(of:)) == key }
+            if isNamed ?? true { found.append(key) }
+        }
+        return found
     }
 }

@@ -49,20 +49,8 @@ extension TieredLog {
             cluster: cluster, topicID: folder.topicID, partition: folder.partition)
         var manifest = try TierObjects(in: origin, of: tier.store).manifest(pointer)
         manifest.inherit(from: cluster)
+        if !inPages { try manifest.dissolvePages(from: 0, objects.contents(of:)) }
         return try store(manifest, from: pointer.startOffset, inPages: inPages)
-    }
-}
-
-extension ObjectStore {
-    /// Stores an object, and has the store show it with its size: an upload that is reported as done may have failed.
-    func putAndCheck(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError) {
-        try put(key, body)
-        do throws(ObjectStoreError) {
-            if try size(of: key) == body.count { return }
-        } catch {
-            guard error.isLoss else { throw error }
-        }
-        throw .unavailable("the store has accepted \(key), but lacks all or a part of it")
     }
 }
 

@@ -11,7 +11,8 @@ import Telemetry
 
 /// The active controller deletes the objects that brokers have made and no partition refers to any more.
 ///
-/// Its metadata can prove that only while no other history uses the store: see ``HistoryCheck``.
+/// Its metadata can prove that only while no other history uses the store: see ``HistoryCheck``. Restored
+/// clusters may need the objects too: see ``OtherClusters``.
 final class OrphanSweeper: Sendable {
     private let tier: Tier
     private let jobs: TierJobs
@@ -38,10 +39,13 @@ final class OrphanSweeper: Sendable {
             guard let broker, let name = broker.image.tierName else { return }
             // The others are labels of this cluster's own histories.
             let inherited = jobs.configuration.inheritedClusters.filter { !$0.contains("@") }
+            let others = OtherClusters(beside: name, inherited: inherited, in: tier.store, now: now)
             for cluster in Set([name] + inherited).sorted() {
                 do throws(ObjectStoreError) {
-                    if cluster != name, try !hasEnded(cluster, now: now) { continue }
-                    try sweep(cluster, on: broker, now: now, isAlone)
+                    if cluster != name, try !mayInherit(cluster, by: broker.image, others) {
+                        continue
+                    }
+                    try sweep(cluster, on: broker, now: now, others, isAlone)
                 } catch {
                     guard !broker.isStopping else { return }
                     log.warning(
@@ -49,15 +53,25 @@ final class OrphanSweeper: Sendable {
                         ["reason": error.reason])
                 }
             }
+            guard !others.users.isEmpty else { return }
+            log.info(
+                "some objects stay because other clusters need them",
+                ["clusters": others.users.sorted().joined(separator: ",")])
         }
     }
 
-    /// A cluster that runs leaves a mark in its catalog every hour.
-    private func hasEnded(_ cluster: String, now: Timestamp) throws(ObjectStoreError) -> Bool {
-        let versions = try TierCatalog(of: cluster, in: tier.store).versions()
-        guard let last = versions.map(\.modified).max(),
-            last.rawValue >= now.rawValue - OrphanSweep.grace
-        else { return true }
+    /// The setting is not enough: a broker that starts on an empty disk has it too, and needs no object.
+    private func mayInherit(
+        _ cluster: String, by image: MetadataImage, _ others: OtherClusters
+    ) throws(ObjectStoreError) -> Bool {
+        let isRestored = image.overrides(of: .cluster)[TierHistory.originKey] != nil
+        if !isRestored, try !others.sharesTopic(cluster, with: image) {
+            log.warning(
+                "strom.tier.inherited.clusters has no effect, because this cluster was not restored",
+                ["cluster": cluster])
+            return false
+        }
+        guard let last = try others.lastActivity(of: cluster) else { return true }
         log.info(
             "the objects of an inherited cluster stay until it has been silent for a day",
             ["cluster": cluster, "last": last.iso8601])
@@ -65,13 +79,14 @@ final class OrphanSweeper: Sendable {
     }
 
     private func sweep(
-        _ cluster: String, on broker: LocalBroker, now: Timestamp, _ isAlone: () -> Bool
+        _ cluster: String, on broker: LocalBroker, now: Timestamp, _ others: OtherClusters,
+        _ isAlone: () -> Bool
     ) throws(ObjectStoreError) {
         var sweep =
             sweeps.withLock { $0[cluster] } ?? OrphanSweep(tier.store, prefix: cluster + "/")
         defer { sweeps.withLock { [sweep] in $0[cluster] = sweep } }
         let result = try sweep.pass(at: now) { keys throws(ObjectStoreError) in
-            try references(to: keys, of: cluster, on: broker, isAlone)
+            try references(to: keys, of: cluster, on: broker, others, isAlone)
         }
         if result.deleted > 0 {
             log.info(
@@ -83,9 +98,10 @@ final class OrphanSweeper: Sendable {
             ["failures": "\(result.failures)", "first": reason])
     }
 
-    /// The objects that the partitions of the newest image refer to, and those that no broker has made.
+    /// The objects that the partitions of the newest image or of other clusters refer to, and those that no broker has made.
     private func references(
-        to keys: [String], of cluster: String, on broker: LocalBroker, _ isAlone: () -> Bool
+        to keys: [String], of cluster: String, on broker: LocalBroker, _ others: OtherClusters,
+        _ isAlone: () -> Bool
     ) throws(ObjectStoreError) -> Set<String> {
         let image = broker.image
         guard broker.controller.isActive, isAlone(), !broker.isStopping, let name = image.tierName
@@ -104,9 +120,15 @@ final class OrphanSweeper: Sendable {
         }
         for (folder, keys) in partitions.sorted(by: { $0.value[0] < $1.value[0] }) {
             let partition = image.topics[folder.topicID]?.partition(folder.partition.rawValue)
-            guard let pointer = partition?.tier else { continue }
-            let log = tier.log(of: folder.topicID, folder.partition, in: name)
-            used.formUnion(log.references(to: keys, from: pointer))
+            if let pointer = partition?.tier {
+                let log = tier.log(of: folder.topicID, folder.partition, in: name)
+                used.formUnion(log.references(to: keys, from: pointer))
+            }
+            let left = keys.filter { !used.contains($0) }
+            guard !left.isEmpty else { continue }
+            let swept = TierFolder(
+                cluster: cluster, topicID: folder.topicID, partition: folder.partition)
+            used.formUnion(try others.references(to: left, in: swept))
         }
         return used
     }

@@ -22,6 +22,7 @@ package import Telemetry
 /// | ``LostObjects`` | brokers | raises alerts for missing and damaged objects |
 package final class TieringService: Service {
     let tier: Tier
+    private let store: WatchedStore
     private let jobs: TierJobs
     private let uploader: SegmentUploader
     private let compactor: TierCompactor
@@ -30,14 +31,14 @@ package final class TieringService: Service {
     private let lostObjects: LostObjects
     private let producers: Lock<ProducerActivity>
 
-    /// The service of a broker with this store; a broker without one has no such service.
+    /// The service of a broker with this store; a broker without one only reports if it needs one.
     ///
     /// `segmentsInPage` is how many segments a page of a manifest lists; a simulation takes few.
     package static func factory(
         _ store: (any ObjectStore)?, segmentsInPage: Int = ManifestPage.usualCount
     ) -> ServiceFactory {
         ServiceFactory(metrics: TierMetrics.all) { context throws(Errno) in
-            guard let store else { return nil }
+            guard let store else { return MissingStore() }
             return try TieringService(store, segmentsInPage: segmentsInPage, context)
         }
     }
@@ -46,6 +47,7 @@ package final class TieringService: Service {
         _ store: any ObjectStore, segmentsInPage: Int, _ context: ServiceContext
     ) throws(Errno) {
         let (clock, log) = (context.clock, context.log)
+        let store = WatchedStore(store, clock: clock)
         let memoryBytes = context.memory.ceiling / 16
         let jobs = TierJobs(context, memoryBytes: memoryBytes)
         let lostObjects = LostObjects(reportingTo: context.alerts)
@@ -64,6 +66,7 @@ package final class TieringService: Service {
                 log.error(
                     "cannot read from the object store", ["object": key, "reason": error.reason])
             })
+        self.store = store
         self.jobs = jobs
         self.lostObjects = lostObjects
         producers = Lock(ProducerActivity(context.produced))
@@ -95,6 +98,7 @@ package final class TieringService: Service {
                 catalog.write(for: broker, now: round.wallTime)
             },
             PeriodicTask { [self] broker, round in
+                store.report(to: broker.alerts)
                 tidyCache(at: round.now)
                 reviewLostObjects(against: broker.image, at: round.now)
                 uploader.proceedWithPending(on: broker, round)

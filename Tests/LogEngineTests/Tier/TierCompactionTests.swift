@@ -68,6 +68,18 @@ struct TierCompactionTests {
         return found
     }
 
+    @Test func `a restore finds a manifest that was compacted after the catalog's`() throws {
+        try write(["a", "b"])
+        let known = try #require(world.pointer)
+        try write(["a", "b"])
+        let between = try #require(world.pointer)
+        try take(part())
+        world.store.objects[world.log.folder.key(ofManifest: between.manifest)] = nil
+        let found = try TierObjects(in: world.log.folder, of: world.store)
+            .furthest(after: known, since: Timestamp(rawValue: 0))
+        #expect(found == world.pointer)
+    }
+
     @Test func `the last value of each key stays, and a tombstone for its time (TI9)`() throws {
         try write(["a", "b", "c"])
         try write(["a", "-b"])

@@ -20,6 +20,7 @@ final class CatalogWriter: Sendable {
     private let jobs: TierJobs
     private let log: Log
     private let pages = Lock(WrittenPages())
+    private let watch = Lock(CatalogWatch())
 
     init(_ tier: Tier, _ history: HistoryCheck, _ jobs: TierJobs, _ log: Log) {
         self.tier = tier
@@ -57,6 +58,11 @@ final class CatalogWriter: Sendable {
             broker: broker, image: image)
         do throws(ObjectStoreError) {
             try written.update(target, asController: leads)
+            var watch = self.watch.withLock { $0 }
+            defer { self.watch.withLock { [watch] in $0 = watch } }
+            try watch.look(
+                in: target.catalog, intervalMs: jobs.configuration.catalogIntervalMs,
+                at: broker.clock(), broker.alerts)
         } catch {
             guard !broker.isStopping else { return }
             log.warning(

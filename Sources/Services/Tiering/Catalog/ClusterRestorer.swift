@@ -84,7 +84,9 @@ package struct ClusterRestorer {
         for partition in stored.partitions {
             records.append(.partition(try record(of: partition, in: stored, as: name)))
         }
-        return records
+        // It comes last: only a whole restore allows the sweep of the old cluster's objects.
+        let origin = ConfigRecord(.cluster, name: TierHistory.originKey, value: stored.name)
+        return records + [.config(origin)]
     }
 
     private func record(

@@ -140,7 +140,7 @@ final class HistoryCheck: Sendable {
     ) throws(ObjectStoreError) -> Verdict {
         var others = versions.filter { $0.isMark && !history.has($0) }
         if others.isEmpty, history.leader == nil { others = later(versions, than: broker.image) }
-        let leader = history.leader ?? others.first { !$0.isMark || $0.numbers.last == 0 }?.label
+        let leader = history.leader ?? others.first { !$0.isMarkOfLaterHistory }?.label
         let labels = Set(others.map(\.label) + [leader].compactMap(\.self)).sorted()
         let isOver = labels.allSatisfy(jobs.configuration.inheritedClusters.contains)
         if isOver {
@@ -194,6 +194,9 @@ final class HistoryCheck: Sendable {
 
 extension TierCatalog.Version {
     fileprivate var isMark: Bool { page == TierCatalog.marks }
+
+    /// Whether it is the mark of a history that has left the catalog to another one.
+    var isMarkOfLaterHistory: Bool { isMark && numbers.last != 0 }
 
     /// How an operator names the history that has left it; one that lives soon has another label.
     fileprivate var label: String { "\(id)@\(numbers.first ?? 0)" }

@@ -44,6 +44,9 @@ package struct StoredCluster: Sendable {
     /// The keys of damaged pages, in whose place older ones were read.
     package let damagedPages: [String]
 
+    /// Whether a backup or copy has used the name too.
+    private let isShared: Bool
+
     /// A manifest becomes valid within this time, unless the controller is away.
     private static let proposalMs: Int64 = 3_600_000
 
@@ -58,6 +61,8 @@ package struct StoredCluster: Sendable {
         guard let image = metadata.contents.first else {
             throw .damaged("the catalog of cluster \(name) has no metadata that can be read")
         }
+        isShared = try catalog.versions(of: TierCatalog.marks).contains(
+            where: \.isMarkOfLaterHistory)
         self.name = name
         self.image = image
         self.retention = zip(retention.versions, retention.contents).map { version, defaults in
@@ -106,7 +111,8 @@ package struct StoredCluster: Sendable {
             let offsets = known[index.rawValue] ?? (.zero, .zero)
             let pointer =
                 configuration.copiesToTier
-                ? try objects.furthest(after: partition.tier, since: time) : partition.tier
+                ? try objects.furthest(after: partition.tier, since: time, isShared: isShared)
+                : partition.tier
             partitions.append(
                 Partition(
                     name: TopicPartition(topic: topic.name, partition: index), objects: objects,

@@ -35,6 +35,9 @@ struct TierHistory {
         image.overrides(of: .cluster)[leaderKey] != nil
     }
 
+    /// Names the cluster from which this one was restored; older builds did not write it.
+    static let originKey = "strom.tier.restored.from"
+
     var lastNumber: Int64 { marks.values.max() ?? 0 }
 
     /// Whether a stored mark is of this history.

@@ -1,0 +1,83 @@
+import ClusterAlerts
+import ClusterBroker
+import ClusterMetadata
+import LogTier
+import ObjectStorage
+import Syscalls
+
+extension WatchedStore {
+    /// Raises an alert for each kind of call that keeps failing, and clears the others.
+    func report(to alerts: NodeAlerts) {
+        for call in Call.allCases {
+            let (subject, effect) =
+                switch call {
+                case .upload: ("uploads to", "Segments stay on the disk, and a restore lacks them.")
+                case .read: ("reads from", "Consumers wait for old records.")
+                case .list: ("lists of", "The catalog and the sweep may stand still.")
+                }
+            guard let reason = lastingFailure(of: call) else {
+                alerts.clear(.failingStore, subject: subject)
+                continue
+            }
+            alerts.raise(
+                NodeAlert(
+                    .failingStore, subject: subject,
+                    problem: "\(subject) the object store fail: \(reason)",
+                    advice: "\(effect) Run `strom tier test` with this node's settings."))
+        }
+    }
+}
+
+/// Stands in for ``TieringService`` on a node without a store, and reports if the cluster needs one.
+final class MissingStore: Service {
+    private static let subject = "strom.tier"
+
+    var tasks: [PeriodicTask] {
+        [
+            PeriodicTask(everyMs: 2000, first: 0) { broker, _ in
+                guard broker.image.hasTieredPartitions else {
+                    broker.alerts.clear(.failingStore, subject: Self.subject)
+                    return
+                }
+                broker.alerts.raise(
+                    NodeAlert(
+                        .failingStore, subject: Self.subject,
+                        problem: "the cluster keeps records in an object store, "
+                            + "and this node has no strom.tier",
+                        advice: "As a leader it cannot serve them, and as the controller it writes "
+                            + "no catalog for a restore. Restart it with the setting."))
+            }
+        ]
+    }
+}
+
+/// Reports if this node's store never gets the controller's page of the catalog, without which nothing can be restored.
+struct CatalogWatch: Sendable {
+    private var isSeen = false
+    private var firstMiss: Instant?
+
+    private static let subject = "catalog"
+
+    /// Looks for the page until it is there; `intervalMs` is the time between two writes of the catalog.
+    mutating func look(
+        in catalog: TierCatalog, intervalMs: Int64, at now: Instant, _ alerts: NodeAlerts
+    ) throws(ObjectStoreError) {
+        guard !isSeen else { return }
+        isSeen = try !catalog.versions(of: MetadataPage.name).isEmpty
+        guard !isSeen else {
+            alerts.clear(.failingStore, subject: Self.subject)
+            return
+        }
+        let since = firstMiss ?? now
+        firstMiss = since
+        guard (now.milliseconds(since: since) - WatchedStore.outageMs) / 2 >= intervalMs else {
+            return
+        }
+        alerts.raise(
+            NodeAlert(
+                .failingStore, subject: Self.subject,
+                problem: "this node's object store lacks the controller's part of the catalog",
+                advice: "The cluster cannot be restored from it. "
+                    + "Give all nodes, also the controllers, the same strom.tier."))
+    }
+}
