@@ -11,6 +11,8 @@ from .parts import is_expected_skip
 SKIP = re.compile(r"\s*(skipped\b|SKIP |ABSENT |➜ .* skipped)")
 # The progress of builds, and cases that start or pass.
 ROUTINE = re.compile(r"\[\d+/\d+\] |◇ |✔ |PASS ")
+# Swift Testing colours its marks also in a file.
+COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 SHOWN_LINES = 300
 
 
@@ -41,7 +43,7 @@ class Outcome(NamedTuple):
 
 def judge(outcome: Outcome, output: str) -> Outcome:
     """Adds what the part's output says. An unexpected skip fails it."""
-    lines = output.splitlines()
+    lines = COLOUR.sub("", output).splitlines()
     skips = [line for line in lines if SKIP.match(line)]
     if outcome.result in (Result.FAILED, Result.TIMED_OUT):
         telling = [line for line in lines if not ROUTINE.match(line)]

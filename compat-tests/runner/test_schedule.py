@@ -74,7 +74,7 @@ class ScheduleTests(unittest.TestCase):
         outcomes = self.outcomes(
             Part("expected", "echo '  skipped: needs IPv6'; echo 'PASS tags are skipped'; echo '9 passed, 0 skipped'"),
             Part("python", "echo 'skipped: no library'"),
-            Part("swift", "echo '➜ Test \"it serves\" skipped.'"),
+            Part("swift", "echo '\x1b[90m➜\x1b[0m Test \"it serves\" skipped.'"),
             Part("client", "echo 'ABSENT kcat: headers: RESTART is not set'"),
         )
         self.assertEqual({each.skips for each in outcomes.values()}, {1})
