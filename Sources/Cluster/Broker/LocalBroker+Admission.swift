@@ -41,7 +41,7 @@ extension LocalBroker {
         }
         guard sender.node != nodeID else { return done(refuse(sender.node, .duplicate)) }
         let image = image
-        let addresses = addresses(ofNode: sender.node, in: image)
+        let (addresses, purpose) = route(toNode: sender.node, in: image)
         // No earlier incarnation of a new node is known.
         guard !addresses.isEmpty else { return done(nil) }
         let registered = [
@@ -52,7 +52,7 @@ extension LocalBroker {
             $0.hear(sender.incarnation, of: sender.node, registered: registered, at: now)
         }
         if let verdict { return done(error(for: verdict, of: sender.node)) }
-        member.peers.probe(sender.node, at: addresses, for: .incarnation) { [weak self] answer in
+        member.peers.probe(sender.node, at: addresses, for: purpose) { [weak self] answer in
             guard let self else { return done(.requestTimedOut) }
             done(error(for: judge(sender, after: answer), of: sender.node))
         }
@@ -90,17 +90,22 @@ extension LocalBroker {
     }
 
     /// Where a node was when it last registered; where the voters are, if it has not.
-    private func addresses(ofNode id: Int32, in image: MetadataImage) -> [PeerAddress] {
+    private func route(
+        toNode id: Int32, in image: MetadataImage
+    ) -> ([PeerAddress], ConnectionKey.Purpose) {
         let voter = quorum.state.withLock { $0.node.voters[NodeID(rawValue: id)] }
         let registered = image.controllers[id]?.endpoints.map {
             VoterEndpoint(listener: $0.name, host: $0.host, port: $0.port)
         }
         let endpoints = member.identity.onListener(registered ?? voter?.endpoints ?? [])
         guard endpoints.isEmpty else {
-            return endpoints.map { PeerAddress(host: $0.host, port: $0.port) }
+            return (endpoints.map { PeerAddress(host: $0.host, port: $0.port) }, .incarnation)
         }
-        let endpoint = image.brokers[id].flatMap { nodeEndpoint(of: $0) }
-        return endpoint.map { [PeerAddress(host: $0.host, port: $0.port)] } ?? []
+        guard let endpoint = image.brokers[id].flatMap({ nodeEndpoint(of: $0) }) else {
+            return ([], .incarnation)
+        }
+        let address = PeerAddress(host: endpoint.host, port: endpoint.port)
+        return ([address], probePurpose(at: endpoint) ?? .incarnation)
     }
 
     private func error(for verdict: Incarnations.Verdict, of node: Int32) -> ErrorCode? {

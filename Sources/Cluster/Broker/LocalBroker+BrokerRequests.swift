@@ -30,4 +30,14 @@ extension LocalBroker {
         }
         return broker.endpoint(named: name)
     }
+
+    /// How to ask who runs at a broker's endpoint; nil if that is reached as the listener of the quorum is.
+    func probePurpose(at endpoint: Endpoint) -> ConnectionKey.Purpose? {
+        let name = configuration.quorumListenerName
+        let security = SecurityProtocol.allCases.first { $0.number == endpoint.securityProtocol }
+        let isOpen =
+            security == .plaintext && configuration.protocols[name] ?? .plaintext == .plaintext
+        return isOpen || endpoint.name == name
+            ? nil : .brokerProbe(usesTLS: security?.usesTLS ?? false)
+    }
 }

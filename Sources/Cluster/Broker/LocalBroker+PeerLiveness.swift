@@ -40,7 +40,8 @@ extension LocalBroker {
             let endpoint = nodeEndpoint(of: broker)
         else { return }
         let address = PeerAddress(host: endpoint.host, port: endpoint.port)
-        member.peers.probe(id, at: [address], for: .heartbeats) { [weak self] answer in
+        let purpose = probePurpose(at: endpoint) ?? .heartbeats
+        member.peers.probe(id, at: [address], for: purpose) { [weak self] answer in
             guard let self else { return }
             switch answer {
             case .runs(broker.incarnation): break

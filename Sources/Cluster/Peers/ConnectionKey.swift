@@ -44,6 +44,10 @@ package struct ConnectionKey: Hashable, Sendable {
         case heartbeats
         /// Asks which process runs at the address that the quorum knows.
         case incarnation
+        /// Asks one of these two at a listener between brokers that is protected otherwise than the quorum's.
+        ///
+        /// The question needs no login, which a node that is only a controller may lack.
+        case brokerProbe(usesTLS: Bool)
         /// Copies of damaged batches.
         case copies
         /// Fetches of partitions that this broker follows: one at a time, as for ``quorum``.
@@ -54,7 +58,7 @@ package struct ConnectionKey: Hashable, Sendable {
             switch self {
             case .quorum, .replication: true
             case .controller, .forwarding, .markers, .verification, .heartbeats, .incarnation,
-                .copies:
+                .brokerProbe, .copies:
                 false
             }
         }

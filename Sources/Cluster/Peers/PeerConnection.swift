@@ -90,6 +90,7 @@ final class PeerConnection {
 
     private func begin(with socket: PeerSocket) {
         self.socket = socket
+        guard !security.lacksTLS else { return close(.disconnected) }
         socket.notify = { [weak self] event in
             switch event {
             case .connected: break
@@ -256,7 +257,8 @@ final class PeerConnection {
 
     private func restIfIdle() {
         guard case .ready = phase, sent.isEmpty, waiting.isEmpty, idleTimer == nil else { return }
-        idleTimer = loop.schedule(at: loop.now.advanced(byMilliseconds: Self.idleMs)) {
+        let idleMs = security.isBrief ? 1 : Self.idleMs
+        idleTimer = loop.schedule(at: loop.now.advanced(byMilliseconds: idleMs)) {
             [weak self] in self?.close(.disconnected)
         }
     }

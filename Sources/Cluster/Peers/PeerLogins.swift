@@ -30,6 +30,7 @@ package struct PeerLogins: Sendable {
             withToken(changed.controllers ?? controllers, controllerToken)
         case .markers, .verification, .replication, .copies:
             withToken(changed.brokers ?? brokers, brokerToken)
+        case .brokerProbe: nil
         }
     }
 

@@ -21,6 +21,10 @@ package struct PeerSecurity: Sendable {
 /// How one connection is protected.
 struct ConnectionSecurity {
     let tls: ListenerTLS?
+    /// Whether the other side expects TLS and this node has no certificates: it can only see whether somebody listens.
+    let lacksTLS: Bool
+    /// Whether it ends with its last response, because the other side may be waiting for a login.
+    private(set) var isBrief = false
     let failed: @Sendable (PeerAddress, String) -> Void
     /// How to log in; nil if the node requires no login.
     let login: ClientLogin?
@@ -32,7 +36,10 @@ struct ConnectionSecurity {
             switch purpose {
             case .quorum, .controller, .forwarding, .heartbeats, .incarnation: security.quorum
             case .markers, .verification, .replication, .copies: security.brokers
+            case .brokerProbe(let usesTLS): usesTLS ? security.brokers ?? security.quorum : nil
             }
+        lacksTLS = purpose == .brokerProbe(usesTLS: true) && tls == nil
+        if case .brokerProbe = purpose { isBrief = true }
         failed = security.failed
         login = security.logins.login(for: purpose)
         loginFailed = security.logins.failed

@@ -41,6 +41,16 @@ import Testing
         }
     }
 
+    @Test func `a probe without certificates sends nothing to a listener with TLS`() throws {
+        let peer = try peer(answering: 7)
+        let peers = Peers(clientID: "test")
+        defer { peers.stop() }
+        #expect(try ask(peers, [peer.address], .brokerProbe(usesTLS: false)) == .success(7))
+        let purpose = ConnectionKey.Purpose.brokerProbe(usesTLS: true)
+        #expect(try ask(peers, [peer.address], purpose) == .failure(.disconnected))
+        #expect(try ask(peers, [try ScriptedPeer.nobody()], purpose) == .failure(.refused))
+    }
+
     // MARK: Versions
 
     @Test func `a request is sent in the newest version that both nodes know`() throws {
