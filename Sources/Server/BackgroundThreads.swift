@@ -12,10 +12,10 @@ struct BackgroundThreads {
     /// Begins them, one after the other.
     ///
     /// Where the system refuses a thread, those before it are at work all the same.
-    func begin(for broker: LocalBroker, _ log: Log) throws(Failure) {
+    func begin(for broker: LocalBroker, _ security: SecurityWatch, _ log: Log) throws(Failure) {
         try starting { () throws(Errno) in
             try threads.start(name: "strom-upkeep") { Self.coordinate(broker, log) }
-            try threads.start(name: "strom-files") { Self.maintainFiles(of: broker) }
+            try threads.start(name: "strom-files") { Self.maintainFiles(of: broker, security) }
             try threads.start(name: "strom-txn") { Self.endTransactions(of: broker) }
             if broker.hasSeveralDirectories {
                 try threads.start(name: "strom-move") { Self.moveReplicas(of: broker) }
@@ -49,11 +49,12 @@ struct BackgroundThreads {
     }
 
     /// Does what is due now and then for the files, however slow the disk is.
-    private static func maintainFiles(of broker: LocalBroker) {
+    private static func maintainFiles(of broker: LocalBroker, _ security: SecurityWatch) {
         broker.reserveRoom()
         while broker.waitForUpkeep(of: .files, now: .now()) {
             broker.tick(
                 .files, now: .now(), wallTime: .now(), asleepMs: Instant.millisecondsAsleep())
+            security.look(now: .now())
         }
     }
 

@@ -25,6 +25,7 @@ package struct Broker {
     private let gateway: Gateway
     private let listeners: [BoundListener]
     private let admin: AdminServer?
+    private let security: SecurityWatch
     private let log: Log
 
     /// Opens the data directory, binds the listeners, brings back what lies on the disk, and
@@ -35,7 +36,7 @@ package struct Broker {
         for warning in startup.warnings { log.warning(warning) }
         for note in startup.notes { log.info(note) }
 
-        Self.warnOfOpenListeners(startup.configuration, log)
+        OpenListeners.warn(startup.configuration, log)
         let watch = StepWatch(waitingFor: "the disks to open the data directories", log)
         defer { watch.end() }
         directories = try DataDirectories(startup, log)
@@ -52,6 +53,8 @@ package struct Broker {
         node = try Self.started(directories, startup, listeners, peers)
         let broker = node.broker
         let changes = SecurityChanges(broker, listeners, peers, startup.logs.log("network"))
+        security = SecurityWatch(
+            broker, listeners, admin: adminListener, tokens, startup.logs.log("network"))
         let gateway = try Self.gateway(broker, startup, listeners, tokens, changes.hooks)
         try starting { () throws(Errno) in try gateway.start() }
         self.gateway = gateway
@@ -103,7 +106,7 @@ package struct Broker {
     ) throws(Failure) {
         let tasks = BackgroundThreads()
         do throws(Failure) {
-            try tasks.begin(for: broker, log)
+            try tasks.begin(for: broker, security, log)
         } catch {
             stop(tasks, ["reason": error.sentence])
             throw error
@@ -213,27 +216,6 @@ extension Broker {
                 listeners, host: nodeHost)
             environment.services = Services.all(store: try startup.objectStore())
         }
-    }
-
-    /// Warns of a listener that other machines can use without a login or with a readable password, and says how to close it.
-    private static func warnOfOpenListeners(_ configuration: BrokerConfiguration, _ log: Log) {
-        for listener in configuration.listeners + configuration.controllerListeners
-        where !listener.isLoopback && listener.security == .saslPlaintext
-            && configuration.logins[listener.name]?.mechanisms.contains(.plain) == true
-        {
-            log.warning(
-                "everybody on the network can read the passwords of PLAIN; use SASL_SSL or SCRAM",
-                ["listener": listener.name])
-        }
-        let open = configuration.listeners.first { !$0.isLoopback && $0.security == .plaintext }
-        guard let open else { return }
-        log.warning(
-            "everybody who can connect can read and change everything; two commands require a login",
-            [
-                "listener": open.name, "first": "strom user add NAME",
-                "then":
-                    "strom serve --override listeners=SASL_PLAINTEXT://\(open.host):\(open.port)",
-            ])
     }
 
     /// Checks that the node fits into the cluster that it joins.

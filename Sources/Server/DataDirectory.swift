@@ -157,8 +157,8 @@ extension Failure {
                 advice: "Correct node.id, or choose another directory with --data-dir.")
         case .withoutIdentity:
             self.init(
-                "\(directory) has topics, but its file \(MetaProperties.fileName) is missing",
-                advice: "Restore the file. Without it, CLUSTER_ID=ID takes the topics over as the "
+                "\(directory) has data, but its file \(MetaProperties.fileName) is missing",
+                advice: "Restore the file. Without it, CLUSTER_ID=ID takes the data over as the "
                     + "cluster ID.")
         case .writtenWithZooKeeper:
             self.init(

@@ -14,28 +14,33 @@ enum DirectoryChecks {
     static let adviceForKafka =
         advice + " If one is lost for good, start Kafka once without it."
 
-    /// Refuses to give topics to a new cluster.
+    /// Refuses to give topics, users, ACLs, quotas or a node's settings to a new cluster.
     ///
-    /// A topic without records has no folder, so only the metadata log tells of it. A first start that was killed
-    /// leaves a metadata log too, but none with topics.
+    /// Only the metadata log tells of them. A first start that was killed leaves a metadata log too, but only with the
+    /// first users.
     static func refuseLostIdentity(_ directory: DataDirectory, _ startup: Startup) throws(Failure) {
         guard directory.log.isNew, !directory.log.properties.isOfKafka,
             startup.configuration.clusterID == nil,
             startup.host.exists("\(directory.path)/\(DataDirectory.metadataFolder)")
         else { return }
-        guard try topicCount(on: directory.disk, directory.log.properties, directory.path) > 0
+        let image = try Self.image(on: directory.disk, directory.log.properties, directory.path)
+        let firstUsers = directory.log.wasStoppedClean ? 0 : startup.configuration.firstUsers.count
+        guard
+            image.topics.count > 0 || image.kept.count > firstUsers || image.acls.count > 0
+                || !image.quotas.isEmpty
+                || !image.overrides(of: .broker(startup.configuration.nodeID)).isEmpty
         else { return }
         throw Failure(.withoutIdentity, directory.path)
     }
 
-    /// How many topics the metadata log of a data directory has.
-    static func topicCount(
+    /// What the metadata log of a data directory has.
+    static func image(
         on disk: any Disk, _ properties: MetaProperties, _ path: String
-    ) throws(Failure) -> Int {
+    ) throws(Failure) -> MetadataImage {
         let environment = BrokerEnvironment(
             disk: disk, clusterID: properties.clusterID, directoryID: properties.directoryID,
             wasStoppedClean: false, endpoints: [])
-        return try stored(environment, of: properties.nodeID, at: path).image.topics.count
+        return try stored(environment, of: properties.nodeID, at: path).image
     }
 
     /// Refuses some of a node's directories without the others.

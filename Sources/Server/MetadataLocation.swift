@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import ClusterRaft
 import Configuration
 import LogEngine
@@ -93,8 +94,9 @@ struct MetadataLocation {
     /// The name of a directory, with the number of topics in its metadata log if that can be read.
     private static func summary(_ directory: FoundDirectory) -> String {
         guard let properties = directory.properties,
-            let count = try? DirectoryChecks.topicCount(
-                on: directory.disk, properties, directory.path)
+            let count = try? DirectoryChecks.image(
+                on: directory.disk, properties, directory.path
+            ).topics.count
         else { return directory.name }
         return "\(directory.name) (\(count) \(count == 1 ? "topic" : "topics"))"
     }

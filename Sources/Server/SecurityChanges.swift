@@ -27,12 +27,7 @@ struct SecurityChanges: Sendable {
             tls.observe { error in Self.report(error, at: name, alerts, log) }
         }
         for (name, tls) in clients {
-            tls.observe { error in
-                guard let error else { return }
-                log.error(
-                    "the new certificates cannot be used for connections to other nodes",
-                    ["listener": name, "reason": error.sentence])
-            }
+            tls.observe { error in Self.report(error, toPeersAt: name, alerts, log) }
         }
         self.started = started
         self.alerts = alerts
@@ -70,17 +65,19 @@ struct SecurityChanges: Sendable {
     }
 
     private func take(_ layers: BrokerLayers) {
-        // The settings of TLS hold even if others do not fit together.
-        var wanted = started
-        wanted.layers = layers
+        // The settings of TLS and SASL hold even if others do not fit together.
+        var wanted = started.withSecurity(of: layers)
         var problem: String?
         do throws(SettingError) {
             wanted = try BrokerConfiguration(layers)
             // Older versions stored such settings.
-            try SecurityReview(wanted).check(changed: layers.broker)
+            let review = SecurityReview(wanted)
+            try review.check(changed: layers.broker)
+            try review.checkUnknown(layers.cluster)
         } catch {
             problem = error.message
         }
+        if wanted.logins != started.logins { OpenListeners.warnOfPasswords(wanted, log) }
         certificates.take(wanted)
         logins.take(
             brokers: wanted.logins[started.brokerListenerName]?.own,
@@ -113,5 +110,24 @@ struct SecurityChanges: Sendable {
                 problem:
                     "the listener \(listener) cannot use its new certificates: \(error.sentence)",
                 advice: "Correct the file or the setting. The next connection has it read again."))
+    }
+
+    private static func report(
+        _ error: TLSError?, toPeersAt listener: String, _ alerts: NodeAlerts, _ log: Log
+    ) {
+        let subject = "connections to \(listener)"
+        guard let error else {
+            alerts.clear(.unusedSetting, subject: subject)
+            return
+        }
+        log.error(
+            "the new certificates cannot be used for connections to other nodes",
+            ["listener": listener, "reason": error.sentence])
+        alerts.raise(
+            NodeAlert(
+                .unusedSetting, subject: subject,
+                problem:
+                    "\(subject) of other nodes cannot use the new certificates: \(error.sentence)",
+                advice: "Correct the file or the setting."))
     }
 }

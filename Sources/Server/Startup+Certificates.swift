@@ -5,9 +5,6 @@ package import TLS
 import Telemetry
 
 extension Startup {
-    /// Certificates that expire sooner are worth a warning.
-    private static let warningDays: Int64 = 14
-
     /// Reads the certificates of a listener; nil if it does not use TLS.
     func certificates(
         of endpoint: ListenerEndpoint, _ log: Log
@@ -39,7 +36,7 @@ extension Startup {
         var security = PeerSecurity(
             quorum: try certificates(configuration.quorumListenerName),
             brokers: configuration.roles.isBroker
-                ? try certificates(configuration.brokerListenerName) : nil)
+                ? try certificates(configuration.brokerListenerName) : certificatesForProbes())
         let next = Lock(Instant(nanoseconds: 0))
         security.failed = { node, reason in
             // Nodes try again and again.
@@ -52,6 +49,14 @@ extension Startup {
             log.warning("cannot connect to another node", ["node": "\(node)", "reason": reason])
         }
         return security
+    }
+
+    /// A node that is only a controller connects to brokers just to ask who runs there, so it need not have their stores.
+    private func certificatesForProbes() -> ListenerTLS? {
+        guard let tls = try? configuration.peerTLS(toListener: configuration.brokerListenerName),
+            !tls.trusted.isEmpty
+        else { return nil }
+        return try? ListenerTLS(tls, for: .client)
     }
 
     private func reading(
@@ -86,12 +91,7 @@ extension Startup {
                 "a key is not used: it has expired, or an earlier one has the same algorithm",
                 ["listener": endpoint.name, "entry": entry])
         }
-        guard let expiry = certificates.context.expiry else { return }
-        let days = (expiry - Timestamp.now().rawValue / 1000) / 86_400
-        guard days < Self.warningDays else { return }
-        log.warning(
-            days < 0 ? "the certificate has expired" : "the certificate expires soon",
-            ["listener": endpoint.name, "days": "\(days)"])
+        SecurityWatch.warn(of: certificates.context, at: endpoint.name, log)
     }
 }
 

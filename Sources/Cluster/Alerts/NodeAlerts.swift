@@ -24,6 +24,8 @@ package struct NodeAlert: Sendable, Equatable {
         case missingLogin
         /// A copy or backup of the cluster has used its name in the object store, or this is one.
         case otherHistory
+        /// A listener's certificate has expired, or it has no key of its identity provider.
+        case refusedClients
         /// Calls to the object store keep failing, or this node has none or another one than the cluster.
         case failingStore
     }

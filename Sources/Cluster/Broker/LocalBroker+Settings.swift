@@ -14,7 +14,7 @@ extension LocalBroker {
         } catch {
             // They fitted when they were changed; the broker was started with others since.
             cannotUseChangedSettings(because: error.message)
-            return configuration
+            return configuration.withSecurity(of: layers)
         }
     }
 

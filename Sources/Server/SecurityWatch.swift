@@ -1,0 +1,123 @@
+import ClusterAlerts
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import GatewayNetwork
+import OAuth
+import Syscalls
+import TLS
+import Telemetry
+
+/// Reports protections that stop working while the settings stay the same: certificates expire, identity providers have
+/// no keys, and ACLs lack an authorizer.
+final class SecurityWatch: Sendable {
+    private struct State {
+        var nextLook = Instant(nanoseconds: 0)
+        /// When the log next tells of certificates that expire soon.
+        var nextWarning = Instant.now().advanced(byMilliseconds: SecurityWatch.dayMs)
+        var hasToldOfAcls = false
+    }
+
+    private let broker: LocalBroker
+    /// The admin listener reads no new certificate while it runs.
+    private let certificates: [(listener: String, tls: ListenerTLS, isRenewable: Bool)]
+    private let tokens: TokenVerifiers
+    private let log: Log
+    private let state = Lock(State())
+
+    private static let dayMs: Int64 = 86_400_000
+    /// Certificates that expire sooner are worth a warning.
+    private static let warningSeconds: Int64 = 14 * 86_400
+
+    init(
+        _ broker: LocalBroker, _ listeners: [BoundListener], admin: BoundListener?,
+        _ tokens: TokenVerifiers, _ log: Log
+    ) {
+        self.broker = broker
+        self.tokens = tokens
+        self.log = log
+        certificates =
+            (listeners.map { ($0, true) } + [admin].compactMap { $0 }.map { ($0, false) })
+            .compactMap { listener, isRenewable in
+                listener.tls.map { (listener.name, $0, isRenewable) }
+            }
+    }
+
+    private static func isDue(_ context: TLSContext) -> Bool {
+        context.secondsLeft(at: .now()) ?? .max < warningSeconds
+    }
+
+    /// Warns of a certificate that has expired, or will soon.
+    static func warn(of context: TLSContext, at listener: String, _ log: Log) {
+        guard isDue(context), let seconds = context.secondsLeft(at: .now()) else { return }
+        log.warning(
+            seconds < 0 ? "the certificate has expired" : "the certificate expires soon",
+            ["listener": listener, "days": "\(seconds / 86_400)"])
+    }
+
+    /// Looks at most once a second; it may read files.
+    func look(now: Instant) {
+        let isTime = state.withLock { state in
+            guard now >= state.nextLook else { return false }
+            state.nextLook = now.advanced(byMilliseconds: 1000)
+            return true
+        }
+        guard isTime else { return }
+        lookAtCertificates(now: now)
+        lookAtKeys(now: now)
+        lookAtAcls()
+    }
+
+    private func lookAtCertificates(now: Instant) {
+        let warns = state.withLock { state in
+            guard now >= state.nextWarning else { return false }
+            state.nextWarning = now.advanced(byMilliseconds: Self.dayMs)
+            return true
+        }
+        for (listener, tls, isRenewable) in certificates {
+            // Without connections nobody else would notice a new file.
+            let context =
+                isRenewable && Self.isDue(tls.context) ? tls.renewed(now: now) : tls.context
+            if warns { Self.warn(of: context, at: listener, log) }
+            report(
+                context.secondsLeft(at: .now()) ?? 0 < 0
+                    ? "the certificate of the listener \(listener) has expired" : nil,
+                about: "certificate of \(listener)",
+                advice: "Replace its key store\(isRenewable ? "" : ", and restart the node").")
+        }
+    }
+
+    private func lookAtKeys(now: Instant) {
+        for (listener, verifier) in tokens.all {
+            let problem = verifier.problem(now: now).flatMap { problem in
+                // The listener may offer OAUTHBEARER no more.
+                broker.configuration(in: broker.image).logins[listener]?.bearer?.keys.map { keys in
+                    "the listener \(listener) can verify no token with \(keys.address): \(problem.reason)"
+                }
+            }
+            report(
+                problem, about: "keys of \(listener)",
+                advice: "Check the identity provider, and sasl.oauthbearer.jwks.endpoint.url.")
+        }
+    }
+
+    /// This is no alert: without an authorizer nobody can delete the ACLs.
+    private func lookAtAcls() {
+        guard broker.configuration.authorization == nil, !state.withLock({ $0.hasToldOfAcls }),
+            broker.image.acls.count > 0
+        else { return }
+        state.withLock { $0.hasToldOfAcls = true }
+        log.warning(
+            "the cluster has ACLs, but every client of this node may do everything: "
+                + "authorizer.class.name is not set")
+    }
+
+    private func report(_ problem: String?, about subject: String, advice: String) {
+        guard let problem else {
+            broker.alerts.clear(.refusedClients, subject: subject)
+            return
+        }
+        let alert = NodeAlert(.refusedClients, subject: subject, problem: problem, advice: advice)
+        if broker.alerts.raise(alert) { log.error(problem) }
+    }
+}
