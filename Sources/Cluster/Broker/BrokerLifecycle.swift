@@ -72,7 +72,7 @@ struct BrokerLifecycle: Sendable, Equatable {
         deadline = now
     }
 
-    /// Has the next heartbeat sent at once: something has changed that the controller should know.
+    /// Makes the next heartbeat due at once: something has changed that the controller should know.
     mutating func hurry(at now: Instant) {
         if let deadline { self.deadline = min(deadline, now) }
     }

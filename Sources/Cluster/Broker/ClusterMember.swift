@@ -88,7 +88,7 @@ final class ClusterMember: Sendable {
 
     func serve(_ quorum: RaftQuorum) { state.withLock { $0.quorum = quorum } }
 
-    /// Has the quorum told the time at `deadline`.
+    /// Schedules a tick of the quorum at `deadline`.
     func wakeQuorum(at deadline: Instant?) {
         let (before, next) = state.withLock { state in
             let before = state.times.next
@@ -133,10 +133,10 @@ final class ClusterMember: Sendable {
         if isNews { brokerLog.cannotFollowMetadata() }
     }
 
-    /// Has the registration tell of an ``AbandonedHistory``.
+    /// Notes an ``AbandonedHistory``, which the registration reports.
     func noteAbandonedHistory() { state.withLock { $0.hasAbandonedHistory = true } }
 
-    /// Has heartbeats tell of these disks.
+    /// Sets the disks on which heartbeats report.
     func watch(_ disks: DiskWatch) { state.withLock { $0.disks = disks } }
 
     /// Looks at the disks, and has the controller told at once of a change.
@@ -182,7 +182,7 @@ final class ClusterMember: Sendable {
         return reached == true
     }
 
-    /// Has the controller told at once that a data directory has failed.
+    /// Reports to the controller at once that a data directory has failed.
     func note(offline directory: Uuid) {
         state.withLock { $0.offline.append(directory) }
         change { lifecycle, now in lifecycle.hurry(at: now) }
@@ -258,7 +258,7 @@ final class ClusterMember: Sendable {
         }
     }
 
-    /// Has the active controller register this node as a controller too (KIP-919).
+    /// Asks the active controller to register this node as a controller too (KIP-919).
     func registerController(with quorum: RaftQuorum) {
         let isFirst = state.withLock { state in
             defer { state.isRegisteringController = true }

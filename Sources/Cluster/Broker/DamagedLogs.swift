@@ -6,7 +6,8 @@ import LogEngine
 import Syscalls
 import Telemetry
 
-/// Has followers whose logs are damaged, or have failed on a disk that works again, copy their partitions anew.
+/// Makes followers whose logs are damaged, or have failed on a disk that works again, copy their
+/// partitions anew.
 ///
 /// So do those of an ``AbandonedHistory``.
 ///

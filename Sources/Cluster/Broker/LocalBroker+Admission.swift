@@ -145,7 +145,7 @@ extension LocalBroker {
 
     // MARK: Registrations
 
-    /// Has the controller register a broker that asks for it, unless another process has its id.
+    /// Passes a broker's registration to the controller, unless another process has its id.
     func register(
         _ broker: Registration, at instant: Instant, now: Timestamp
     ) throws(ClusterError) -> Controller.Decision<Int64> {

@@ -49,7 +49,7 @@ extension LocalBroker {
 }
 
 extension BrokerEnvironment {
-    /// Has a node that followed another one look for it again, if the settings name no nodes.
+    /// Makes a node that followed another one look for it again, if the settings name no nodes.
     ///
     /// The log names no voters until there are three nodes, so the second one would take itself for the only voter.
     func recallOthers(

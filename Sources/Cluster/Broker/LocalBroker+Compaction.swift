@@ -88,7 +88,7 @@ extension LocalBroker {
         return stopping != true
     }
 
-    /// Has compaction end; ``waitForCompaction(milliseconds:)`` says so.
+    /// Tells compaction to end; ``waitForCompaction(milliseconds:)`` says so.
     package func endCompaction() {
         cleaning.withLock { $0.isStopping = true }
         cleaning.wakeAll()

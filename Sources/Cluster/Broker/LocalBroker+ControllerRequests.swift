@@ -12,7 +12,7 @@ extension LocalBroker {
         member.ask(request, of: quorum) { completion(try? $0.get()) }
     }
 
-    /// Has the controller create a topic, unless it is asked already.
+    /// Asks the controller to create a topic, unless it is asked already.
     ///
     /// Clients see the topic when it is there, and ask again until then.
     func requestTopic(_ topic: NewTopic) {

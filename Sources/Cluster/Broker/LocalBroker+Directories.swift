@@ -73,7 +73,7 @@ extension LocalBroker {
         member.note(offline: directory.id)
     }
 
-    /// Has others lead what was in failed directories; heartbeats tell another node's controller.
+    /// Gives up the leaderships in failed directories; heartbeats tell another node's controller.
     private func reportFailures(now: Instant) {
         let failed = reconciler.directories.filter { !$0.isOnline }
         guard !failed.isEmpty else { return }

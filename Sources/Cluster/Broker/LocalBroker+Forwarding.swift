@@ -37,7 +37,7 @@ extension LocalBroker {
         case unknown
     }
 
-    /// Has the active controller answer a request.
+    /// Forwards a request to the active controller.
     ///
     /// While there is none, it is tried again until `deadline`, and so is a request whose controller went
     /// before it answered. That one may have been done already, and is then answered as a repetition, as by

@@ -70,7 +70,7 @@ extension LocalBroker {
         ]
     }
 
-    /// Has the sets that are due proposed, in one request.
+    /// Proposes the sets that are due, in one request.
     func requestInSync(_ replicas: [Replica]) {
         guard !replicas.isEmpty else { return }
         inSyncRequests.withLock { requests in

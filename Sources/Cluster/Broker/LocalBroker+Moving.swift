@@ -22,7 +22,7 @@ extension LocalBroker {
         configuration(in: image).replication.moveBytesPerSecond
     }
 
-    /// Has a replica moved to the directory with this path, or a move ended if it is there already.
+    /// Starts to move a replica to the directory with this path, or ends a move if it is there already.
     ///
     /// - Returns: ``ErrorCode/none``, or why it cannot move.
     package func move(_ replica: Replica, to path: String) -> ErrorCode {

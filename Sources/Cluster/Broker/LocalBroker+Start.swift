@@ -92,7 +92,7 @@ package struct BrokerEnvironment: Sendable {
         network = Self.network(of: clusterID, with: security)
     }
 
-    /// Has the broker connect to other nodes in this way.
+    /// Sets how the broker connects to other nodes.
     package mutating func connect(with security: PeerSecurity) {
         network = Self.network(of: clusterID, with: security)
     }

@@ -6,7 +6,7 @@ package import KafkaProtocol
 package import Syscalls
 
 extension LocalBroker {
-    /// Has a topic made that a client wants to use, with the broker's defaults (M-2, M-3).
+    /// Creates a topic that a client wants to use, with the broker's defaults (M-2, M-3).
     ///
     /// If another node decides about metadata, that one is asked, and it is not known yet whether it can be made.
     ///

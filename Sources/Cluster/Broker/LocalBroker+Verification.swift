@@ -19,7 +19,8 @@ extension LocalBroker {
         return leader
     }
 
-    /// Has another broker add partitions to a transaction that it coordinates, or tell whether they are in it.
+    /// Asks another broker to add partitions to a transaction that it coordinates, or to tell
+    /// whether they are in it.
     ///
     /// `done` is called once, on any thread, when that is on the coordinator's disk. For each partition it gets nil
     /// or the reason why it is not in the transaction.

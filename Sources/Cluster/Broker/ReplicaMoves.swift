@@ -35,7 +35,8 @@ struct ReplicaMoves {
     /// Where replicas move to.
     var all: [Move] { Array(moves.values) }
 
-    /// Has a replica moved from one directory to another, or left where it is if both are the same.
+    /// Requests a replica's move from one directory to another; it stays where it is if both are
+    /// the same.
     mutating func request(
         _ replica: Replica, from source: HostedDirectory?, to target: HostedDirectory
     ) {

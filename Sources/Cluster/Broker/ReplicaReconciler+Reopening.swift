@@ -9,7 +9,7 @@ import Telemetry
 
 /// Logs that a shortage of room or descriptors has taken out of service return by themselves.
 extension ReplicaReconciler {
-    /// Has the log of a replica opened again, if a shortage has interrupted it.
+    /// Queues the log of a replica to be opened again, if a shortage has interrupted it.
     func noteIfInterrupted(_ replica: Replica) {
         if replica.isInterrupted { interrupted.withLock { $0.append(replica) } }
     }

@@ -170,7 +170,7 @@ final class RetiredDirectories: Sendable {
 
     // MARK: Removal
 
-    /// Has a directory removed with a later round.
+    /// Queues a directory for removal in a later round.
     func removeLater(_ directory: String) {
         deleted.withLock { deleted in
             deleted.names.append(directory)
@@ -201,7 +201,7 @@ final class RetiredDirectories: Sendable {
         deleted.withLock { deleted in deleted.names.removeAll { removed.contains($0) } }
     }
 
-    /// Has the next round try what the disk refused to remove.
+    /// Makes the next round retry what the disk refused to remove.
     func tryAgain() {
         deleted.withLock { $0.isDue = !$0.names.isEmpty }
     }

@@ -67,7 +67,8 @@ final class Retirements: Sendable {
         state.withLock { $0.places[partition] == nil }
     }
 
-    /// Has `body` called when the place of a partition is free: at once, or on a thread of the queue of syncs.
+    /// Calls `body` when the place of a partition is free: at once, or on a thread of the queue of
+    /// syncs.
     func whenFree(_ partition: TopicPartition, _ body: @escaping @Sendable () -> Void) {
         let waits = state.withLock { $0.places[partition]?.append(body) != nil }
         if !waits { body() }

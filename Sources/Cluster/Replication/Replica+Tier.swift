@@ -11,7 +11,7 @@ extension Replica {
         state.withLock { $0.follow(tierOf: image) }
     }
 
-    /// Has all who wait here read again when something was loaded.
+    /// A reader that wakes all requests that wait here when something was loaded.
     var tierReader: TierReader {
         TierReader(ObjectIdentifier(self)) { [weak self] in
             guard let self else { return }

@@ -86,7 +86,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         tellWaiting()
     }
 
-    /// Has the readers that wait for room ask again.
+    /// Wakes the readers that wait for room.
     func tellWaiting() {
         for reader in state.withLock({ $0.claims.waiting }) { reader.tell() }
     }

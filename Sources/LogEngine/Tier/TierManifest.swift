@@ -7,8 +7,8 @@ import Syscalls
 /// The list of a partition's segments in the object store.
 ///
 /// A manifest is never changed: each change writes a new one, and the metadata log tells which is valid. Its segments
-/// follow each other without a gap (T1). It lists the newest ones itself, and the others in pages, so that a change
-/// moves few bytes.
+/// follow each other without a gap (OB1). It lists the newest ones itself, and the others in pages,
+/// so that a change moves few bytes.
 package struct TierManifest: Sendable, Equatable {
     /// Reads the object of a page.
     typealias PageReader = (ManifestPage) throws(ObjectStoreError) -> TierManifest

@@ -107,7 +107,8 @@ package struct TierObjects: Sendable {
 
     // MARK: Segments
 
-    /// Checks a segment's size and the checksum of its details, and with `wholly` that of each batch (T2).
+    /// Checks a segment's size and the checksum of its details, and with `wholly` that of each
+    /// batch (OB2).
     package func check(_ segment: TieredSegment, wholly: Bool) throws(TierFailure) {
         let details = try TierFailure.ofStore { () throws(ObjectStoreError) in
             try self.details(of: segment)
@@ -115,7 +116,7 @@ package struct TierObjects: Sendable {
         if wholly { try forEachBatch(of: segment, details) { _, _ in true } }
     }
 
-    /// Has the store show a segment with its size.
+    /// Checks that the store has a segment with its size.
     func checkSize(of segment: TieredSegment) throws(ObjectStoreError) {
         try checkSize(of: folder.key(of: segment), is: segment.byteCount + segment.detailsByteCount)
     }

@@ -14,7 +14,8 @@ extension TieredLog {
         return manifest.references(to: keys, as: pointer.manifest, in: folder, contents(of:))
     }
 
-    /// Has the store show each segment from `next` on with its size, so that copies on the disk can go.
+    /// Checks that the store has each segment from `next` on with its size, so that copies on the
+    /// disk can go.
     ///
     /// `next` moves behind each segment that is there, also if an error follows. It stops at one that is lost.
     package func confirm(_ pointer: TierPointer, from next: inout Offset) throws(ObjectStoreError) {

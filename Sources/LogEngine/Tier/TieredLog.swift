@@ -217,7 +217,8 @@ package struct TieredLog: Sendable {
         return stored
     }
 
-    /// Has the next chunks loaded, also those of the next segment, as long as half of the cache is unclaimed.
+    /// Starts to load the next chunks, also those of the next segment, as long as half of the cache
+    /// is unclaimed.
     private func readAhead(of place: Place, in manifest: TierManifest) {
         // In a small cache the next chunks would take the place of the one that is read.
         let capacity = tier.cacheCapacity

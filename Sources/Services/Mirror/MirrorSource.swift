@@ -30,7 +30,7 @@ extension MirrorSource {
         }
     }
 
-    /// Has the broker use TLS; this reads the files.
+    /// Makes the broker use TLS; this reads the files.
     package mutating func encrypt(with given: TLSConfiguration) throws(TLSError) {
         let configuration = try given.inPEM()
         tls.oldestVersion = Int16(configuration.versions.lowerBound)

@@ -95,7 +95,7 @@ import Testing
         #expect(try world.broker.values(in: after, from: 2) == [])
     }
 
-    /// Has the move of a partition copy what there is, and tell the controller.
+    /// Makes the move of a partition copy what there is, and tell the controller.
     private func announce(_ replica: Replica, to target: String, in world: World) {
         #expect(world.broker.broker.move(replica, to: target) == .none)
         while world.broker.broker.copyMoving(now: world.broker.now) {}

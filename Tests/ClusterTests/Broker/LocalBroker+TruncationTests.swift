@@ -9,7 +9,7 @@ import Testing
 @testable import ClusterReplication
 
 @Suite struct LocalBroker_TruncationTests {
-    /// Has the replica follow broker 2 in an epoch, and begin again at an offset.
+    /// Makes the replica follow broker 2 in an epoch, and begin again at an offset.
     private func restart(
         _ world: BrokerWorld, at offset: Int64, in epoch: Int32, unclean: LeaderEpoch = .none,
         done: @escaping @Sendable () -> Void

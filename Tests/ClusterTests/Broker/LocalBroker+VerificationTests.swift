@@ -13,7 +13,7 @@ import Testing
     private static let producer = ProducerIdentity(
         id: ProducerID(rawValue: 7), epoch: ProducerEpoch(rawValue: 1))
 
-    /// Has broker 2 add two partitions of `t`.
+    /// Makes broker 2 add two partitions of `t`.
     private func add(_ world: TransactedWorld) throws -> [TransactionError?] {
         let answers = try Mailbox<[TransactionError?]>()
         world.broker.broker.ask(

@@ -74,7 +74,7 @@ final class TieredBroker {
         world.settle()
     }
 
-    /// Has a group commit an offset of the partition.
+    /// Makes a group commit an offset of the partition.
     func commit(_ offset: Int64, by group: String) throws {
         let (broker, now) = (world.broker, world.now)
         if broker.image.topics[TopicName.consumerOffsets] == nil {

@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test func `a segment stays on the disk while the store does not show it (T3)`() throws {
+    @Test func `a segment stays on the disk while the store does not show it (OB3)`() throws {
         let world = try TieredBroker()
         try world.alter("local.retention.bytes", "-1")
         try world.append(20)

@@ -4,7 +4,7 @@ import KafkaProtocol
 import LogEngine
 import Syscalls
 
-/// Has followers in a full directory delete what their leaders have deleted.
+/// Makes followers in a full directory delete what their leaders have deleted.
 ///
 /// They do not fetch, and would otherwise never get the room that DeleteRecords is meant to make.
 final class FullFollowers: Sendable {

@@ -2,7 +2,7 @@ import KafkaProtocol
 import LogEngine
 
 extension ConfigResource {
-    /// Has facts about the cluster that no client can change, because no topic has this name.
+    /// Holds facts about the cluster that no client can change, because no topic has this name.
     package static let cluster = ConfigResource.topic(TopicName.clusterMetadata)
 }
 
