@@ -1,0 +1,58 @@
+"""What Bitnami's Helm chart, and scripts that run inside a container, expect of the image."""
+
+import tempfile
+
+from lib.certificates import Certificates
+
+from containers.image import Container, run
+from containers.other_images import BITNAMI, admits, inside, logs_in
+
+
+def a_chart_with_certificates_and_initial_controllers(image, home):
+    certificates = Certificates(f"{home}/certs")
+    run("cp", certificates.broker(), f"{home}/certs/both.pem")
+    run("chown", "-R", "1000", certificates.home)
+    script = """. /opt/bitnami/scripts/libos.sh
+        is_empty_value '' && is_boolean_yes TRUE && retry_while true
+        openssl pkcs12 -export -in /certs/both.pem -passout pass:secret -out /tmp/keys.p12
+        keytool -importkeystore -srckeystore /tmp/keys.p12 -srcstorepass secret -deststorepass secret -destkeystore /tmp/keys.jks -noprompt
+        keytool -keystore /tmp/trust.jks -import -file /certs/ca.pem -storepass secret -noprompt
+        printf '%s\\n' node.id=7 process.roles=controller,broker controller.listener.names=CONTROLLER \\
+            controller.quorum.bootstrap.servers=localhost:9093 listeners=SSL://:9092,CONTROLLER://:9093 \\
+            advertised.listeners=SSL://localhost:9092 listener.security.protocol.map=SSL:SSL,CONTROLLER:PLAINTEXT \\
+            inter.broker.listener.name=SSL ssl.{key,trust}store.{type=JKS,password=secret} \\
+            ssl.keystore.location=/tmp/keys.jks ssl.truststore.location=/tmp/trust.jks >"$KAFKA_CONF_FILE"
+        exec /entrypoint.sh /run.sh"""
+    variables = {"KAFKA_INITIAL_CONTROLLERS": "7@pod-7:9093:AAAAAAAAQACAAAAAAAAAAQ"}
+    with Container(
+        image, 2, f"{home}/volume", ["bash", "-ec", script], variables, hosts={"pod-7": "127.0.0.1"}, mounts={"/certs": certificates.home}
+    ) as broker:
+        broker.wait_for("started")
+        assert admits(broker, 9092, security_protocol="SSL", ssl_truststore_location="/tmp/trust.jks")
+        shown = inside(broker, "strom cluster quorum -b localhost:9093")
+        assert "pod-7" in shown.stdout, shown
+
+
+def a_jaas_file_that_nobody_writes_and_old_ways_to_call_tools(image, home):
+    variables = {
+        **BITNAMI,
+        "KAFKA_CFG_LISTENERS": "SASL_PLAINTEXT://:9092,CONTROLLER://:9093,PLAINTEXT://:9094",
+        "KAFKA_OPTS": "-Djava.security.auth.login.config=/opt/bitnami/kafka/config/kafka_jaas.conf",
+        "KAFKA_CLIENT_USERS": "alice",
+        "KAFKA_CLIENT_PASSWORDS": "apples",
+    }
+    with Container(image, 2, f"{home}/volume", variables=variables) as broker:
+        broker.wait_for("started")
+        assert logs_in(broker, "PLAIN", "alice", "apples") and not logs_in(broker, "PLAIN", "alice", "pears")
+        script = """cd /home/appuser
+            ./opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:9094 --create --topic kept >/dev/null
+            kafka-run-class kafka.tools.GetOffsetShell --broker-list localhost:9094 --topic kept"""
+        done = inside(broker, script)
+        assert "kept" in done.stdout, done
+
+
+def check(image):
+    for case in (a_chart_with_certificates_and_initial_controllers, a_jaas_file_that_nobody_writes_and_old_ways_to_call_tools):
+        with tempfile.TemporaryDirectory(prefix="strom-container-") as home:
+            case(image, home)
+        print(f"ok  {case.__name__.replace('_', ' ')}")
