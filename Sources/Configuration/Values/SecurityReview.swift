@@ -271,14 +271,20 @@ package struct SecurityReview {
     }
 
     /// A listener of `listener.security.protocol.map` may be one of other nodes, unless one here lacks the setting.
+    ///
+    /// A node that is only a controller often has the settings of the brokers' listeners without their map.
     private func absence(_ parts: ListenerSettingName, _ need: Need) -> Finding {
         let reason =
             "this node has no listener \(parts.listener), only "
             + listeners.keys.sorted().joined(separator: ", ")
-        guard configuration.protocols[parts.listener] != nil else { return .lost(reason) }
+        let isMapped = configuration.protocols[parts.listener] != nil
+        let isMisspelt = nearest(to: parts.listener, among: Array(listeners.keys)) != nil
+        guard isMapped || !configuration.roles.isBroker && !isMisspelt else { return .lost(reason) }
         let tail = parts.text.dropFirst(SettingValues.prefix(of: parts.listener).count)
-        let mayBeMeant = configuration.listeners.contains { listener in
-            (need.isMet(by: listener.security) || parts.key == Self.clientAuthentication)
+        let own = isMapped ? configuration.listeners : configuration.controllerListeners
+        let mayBeMeant = own.contains { listener in
+            (need.isMet(by: listener.security)
+                || isMapped && parts.key == Self.clientAuthentication)
                 && values.own(SettingValues.prefix(of: listener.name) + tail) == nil
         }
         return mayBeMeant ? .lost(reason) : .harmless(reason)
@@ -299,7 +305,11 @@ package struct SecurityReview {
             ?? (bare.hasPrefix("authoriz") && value.hasSuffix("Authorizer")
                 ? Self.authorization[0] : nil)
         if let key {
-            return values.own(key) == value
+            // Nothing is lost if no listener would read the right name either. A controller judges for brokers too.
+            let isRead =
+                key == Self.clientAuthentication || !configuration.roles.isBroker
+                || Need(key).map { listeners.values.contains(where: $0.isMet) } ?? true
+            return values.own(key) == value || !isRead
                 ? nil : .lost("it is not a setting; did you mean \(key)?")
         }
         // Behind a listener's prefix the key can begin at any dot. Plugins have prefixes of their own.

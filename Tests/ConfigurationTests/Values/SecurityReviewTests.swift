@@ -212,11 +212,34 @@ import Testing
     @Test(arguments: [
         ("inter.broker.listner.name", "OUT_SIDE"), ("controller.listeners.names", "C"),
         ("listener", "OUT_SIDE://:1"), ("admin.user", "admin"), ("super.user", "User:a"),
-        ("strom.sasl.jaas.file", "logins"),
+        ("strom.sasl.jaas.file", "logins"), ("ssl.enabled.mechanisms", "PLAIN,SSL"),
     ])
     func `a mistake that protects nothing less is a warning`(name: String, value: String) throws {
         let base = Self.base(.plaintext).merging(["super.users": "User:a"]) { $1 }
         #expect(try outcome(name, value, beside: base) == .warning)
+    }
+
+    @Test func `a controller takes the settings of the brokers' listeners, unless it lacks them`()
+        throws
+    {
+        let module = "org.apache.kafka.common.security.plain.PlainLoginModule required"
+        let own = [
+            "process.roles": "controller", "node.id": "1", "listeners": "QUORUM://:1",
+            "controller.listener.names": "QUORUM", "controller.quorum.voters": "1@localhost:1",
+            "listener.security.protocol.map": "QUORUM:SSL", "ssl.keystore.location": "own",
+            "ssl.truststore.location": "trusted",
+        ]
+        func check(_ name: String, _ value: String) throws -> Int {
+            let given = own.merging([name: value]) { $1 }
+            return try SecurityReview(try BrokerConfiguration(BrokerLayers(given: given)))
+                .check([name: value]).count
+        }
+        #expect(try check("listener.name.client.plain.sasl.jaas.config", module + ";") == 1)
+        for name in ["client.ssl.client.auth", "quorun.sasl.enabled.mechanisms"] {
+            #expect(throws: SettingError.self) {
+                try check("listener.name." + name, name.hasSuffix("auth") ? "required" : "PLAIN")
+            }
+        }
     }
 
     @Test func `a misspelling is found among many changes, also for other nodes`() throws {
