@@ -15,7 +15,7 @@ struct MirrorFinish: ParsableCommand {
             Stop the producers of the other cluster first, and let `strom mirror` copy the
             rest. This command checks that no record is missing. Then it lets clients write
             to the topics, and says what to change in the clients, and which protections
-            of the other cluster this one lacks.
+            of the other cluster this one lacks. With --strict it opens nothing then.
 
             EXAMPLES
               strom mirror finish --from kafka:9092
@@ -49,11 +49,12 @@ struct MirrorFinish: ParsableCommand {
             try checkTopics(source, target)
             try check(partitions, source, target)
         }
-        let gaps =
-            source.map { MirroredProtections(source: $0, target: target).gaps() }
-            ?? ["the old cluster does not answer, so its ACLs and quotas are not compared"]
-        try reserveProducerIDs(partitions, target)
         let names = topics.compactMap(\.name)
+        let gaps =
+            source.map { MirroredProtections(source: $0, target: target).gaps(of: names) }
+            ?? ["the old cluster does not answer, so its ACLs and quotas are not compared"]
+        try mirror.check(gaps: gaps)
+        try reserveProducerIDs(partitions, target)
         for name in names {
             try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") { () throws(ClientError) in
                 try target.change(.topic(name), MirrorMark.keys.map { ($0, nil) })

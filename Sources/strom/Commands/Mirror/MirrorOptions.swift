@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Server
 
 /// The other cluster, and what is copied from it.
 struct MirrorOptions: ParsableArguments {
@@ -18,6 +19,16 @@ struct MirrorOptions: ParsableArguments {
 
     @Option(help: ArgumentHelp("A topic that is not copied; can be repeated.", valueName: "topic"))
     var exclude: [String] = []
+
+    @Flag(help: "Fail if this cluster lacks a protection of the other one, such as an ACL.")
+    var strict = false
+
+    /// With --strict, throws if there are ways in which this cluster is more open than the other one.
+    func check(gaps: [String]) throws(Failure) {
+        guard strict, !gaps.isEmpty else { return }
+        throw Failure(
+            gaps.joined(separator: "; "), advice: "Without --strict this is only a warning.")
+    }
 
     /// How to reach the other cluster.
     func source(timeoutMs: Int32) throws -> ClusterAccess {

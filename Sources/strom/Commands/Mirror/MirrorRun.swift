@@ -58,6 +58,7 @@ struct MirrorRun: ParsableCommand {
         let follower = MirroredCluster(
             mirror, from: try source.connected(), to: try options.client(), board: board)
         try follower.update()
+        try mirror.check(gaps: follower.gaps)
         let thread = try Thread.start(name: "strom-mirror") { [connections, rate, untilCaughtUp] in
             MirrorLeaders(
                 of: target.client(), from: source, board: board, connections: connections,
@@ -71,6 +72,7 @@ struct MirrorRun: ParsableCommand {
         if let signal { Process.end(128 + signal) }
         if let failure = board.failure { throw failure }
         try follower.update()
+        try mirror.check(gaps: follower.gaps)
         guard follower.leftOut.isEmpty else {
             throw Failure("not all topics are copied: \(follower.leftOut.joined(separator: ", "))")
         }

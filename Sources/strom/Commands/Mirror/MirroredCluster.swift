@@ -9,7 +9,10 @@ final class MirroredCluster {
     private let board: MirrorOverview
     private var topics: MirroredTopics
     private let protections: MirroredProtections
-    private var isFirstUpdate = true
+    /// The ways in which the new cluster was more open than the old one at the last update.
+    private(set) var gaps: [String] = []
+    /// Those of them that only a restart changes.
+    private lazy var otherGaps = protections.otherGaps()
     /// What was said once, and is not said again.
     private var brokerLog: Set<String> = []
 
@@ -32,8 +35,8 @@ final class MirroredCluster {
     func update() throws {
         board.copy(try topics.update(options, tell))
         copyGroups()
-        for gap in protections.copy() + (isFirstUpdate ? protections.otherGaps() : []) { tell(gap) }
-        isFirstUpdate = false
+        gaps = protections.copy() + otherGaps
+        gaps.forEach(tell)
     }
 
     private func copyGroups() {

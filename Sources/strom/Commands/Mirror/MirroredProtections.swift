@@ -9,18 +9,33 @@ struct MirroredProtections {
     let target: KafkaClient
 
     private static let allowsEveryone = "allow.everyone.if.no.acl.found"
+    /// A controller takes at most 10,000 changes in a request.
+    private static let aclsInRequest = 1000
 
     /// Copies ACLs and quotas, and returns a sentence for each kind that could not be copied.
     func copy() -> [String] {
         attempt("ACLs", copyAcls) + attempt("quotas", copyQuotas)
     }
 
-    /// A sentence for each way in which the new cluster is more open; this changes nothing.
-    func gaps() -> [String] {
-        attempt("ACLs") { () throws(ClientError) in missing(try missingAcls().count, "ACL") }
+    /// A sentence for each way in which the new cluster is more open, in general or for these topics; this changes nothing.
+    func gaps(of topics: [String]) -> [String] {
+        var extra: [Acl] = []
+        let lacking =
+            attempt("ACLs") { () throws(ClientError) in
+                let difference = try compareAcls()
+                extra = difference.extra.filter {
+                    $0.pattern.type == .topic && topics.contains(where: $0.pattern.matches)
+                }
+                return missing(difference.missing.count, "ACL")
+            }
             + attempt("quotas") { () throws(ClientError) in
                 missing(try missingQuotas().count, "quota")
             } + otherGaps()
+        guard let first = extra.inOrder.first else { return lacking }
+        return lacking + [
+            "the new cluster allows what the old one does not, by \(Count.of(extra.count, "ACL")) "
+                + "such as \(first); `strom acl delete` removes them"
+        ]
     }
 
     /// What only the settings of the new cluster can close.
@@ -43,12 +58,24 @@ struct MirroredProtections {
     }
 
     private func copyAcls() throws(ClientError) -> String? {
-        let missing = try missingAcls()
-        guard !missing.isEmpty else { return nil }
-        try MirrorSide.new.needing("ALTER on the cluster") { () throws(ClientError) in
-            try target.createAcls(missing)
+        for acls in Self.requests(creating: try compareAcls().missing) {
+            try MirrorSide.new.needing("ALTER on the cluster") { () throws(ClientError) in
+                try target.createAcls(acls)
+            }
         }
         return nil
+    }
+
+    /// The ACLs of each request.
+    ///
+    /// Those that deny come first, so a copy that fails on its way lets nobody in whom the old cluster keeps out.
+    static func requests(creating acls: [Acl]) -> [[Acl]] {
+        [Acl.Permission.deny, .allow].flatMap { permission in
+            let acls = acls.filter { $0.permission == permission }
+            return stride(from: 0, to: acls.count, by: aclsInRequest).map {
+                Array(acls[$0...].prefix(aclsInRequest))
+            }
+        }
     }
 
     private func copyQuotas() throws(ClientError) -> String? {
@@ -60,15 +87,26 @@ struct MirroredProtections {
         return nil
     }
 
-    private func missingAcls() throws(ClientError) -> [Acl] {
-        guard let originals = try acls(of: source, .old) else { return [] }
+    /// The ACLs that the new cluster lacks, and those by which it allows more, as after a deletion in the old one.
+    ///
+    /// Brokers and the user of this command need rights of their own there; CLUSTER_ACTION marks them.
+    private func compareAcls() throws(ClientError) -> (missing: [Acl], extra: [Acl]) {
+        guard let originals = try acls(of: source, .old) else { return ([], []) }
         guard let present = try acls(of: target, .new).map(Set.init) else {
             throw .refused(
                 .securityDisabled, subject: "the new cluster",
                 message: "there is no authorizer, so everybody can read and change everything; "
                     + "set authorizer.class.name on its nodes")
         }
-        return originals.filter { !present.contains($0) }
+        let allowing = present.filter { $0.permission == .allow }
+        let operators = allowing.filter {
+            $0.pattern.type == .cluster && $0.decides(about: .clusterAction)
+                && $0.principal != Acl.everybody
+        }.map(\.principal)
+        return (
+            originals.filter { !present.contains($0) },
+            Array(allowing.subtracting(originals).filter { !operators.contains($0.principal) })
+        )
     }
 
     /// Nil if the cluster has no authorizer.
