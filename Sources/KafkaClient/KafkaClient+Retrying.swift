@@ -44,7 +44,8 @@ extension KafkaClient {
     func waitForQuota(of connection: BrokerConnection) throws(ClientError) {
         let restMs = connection.quotaRestMs
         guard restMs > 0 else { return }
-        guard restMs <= longestQuotaWaitMs else {
+        let waitedMs = operation.map { Int64(timeoutMs) - $0.wait.restMs } ?? 0
+        guard waitedMs + restMs <= longestQuotaWaitMs else {
             throw .refused(
                 .throttlingQuotaExceeded, subject: connection.address.description,
                 message: "A quota makes this client wait.")

@@ -52,11 +52,21 @@ struct ClientOptions: ParsableArguments {
             timeoutMs: Int32(min(timeout.milliseconds, longestMs)))
         client.whileWaiting = { Notice.print($0) }
         client.longestWaitMs = givenTimeout?.milliseconds
+        if let givenTimeout { client.longestQuotaWaitMs = givenTimeout.milliseconds }
         client.whileSlowedDown = { milliseconds in
             let seconds = PartitionLag.seconds(milliseconds)
             Notice.print(
                 "a quota slows this client down: the next request waits \(seconds) seconds")
         }
+        return client
+    }
+
+    /// A client that writes records.
+    ///
+    /// It bears a quota's delay of 30 seconds whatever --timeout says: to give up would leave the input half written.
+    func producingClient() throws -> KafkaClient {
+        let client = try client()
+        client.longestQuotaWaitMs = max(client.longestQuotaWaitMs, 30_000)
         return client
     }
 

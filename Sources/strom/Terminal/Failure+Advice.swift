@@ -89,6 +89,8 @@ extension Failure {
         case .topicAuthorizationFailed, .groupAuthorizationFailed, .clusterAuthorizationFailed,
             .transactionalIdAuthorizationFailed:
             "The user may not do this. An administrator can allow it with `strom acl add`."
+        case .throttlingQuotaExceeded:
+            "`strom quota list` shows the quotas. --timeout SECONDS waits longer."
         case .securityDisabled:
             "Set authorizer.class.name on all nodes, and restart them."
         case .inconsistentGroupProtocol:

@@ -102,7 +102,7 @@ def commands_work_at_every_controller(_):
         assert [each["port"] for each in shown] == [nodes[0].port, *ports[1:]], shown
         for port in ports:
             at = ("--bootstrap-controller", f"127.0.0.1:{port}")
-            assert "leader" in strom("kafka-metadata-quorum", *at, "describe", "--status")
+            assert "LeaderId:" in strom("kafka-metadata-quorum", *at, "describe", "--status")
             assert "metadata.version" in strom("kafka-features", *at, "describe")
             assert cluster.nodes[0].cluster in strom("kafka-cluster", "cluster-id", *at)
             assert "No partition reassignments" in strom("kafka-reassign-partitions", *at, "--list")

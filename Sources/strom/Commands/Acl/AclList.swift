@@ -30,11 +30,19 @@ struct AclList: ParsableCommand {
         for filter in filters { found.formUnion(try client.acls(matching: filter)) }
         let users = Set(principal.map { ExactName($0.text) })
         let wanted = found.filter { users.isEmpty || users.contains(ExactName($0.principal)) }
-        try Self.print(wanted.sorted { Self.key(of: $0) < Self.key(of: $1) }, asJSON: options.json)
+            .sorted { Self.key(of: $0) < Self.key(of: $1) }
+        guard KafkaOutput.isWanted, !options.json else {
+            return try Self.print(wanted, asJSON: options.json)
+        }
+        try KafkaOutput.print(rows: KafkaOutput.rows(of: wanted))
     }
 
-    private static func key(of acl: Acl) -> (Int8, String, String, Int8) {
-        (acl.pattern.type.rawValue, acl.pattern.name, acl.principal, acl.operation.rawValue)
+    private static func key(of acl: Acl) -> (Int8, String, Int8, String, Int8) {
+        let pattern = acl.pattern
+        return (
+            pattern.type.rawValue, pattern.name, pattern.kind.rawValue, acl.principal,
+            acl.operation.rawValue
+        )
     }
 
     /// Prints ACLs, one in a line.
@@ -61,11 +69,11 @@ struct AclList: ParsableCommand {
         ])
     }
 
-    private static func name(of kind: ResourcePattern.Kind) -> String {
+    static func name(of kind: ResourcePattern.Kind) -> String {
         kind == .prefixed ? "PREFIXED" : "LITERAL"
     }
 
-    private static func name(of permission: Acl.Permission) -> String {
+    static func name(of permission: Acl.Permission) -> String {
         permission == .allow ? "ALLOW" : "DENY"
     }
 }

@@ -20,8 +20,8 @@ struct ClusterAddVoter: ParsableCommand {
               strom cluster add-voter 4 --endpoint CONTROLLER://node4:9093
             """)
 
-    @Argument(help: "The IDs of the nodes.")
-    var nodes: [Int32]
+    @Argument(help: "The IDs of the nodes. (default: node.id in the file of --command-config)")
+    var nodes: [Int32] = []
 
     @Option(
         help: ArgumentHelp(
@@ -30,22 +30,34 @@ struct ClusterAddVoter: ParsableCommand {
         transform: { try VoterAddress($0) })
     var endpoint: VoterAddress?
 
+    @Flag(help: "Check the nodes, but change nothing.")
+    var dryRun = false
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
-        guard nodes.count == 1 || endpoint == nil else {
+        guard nodes.count <= 1 || endpoint == nil else {
             throw ValidationError("--endpoint is the address of one node; name only that one.")
         }
     }
 
     func run() throws {
+        let own: Int32? = nodes.isEmpty ? try options.properties().value(of: "node.id") : nil
+        let nodes = own.map { [$0] } ?? nodes
+        guard !nodes.isEmpty else {
+            throw Failure(
+                "no node is named",
+                advice: "Name its ID, or its properties file with --command-config.",
+                exitCode: ExitStatus.usage)
+        }
         let client = try options.client()
         var added: [JSON] = []
         try Each.of(nodes) { node in
             let isNew = try add(node, by: client)
             added.append(JSON(node))
             if !options.json {
-                try Output.print(["node \(node): \(isNew ? "votes now" : "votes already")"])
+                let result = !isNew ? "votes already" : dryRun ? "can be added" : "votes now"
+                try Output.print(["node \(node): \(result)"])
             }
         } end: {
             if options.json { try Output.print(.array(added)) }
@@ -78,6 +90,7 @@ struct ClusterAddVoter: ParsableCommand {
                 "the address of node \(node) is not known",
                 advice: "Name it with --endpoint LISTENER://HOST:PORT.")
         }
+        guard !dryRun else { return true }
         var isNew = true
         try VoterFailure.explained(node) { () throws(ClientError) in
             do throws(ClientError) {

@@ -22,14 +22,18 @@ struct ClusterApiVersions: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        let known = try client.metadata(of: []).brokers.map(\.nodeId).sorted()
+        let known = try client.metadata(of: []).brokers
         var table = Table("BROKER", "API", "KEY", "MIN", "MAX")
         var json: [JSON] = []
-        for broker in broker.isEmpty ? known : broker.flatMap(\.ids) {
+        var rows: [[String]] = []
+        for broker in broker.isEmpty ? known.map(\.nodeId).sorted() : broker.flatMap(\.ids) {
             let offered = try client.retrying { () throws(ClientError) in
                 try client.connection(to: .broker(broker)).offered
+            }.sorted { $0.key < $1.key }
+            if let node = known.first(where: { $0.nodeId == broker }) {
+                rows += KafkaOutput.rows(of: offered, at: node)
             }
-            for (key, versions) in offered.sorted(by: { $0.key < $1.key }) {
+            for (key, versions) in offered {
                 let name = "\(ApiKey(rawValue: key))"
                 table.add(
                     "\(broker)", name, "\(key)", "\(versions.lowerBound)", "\(versions.upperBound)")
@@ -40,6 +44,7 @@ struct ClusterApiVersions: ParsableCommand {
                     ]))
             }
         }
-        try options.json ? Output.print(.array(json)) : Output.print(table.lines)
+        guard !options.json else { return try Output.print(.array(json)) }
+        try KafkaOutput.isWanted ? KafkaOutput.print(rows: rows) : Output.print(table.lines)
     }
 }

@@ -34,6 +34,9 @@ struct ClusterFeatures: ParsableCommand {
                         ])
                     }))
         }
+        guard !KafkaOutput.isWanted else {
+            return try KafkaOutput.print(rows: features.map(KafkaOutput.row(of:)))
+        }
         var table = Table("FEATURE", "LEVEL", "MIN", "MAX", "RELEASE")
         for feature in features {
             table.add(

@@ -18,6 +18,9 @@ struct ClusterInfo: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
+        if KafkaOutput.isWanted, !options.json {
+            return try Output.print(["Cluster ID: " + client.cluster().clusterId])
+        }
         guard try !client.isAtControllers() else { return try show(controllers: client.cluster()) }
         let metadata = try client.metadata(of: nil)
         let topics = metadata.topics.filter { !$0.isInternal }

@@ -38,6 +38,9 @@ struct ClusterLogDirs: ParsableCommand {
             )
         }
         guard !options.json else { return try Output.print(.array(shown.map(json(of:_:)))) }
+        guard !KafkaOutput.isWanted else {
+            return try Output.print(verbatim: KafkaOutput.lines(of: directories, topics: topics))
+        }
         try Output.print(blocks: shown.map { lines(of: $0, $1) })
     }
 

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaMessages
+import Syscalls
 
 /// `strom cluster quorum`.
 struct ClusterQuorum: ParsableCommand {
@@ -18,10 +19,23 @@ struct ClusterQuorum: ParsableCommand {
               strom cluster quorum --bootstrap-controller node1:9093
             """)
 
+    /// The options of `kafka-metadata-quorum describe`.
+    @Flag(help: .hidden) var replication = false
+    @Flag(help: .hidden) var humanReadable = false
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let (quorum, nodes) = try options.client().quorumWithNodes()
+        let client = try options.client()
+        let (quorum, nodes) = try client.quorumWithNodes()
+        if KafkaOutput.isWanted, !options.json {
+            let output = QuorumOutput(quorum, nodes)
+            guard replication else {
+                return try Output.print(output.status(cluster: client.cluster().clusterId))
+            }
+            let now = humanReadable ? Timestamp.now().rawValue : nil
+            return try KafkaOutput.print(rows: output.replication(now: now))
+        }
         func endpoints(of member: Member) -> [String] {
             nodes.filter { $0.nodeId == member.node && member.role == "voter" }
                 .flatMap(\.listeners).map { "\($0.name)://\($0.address)" }

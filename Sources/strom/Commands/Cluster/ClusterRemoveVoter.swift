@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Bytes
 internal import Encoding
 import KafkaClient
 import KafkaMessages
@@ -24,6 +25,14 @@ struct ClusterRemoveVoter: ParsableCommand {
     @Argument(help: "The IDs of the nodes.")
     var nodes: [Int32]
 
+    @Option(
+        help: ArgumentHelp("Refuse if the node votes with another data directory.", valueName: "id")
+    )
+    var directory: String?
+
+    @Flag(help: "Check the nodes, but change nothing.")
+    var dryRun = false
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
@@ -33,7 +42,9 @@ struct ClusterRemoveVoter: ParsableCommand {
             let hasVoted = try remove(node, by: client)
             if hasVoted { removed.append(JSON(node)) }
             if !options.json {
-                try Output.print(["node \(node): \(hasVoted ? "votes no more" : "does not vote")"])
+                let result =
+                    !hasVoted ? "does not vote" : dryRun ? "can be removed" : "votes no more"
+                try Output.print(["node \(node): \(result)"])
             }
         } end: {
             if options.json { try Output.print(.array(removed)) }
@@ -62,6 +73,10 @@ struct ClusterRemoveVoter: ParsableCommand {
                 "the data directory of voter \(node) is not known",
                 advice: VoterFailure.advice(for: .unsupportedVersion, node))
         }
+        if let directory, Uuid(directory) != replica.directory {
+            throw Failure(
+                "node \(node) votes with the data directory \(replica.directory), not \(directory)")
+        }
         let remaining = voters.map(\.replicaId).filter { $0 != node }
         let down = cluster.brokers.filter {
             remaining.contains($0.brokerId) && $0.isFenced && client.probe($0.address) == nil
@@ -73,6 +88,7 @@ struct ClusterRemoveVoter: ParsableCommand {
                     "Start node \(first), or remove it first: `strom cluster remove-voter \(first)`."
             )
         }
+        guard !dryRun else { return true }
         try VoterFailure.explained(node) { () throws(ClientError) in
             try client.removeVoter(replica, cluster: cluster.clusterId)
         }

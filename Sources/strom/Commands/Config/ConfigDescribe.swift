@@ -24,6 +24,9 @@ struct ConfigDescribe: ParsableCommand {
     @Flag(help: "Show only settings that differ from their defaults.")
     var changed = false
 
+    /// Without it, kafka-configs shows only what is set for the resource itself.
+    @Flag(help: .hidden) var all = false
+
     @OptionGroup var options: ClientOptions
 
     private static let sources = [
@@ -44,6 +47,11 @@ struct ConfigDescribe: ParsableCommand {
         }
         let configs = found.filter { !changed || $0.configSource != Self.fallbackSource }
         guard !options.json else { return try Output.print(.array(configs.map(json(of:)))) }
+        guard !KafkaOutput.isWanted else {
+            return try Output.print(
+                KafkaOutput.lines(
+                    of: configs, for: target.resource, showingAll: all || !keys.isEmpty))
+        }
         var table = Table("KEY", "VALUE", "FROM", "MEANING")
         for config in configs {
             table.add(

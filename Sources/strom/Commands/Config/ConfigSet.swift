@@ -60,6 +60,7 @@ struct ConfigSet: ParsableCommand {
         _ keys: [String], of resource: ConfigResource, _ result: String = "changed", asJSON: Bool
     ) throws {
         guard !asJSON else { return try Output.print(.array(keys.map(JSON.string))) }
-        try Output.print(["\(resource.words): \(keys.joined(separator: ", ")) \(result)"])
+        let names = keys.isEmpty ? "nothing" : keys.joined(separator: ", ")
+        try Output.print(["\(resource.words): \(names) \(result)"])
     }
 }

@@ -1,6 +1,8 @@
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
+import KafkaMessages
+import Syscalls
 
 /// `strom group describe`.
 struct GroupDescribe: ParsableCommand {
@@ -19,6 +21,11 @@ struct GroupDescribe: ParsableCommand {
 
     @OptionGroup var groups: GroupNames
 
+    /// These choose among the tables of kafka-consumer-groups; the command's own report has them all.
+    @Flag(help: .hidden) var members = false
+    @Flag(help: .hidden) var state = false
+    @Flag(help: .hidden) var verbose = false
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
@@ -28,7 +35,28 @@ struct GroupDescribe: ParsableCommand {
             reports.append(try GroupReport(of: name, by: client))
         } end: {
             guard !options.json else { return try Output.print(.array(reports.map(\.json))) }
-            try Output.print(blocks: reports.map(\.lines))
+            guard KafkaOutput.isWanted, !verbose else {
+                return try Output.print(blocks: reports.map(\.lines))
+            }
+            for report in reports { try printAsKafka(report, by: client) }
         }
+    }
+
+    private func printAsKafka(_ report: GroupReport, by client: KafkaClient) throws {
+        let group = report.group
+        if group.state != "Stable" {
+            let remark =
+                group.isEmpty
+                ? "Consumer group '\(group.id)' has no active members."
+                : "Warning: Consumer group '\(group.id)' is rebalancing."
+            try StandardStream.error.write("\n\(remark.printableLine)\n")
+        }
+        guard state else {
+            return try Output.print(
+                members ? KafkaOutput.members(of: group) : KafkaOutput.offsets(of: report))
+        }
+        let broker = try client.metadata(of: []).brokers.first { $0.nodeId == group.coordinator }
+        try Output.print(
+            KafkaOutput.state(of: group, at: broker.map { "\($0.host):\($0.port)" } ?? "-"))
     }
 }

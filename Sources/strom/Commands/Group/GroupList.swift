@@ -33,6 +33,10 @@ struct GroupList: ParsableCommand {
             Self.matches(group.state, state) && Self.matches(group.type, type)
         }
         guard !options.json else { return try Output.print(.array(groups.map(json(of:)))) }
+        guard !KafkaOutput.isWanted else {
+            return try Output.print(
+                KafkaOutput.lines(of: groups, withType: !type.isEmpty, withState: !state.isEmpty))
+        }
         guard !groups.isEmpty else { return }
         var table = Table("GROUP", "TYPE", "STATE", "PROTOCOL", "COORDINATOR")
         for group in groups {

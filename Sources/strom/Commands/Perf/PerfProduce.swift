@@ -58,7 +58,7 @@ struct PerfProduce: ParsableCommand {
         let properties = try options.properties()
         let codec = try properties.value(of: "compression.type") ?? codec
         let producer = try RecordProducer(
-            try options.client(), topic: topic, compression: Compression(codec.codec),
+            try options.producingClient(), topic: topic, compression: Compression(codec.codec),
             acknowledged: try properties.value(of: "acks") ?? acks,
             batchBytes: try properties.value(of: "batch.size") ?? batchBytes)
         // Letters compress a little, as most data does; each value is another piece of them.

@@ -98,7 +98,7 @@ struct Produce: ParsableCommand {
     }
 
     func run() throws {
-        let client = try options.client()
+        let client = try options.producingClient()
         let properties = try options.properties()
         let codec = try properties.value(of: "compression.type") ?? codec
         let producer = try RecordProducer(

@@ -16,11 +16,16 @@ struct QuotaList: ParsableCommand {
 
     @OptionGroup var target: QuotaTarget
 
+    /// The `--entity-type` that kafka-configs was given without a name.
+    @Option(help: .hidden) var entityType: String?
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let found = try options.client().quotas(of: target.parts)
+        let client = try options.client()
+        let found = try client.quotas(of: target.parts)
         guard !options.json else { return try Output.print(.array(found.map(json(of:)))) }
+        guard !KafkaOutput.isWanted else { return try printAsKafka(found, by: client) }
         guard !found.isEmpty else { return }
         var table = Table("USER", "CLIENT", "ADDRESS", "QUOTA", "VALUE")
         for quotas in found {
@@ -31,6 +36,20 @@ struct QuotaList: ParsableCommand {
             }
         }
         try Output.print(table.lines)
+    }
+
+    /// Kafka's tool shows entities with no other parts than those that are named, and the passwords of users.
+    private func printAsKafka(_ found: [EntityQuotas], by client: KafkaClient) throws {
+        let types: [String: QuotaPart.Kind] = ["users": .user, "clients": .client, "ips": .ip]
+        let kinds = types[entityType ?? ""].map { [$0] } ?? target.parts.map(\.kind)
+        var lines = found.filter { quotas in
+            quotas.entity.count == kinds.count
+                && quotas.entity.allSatisfy { kinds.contains($0.kind) }
+        }.map(KafkaOutput.line(of:))
+        if kinds == [.user], !target.defaultUser {
+            lines += try client.users(target.user.map { [$0] } ?? []).map(KafkaOutput.line(of:))
+        }
+        try Output.print(lines)
     }
 
     /// One part of the entity: its name, `(default)`, or a dash.

@@ -1,6 +1,9 @@
 internal import ArgumentParser
+import ClusterMetadata
 internal import Encoding
 import KafkaClient
+import Security
+import Server
 
 /// `strom quota set`.
 struct QuotaSet: ParsableCommand {
@@ -24,19 +27,33 @@ struct QuotaSet: ParsableCommand {
             "Delete a quota; can be repeated.", valueName: "key", visibility: .hidden))
     var unset: [String] = []
 
+    /// kafka-configs sets passwords with the same options as quotas.
+    @Option(help: .hidden) var scram: [KeyValue] = []
+
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
         try target.requireAny()
-        guard !quotas.isEmpty || !unset.isEmpty else {
+        guard !quotas.isEmpty || !unset.isEmpty || !scram.isEmpty else {
             throw ValidationError("Missing expected argument '<key=number> ...'")
         }
     }
 
     func run() throws {
-        let changes = quotas.map { ($0.key, $0.value as Double?) } + unset.map { ($0, nil) }
-        try options.client().changeQuotas(of: target.parts, changes)
-        try Self.report(changes.map(\.0), asJSON: options.json)
+        let passwords = try PasswordChanges(set: scram, deleted: unset, of: target)
+        let deleted = unset.filter { SaslMechanism(argument: $0) == nil }
+        // Brokers take the deletion of any name for a success.
+        for key in deleted where QuotaKey(rawValue: key) == nil {
+            let known = QuotaKey.allCases.map(\.rawValue) + SaslMechanism.allValueStrings
+            throw Failure(
+                "\(key) is no quota",
+                advice: "These can be deleted: \(known.joined(separator: ", ")).")
+        }
+        let client = try options.client()
+        let changes = quotas.map { ($0.key, $0.value as Double?) } + deleted.map { ($0, nil) }
+        if !changes.isEmpty { try client.changeQuotas(of: target.parts, changes) }
+        try passwords.apply(by: client)
+        try Self.report(quotas.map(\.key) + scram.map(\.key) + unset, asJSON: options.json)
     }
 
     /// Prints the quotas that were changed.

@@ -65,17 +65,21 @@ struct TopicCreate: ParsableCommand {
                     assignment: replicaAssignment?.brokers ?? [], configs: configs,
                     onlyValidating: dryRun)
                 results.append(.object([("topic", .string(name)), ("id", .string("\(id)"))]))
-                try tell(name, dryRun ? "can be created" : "created")
+                if KafkaOutput.isWanted, !dryRun {
+                    try tell("Created topic \(name).")
+                } else {
+                    try tell("\(name): \(dryRun ? "can be created" : "created")")
+                }
             } catch ClientError.refused(.topicAlreadyExists, _, _) where ifNotExists {
-                try tell(name, "already exists")
+                try tell("\(name): already exists")
             }
         } end: {
             if options.json { try Output.print(.array(results)) }
         }
     }
 
-    private func tell(_ name: String, _ result: String) throws {
-        if !options.json { try Output.print(["\(name): \(result)"]) }
+    private func tell(_ line: String) throws {
+        if !options.json { try Output.print([line]) }
     }
 }
 

@@ -51,7 +51,14 @@ struct TopicDescribe: ParsableCommand {
             if !changed || !description.configs.isEmpty { descriptions.append(description) }
         } end: {
             guard !options.json else { return try Output.print(.array(descriptions.map(\.json))) }
-            try Output.print(blocks: descriptions.map(\.lines))
+            guard KafkaOutput.isWanted else {
+                return try Output.print(blocks: descriptions.map(\.lines))
+            }
+            for topic in descriptions {
+                try KafkaOutput.print(
+                    rows: (isFiltered ? [] : [topic.kafkaHeading])
+                        + (changed ? [] : topic.kafkaRows))
+            }
         }
     }
 

@@ -53,12 +53,33 @@ struct TopicDescription {
         for partition in partitions {
             let range = ranges[partition.partitionIndex]
             table.add(
-                "\(partition.partitionIndex)",
-                partition.leaderId < 0 ? "none" : "\(partition.leaderId)",
+                "\(partition.partitionIndex)", leader(of: partition),
                 list(partition.replicaNodes), list(partition.isrNodes),
                 range.map { "\($0.lowerBound)" } ?? "-", range.map { "\($0.upperBound)" } ?? "-")
         }
         return lines + table.lines
+    }
+
+    /// The row of kafka-topics for the topic.
+    var kafkaHeading: [String] {
+        let settings = configs.map { "\($0.name)=\($0.value ?? "null")" }
+        return ["Topic: " + name] + (topic.topicId.isZero ? [] : ["TopicId: \(topic.topicId)"]) + [
+            "PartitionCount: \(topic.partitions.count)",
+            "ReplicationFactor: \(topic.partitions.first?.replicaNodes.count ?? 0)",
+            "Configs: " + settings.joined(separator: ","),
+        ]
+    }
+
+    /// Its rows for the partitions; Metadata does not name the eligible replicas.
+    var kafkaRows: [[String]] {
+        partitions.map { partition in
+            [
+                "", "Topic: " + name, "Partition: \(partition.partitionIndex)",
+                "Leader: " + leader(of: partition),
+                "Replicas: " + list(partition.replicaNodes), "Isr: " + list(partition.isrNodes),
+                "Elr: N/A", "LastKnownElr: N/A",
+            ]
+        }
     }
 
     var json: JSON {
@@ -81,6 +102,10 @@ struct TopicDescription {
             ("first", range.map { JSON($0.lowerBound) } ?? .null),
             ("end", range.map { JSON($0.upperBound) } ?? .null),
         ])
+    }
+
+    private func leader(of partition: Partition) -> String {
+        partition.leaderId < 0 ? "none" : "\(partition.leaderId)"
     }
 
     private func list(_ nodes: [Int32]) -> String {

@@ -45,6 +45,9 @@ struct TopicOffsets: ParsableCommand {
         let partitions = try TopicSelection.places(of: topics, by: client)
         let found = try client.offsets(at.query, of: partitions).sorted { $0.key < $1.key }
         guard !options.json else { return try Output.print(.array(found.map(json(of:_:)))) }
+        guard !KafkaOutput.isWanted else {
+            return try Output.print(found.map { "\($0.topic):\($0.index):\($1.offset)" })
+        }
         var table = Table("TOPIC", "PARTITION", "OFFSET")
         for (partition, found) in found {
             table.add(partition.topic, "\(partition.index)", "\(found.offset)")

@@ -24,6 +24,8 @@ enum CommandWords {
         "cluster cluster-id": "cluster info", "cluster describe": "cluster info",
         "cluster brokers": "cluster info", "cluster list": "cluster info",
         "metadata-quorum": "cluster quorum", "metadata-quorum describe": "cluster quorum",
+        "metadata-quorum add-controller": "cluster add-voter",
+        "metadata-quorum remove-controller": "cluster remove-voter",
         "topic produce": "produce", "topic consume": "consume", "server": "serve",
         "start": "serve", "server-start": "serve --config", "dump-log": "log dump",
         "producer-perf-test": "perf produce",
@@ -52,7 +54,7 @@ enum CommandWords {
 
     /// The arguments with the names of our own commands at the front.
     static func translated(_ arguments: [String]) -> [String] {
-        var arguments = LeadingOptions.moved(arguments)
+        var arguments = LeadingOptions.moved(withTwoDashes(arguments))
         guard let first = arguments.first else { return arguments }
         if first == "help" { return ["help"] + translated(Array(arguments.dropFirst())) }
         arguments[0] = toolName(first)
@@ -97,6 +99,15 @@ enum CommandWords {
         return String(name.hasSuffix(".sh") ? name.dropLast(3) : name)
     }
 
+    /// Kafka's tools take `-topic` for `--topic`.
+    private static func withTwoDashes(_ arguments: [String]) -> [String] {
+        guard arguments.first?.hasPrefix("kafka-") ?? false else { return arguments }
+        return arguments.map { argument in
+            let letters = argument.dropFirst().prefix { $0.isLowercase }
+            return argument.hasPrefix("-") && letters.count > 2 ? "-" + argument : argument
+        }
+    }
+
     /// Kafka's tools count `--timeout` in milliseconds.
     private static func withMilliseconds(_ arguments: [String]) -> [String] {
         var arguments = arguments
@@ -129,8 +140,14 @@ enum CommandWords {
         }
     }
 
-    /// Throws if the arguments name no command of ours.
+    /// Throws if the arguments name no command of ours, or ZooKeeper.
     static func check(_ arguments: [String]) throws(Failure) {
+        guard !arguments.contains(where: { $0.prefix { $0 != "=" } == "--zookeeper" }) else {
+            throw Failure(
+                "--zookeeper is not supported: there is no ZooKeeper",
+                advice: "Name a running broker with --bootstrap-server HOST:PORT.",
+                exitCode: ExitStatus.usage)
+        }
         guard let first = arguments.first, !first.hasPrefix("-"), first != "help" else { return }
         try check(first, among: Root.configuration.subcommands.map { $0._commandName }, of: "strom")
         guard arguments.count > 1, !arguments[1].hasPrefix("-"),

@@ -18,8 +18,10 @@ enum KafkaEntities {
 
     /// What shows all entities of a type.
     private static let lists: [String: [String]] = [
-        "topics": ["topic", "describe", "--changed"], "users": ["quota", "list"],
-        "clients": ["quota", "list"], "ips": ["quota", "list"],
+        "topics": ["topic", "describe", "--changed"],
+        "users": ["quota", "list", "--entity-type", "users"],
+        "clients": ["quota", "list", "--entity-type", "clients"],
+        "ips": ["quota", "list", "--entity-type", "ips"],
     ]
 
     /// The arguments of `config` with our own options, or those of `quota`.
@@ -29,7 +31,12 @@ enum KafkaEntities {
         var kinds: [String] = []
         /// Nil for the default.
         var names: [String?] = []
-        var rest = arguments[...]
+        var rest = arguments.flatMap { argument in
+            guard let pair = KeyValue(argument: argument),
+                pair.key.hasPrefix("--entity-") || quotaOptions.contains(pair.key)
+            else { return [argument] }
+            return [pair.key, pair.value]
+        }[...]
         while let argument = rest.popFirst() {
             switch argument {
             case "--entity-type": kinds.append(rest.popFirst() ?? "")

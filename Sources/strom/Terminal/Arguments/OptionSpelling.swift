@@ -16,6 +16,8 @@ enum OptionSpelling {
     case optional(String, fallback: [String], mark: String = "")
     /// Several values after one option, or in a list with commas, each after `option`, or as an argument.
     case list(option: String?)
+    /// A list of quotas, among which passwords for SCRAM can stand.
+    case quotas
     /// Has no effect here, with a value and without.
     case ignored(hasValue: Bool)
 
@@ -169,14 +171,18 @@ extension OptionSpelling {
             "--enable-systest-events": .ignored(hasValue: false),
         ]) { $1 },
         "group list": [
-            "--state": .optional("--state", fallback: []),
-            "--type": .optional("--type", fallback: []),
+            "--state": .optional("--state", fallback: ["--state", ""]),
+            "--type": .optional("--type", fallback: ["--type", ""]),
         ],
-        "group describe": groupName, "group delete": groupName, "group reset": groupName,
+        "group describe": [
+            "--group": .argument, "-g": .argument, "--offsets": .ignored(hasValue: false),
+        ],
+        "group delete": groupName, "group reset": groupName,
         "group offsets": groupName,
-        "config describe": entities, "config set": entities,
+        "config describe": entities.filter { $0.key != "--all" }, "config set": entities,
         "config delete": entities.merging(["--delete-config": .list(option: nil)]) { $1 },
-        "quota list": entities, "quota set": entities, "quota delete": entities,
+        "quota list": entities, "quota delete": entities,
+        "quota set": entities.merging(["--add-config": .quotas]) { $1 },
         "acl list": acls, "acl add": acls, "acl delete": acls,
         "txn describe": transaction,
         "txn producers": transaction.merging(["--partition": .partition()]) { $1 },
@@ -193,9 +199,10 @@ extension OptionSpelling {
             "--describe": .ignored(hasValue: false), "--broker-list": .option("--broker"),
             "--topic-list": .option("--topic"),
         ],
-        "cluster quorum": [
-            "--status": .ignored(hasValue: false), "--replication": .ignored(hasValue: false),
-            "--human-readable": .ignored(hasValue: false),
+        "cluster quorum": ["--status": .ignored(hasValue: false)],
+        "cluster remove-voter": [
+            "--controller-id": .argument, "-i": .argument,
+            "--controller-directory-id": .option("--directory"), "-d": .option("--directory"),
         ],
         "log dump": [
             "--files": .list(option: nil), "--print-data-log": .ignored(hasValue: false),

@@ -67,7 +67,12 @@ struct OptionTranslator {
         case .optional(let option, let fallback, let mark):
             let hasValue = rest.first.map { !$0.hasPrefix("-") && $0.contains(mark) } ?? false
             translated += hasValue ? [option, rest.removeFirst()] : fallback
-        case .list(let option): addList(after: option)
+        case .list(let option):
+            for item in takeList() { translated += (option.map { [$0] } ?? []) + [item] }
+        case .quotas:
+            for item in takeList() {
+                translated += (item.uppercased().hasPrefix("SCRAM") ? ["--scram"] : []) + [item]
+            }
         case .ignored(let hasValue): if hasValue { _ = rest.popFirst() }
         }
     }
@@ -80,11 +85,12 @@ struct OptionTranslator {
         return rest.removeFirst()
     }
 
-    private mutating func addList(after option: String?) {
+    private mutating func takeList() -> [String] {
+        var items: [String] = []
         while let next = rest.first, !next.hasPrefix("-") {
-            rest.removeFirst()
-            for item in Self.items(of: next) { translated += (option.map { [$0] } ?? []) + [item] }
+            items += Self.items(of: rest.removeFirst())
         }
+        return items
     }
 
     /// The items between the commas; a value in brackets can have commas itself: `a=[b,c],d=e`.

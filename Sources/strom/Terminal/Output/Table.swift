@@ -15,15 +15,21 @@ struct Table {
         rows.append(cells.map(\.printableLine))
     }
 
-    /// The lines, without blanks at their ends.
-    var lines: [String] {
+    /// The rows, each cell as wide as its column.
+    var paddedRows: [[String]] {
         let widths = rows[0].indices.map { column in
             rows.map { $0[column].count }.max() ?? 0
         }
         return rows.map { row in
-            let cells = zip(row, widths).map { cell, width in
+            zip(row, widths).map { cell, width in
                 cell + String(repeating: " ", count: width - cell.count)
             }
+        }
+    }
+
+    /// The lines, without blanks at their ends.
+    var lines: [String] {
+        paddedRows.map { cells in
             var line = cells.joined(separator: "  ")
             while line.last == " " { line.removeLast() }
             return line

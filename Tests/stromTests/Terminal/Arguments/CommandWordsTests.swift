@@ -18,6 +18,9 @@ struct CommandWordsTests {
         ("configs --alter --topic t", "config set --topic t"),
         ("kafka-features.sh upgrade", "cluster upgrade"), ("features describe", "cluster features"),
         ("metadata-quorum describe --status", "cluster quorum --status"),
+        ("kafka-metadata-quorum -b b add-controller", "cluster add-voter -b b"),
+        ("kafka-topics -bootstrap-server b -list", "topic list --bootstrap-server b"),
+        ("kafka-get-offsets -topic t --time -1h", "topic offsets --topic t --time -1h"),
         ("kafka-transactions list", "txn list"),
         ("kafka-transactions.sh --bootstrap-server b list", "txn list --bootstrap-server b"),
         (

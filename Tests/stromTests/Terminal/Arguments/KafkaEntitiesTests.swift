@@ -19,7 +19,9 @@ struct KafkaEntitiesTests {
         ("config describe --client c", "quota list --client c"),
         ("config set --entity-type topic --entity-name t a=b", "config set a=b --topic t"),
         ("config describe --entity-type topics --all --json", "topic describe --changed --json"),
-        ("config describe --entity-type users", "quota list"),
+        ("config describe --entity-type users", "quota list --entity-type users"),
+        ("config set --entity-type=users --entity-name=u", "quota set --user u"),
+        ("config describe --client=c", "quota list --client c"),
         ("config describe --topic t", "config describe --topic t"), ("topic list", "topic list"),
     ])
     func `entities are options here`(typed: String, meant: String) throws {

@@ -35,7 +35,11 @@ struct OptionTranslatorTests {
         ("produce --topic x --compression-codec lz4", "produce x --codec lz4"),
         ("produce x --producer-property acks=1", "produce x --command-property acks=1"),
         ("group reset --group g --to-datetime 2026-12-01", "group reset g --to-time 2026-12-01"),
-        ("group list --state", "group list"),
+        (
+            "quota set --user u --add-config SCRAM-SHA-256=[iterations=8192,password=p],a=1",
+            "quota set --user u --scram SCRAM-SHA-256=iterations=8192,password=p a=1"
+        ),
+        ("cluster remove-voter -i 3 -d id", "cluster remove-voter 3 --directory id"),
         ("group list --state empty", "group list --state empty"),
         ("config set --topic x --add-config a=b,c=d", "config set --topic x a=b c=d"),
         ("config delete --topic x --delete-config a,b", "config delete --topic x a b"),
