@@ -12,7 +12,9 @@ extension MetricsPage {
     mutating func writeKafkaNames(_ broker: LocalBroker, _ report: GatewayReport) {
         write(broker.replicas.all)
         write(report.apis.sorted { $0.key.rawValue < $1.key.rawValue })
-        write(broker.image, isController: broker.controller.isActive, broker.partitionHealth)
+        write(
+            broker.image, isController: broker.controller.isActive,
+            broker.replication.partitionHealth)
     }
 
     private mutating func write(_ replicas: [Replica]) {

@@ -55,8 +55,10 @@ package struct AdminPages: Sendable {
 
     /// Names no topic, since probes need no login.
     private var whyNotInSync: String? {
-        guard !broker.hasLostVote else { return "the vote of this node belongs to an old disk" }
-        let count = broker.replicasOutOfSync
+        guard !broker.quorum.hasLostVote else {
+            return "the vote of this node belongs to an old disk"
+        }
+        let count = broker.core.replicasOutOfSync
         return count == 0 ? nil : "replicas that are not in sync: \(count)"
     }
 
@@ -70,18 +72,18 @@ package struct AdminPages: Sendable {
         page.write(report)
         page.write(gateway.memory)
         writeMachine(to: &page)
-        page.write(broker.quorumView)
+        page.write(broker.quorum.view)
         page.begin(Metrics.fencedBrokers)
         page.sample(value: Int64(broker.image.brokers.values.count { $0.isFenced }))
         page.begin(Metrics.topics)
         page.sample(value: Int64(broker.image.topics.count))
-        page.write(broker.partitionHealth)
-        page.write(broker.inSyncChanges, lags: broker.followerLags)
+        page.write(broker.replication.partitionHealth)
+        page.write(broker.replication.inSyncChanges, lags: broker.replication.followerLags)
         page.begin(Metrics.repairedBatches)
-        page.sample(value: Int64(broker.repairedBatches))
+        page.sample(value: Int64(broker.repair.repairedBatches))
         page.write(broker.replicas.all)
-        for service in broker.services { service.writeMetrics(of: broker, to: &page) }
-        page.write(broker.groupLags(now: now))
+        for service in broker.services { service.writeMetrics(of: broker.core, to: &page) }
+        page.write(broker.lagMeter.groupLags(now: now))
         if broker.configuration.hasKafkaMetrics { page.writeKafkaNames(broker, report) }
         return HttpAnswer(200, type: "text/plain; version=0.0.4; charset=utf-8", page.bytes)
     }
@@ -104,7 +106,7 @@ package struct AdminPages: Sendable {
         for disk in disks { syncTimes.add(disk.syncTimes) }
         page.sample(histogram: syncTimes)
         page.begin(Metrics.diskFault)
-        let troubles = broker.diskFaults
+        let troubles = broker.disks.diskFaults
         for (path, trouble) in troubles {
             for kind in DiskFault.allCases {
                 page.sample(path, kind.rawValue, value: Int64(kind == trouble ? 1 : 0))
@@ -112,7 +114,7 @@ package struct AdminPages: Sendable {
         }
         // The question for its space may hang too.
         guard !troubles.contains(where: { $0.trouble == .hanging }),
-            let space = try? broker.diskSpace()
+            let space = try? broker.directories.diskSpace()
         else { return }
         page.begin(Metrics.diskTotal)
         page.sample(value: space.total)

@@ -99,7 +99,7 @@ private final class GroupWorld {
         request.rebalanceTimeoutMs = 60_000
         request.protocolType = "consumer"
         request.protocols = [("range", [UInt8](repeating: 7, count: 100))]
-        let topics = world.broker.topicDirectory(of: world.context.image)
+        let topics = world.broker.groupDriver.topicDirectory(of: world.context.image)
         for number in 0..<count {
             request.clientID = "member-\(number)"
             request.freshSuffix = "1"

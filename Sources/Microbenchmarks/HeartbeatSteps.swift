@@ -60,7 +60,7 @@ private final class HeartbeatWorld {
         join.rebalanceTimeoutMs = 600_000
         join.protocolType = "consumer"
         join.protocols = [("range", [UInt8](repeating: 7, count: 100))]
-        let topics = world.broker.topicDirectory(of: world.context.image)
+        let topics = world.broker.groupDriver.topicDirectory(of: world.context.image)
         for number in 0..<members {
             join.clientID = "member-\(number)"
             join.freshSuffix = "1"
@@ -154,8 +154,9 @@ private final class HeartbeatWorld {
         let image = world.context.image
         let answer = try partition(of: group).heartbeat(
             request, of: group,
-            settings: world.broker.consumerGroupSettings(of: group, in: image),
-            topics: world.broker.topicDirectory(of: image), now: .now(), wallTime: .now()
+            settings: world.broker.groupDriver.consumerGroupSettings(of: group, in: image),
+            topics: world.broker.groupDriver.topicDirectory(of: image), now: .now(),
+            wallTime: .now()
         ).value
         member.epoch = answer.epoch
         member.given = answer.assignment ?? member.given

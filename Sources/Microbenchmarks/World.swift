@@ -75,7 +75,7 @@ final class World {
 
     /// Makes the topic of the groups, which are coordinated here then.
     func createCoordinators() throws {
-        _ = try broker.createAutomatically(TopicName.consumerOffsets, now: .now())
+        _ = try broker.topicCreator.createAutomatically(TopicName.consumerOffsets, now: .now())
         syncAll()
     }
 

@@ -17,10 +17,10 @@ struct BackgroundThreads {
             try threads.start(name: "strom-upkeep") { Self.coordinate(broker, log) }
             try threads.start(name: "strom-files") { Self.maintainFiles(of: broker, security) }
             try threads.start(name: "strom-txn") { Self.endTransactions(of: broker) }
-            if broker.hasSeveralDirectories {
+            if broker.mover.hasSeveralDirectories {
                 try threads.start(name: "strom-move") { Self.moveReplicas(of: broker) }
             }
-            let settings = broker.cleaner
+            let settings = broker.core.cleanerConfiguration
             guard settings.isEnabled else { return }
             for number in 0..<settings.threads {
                 try threads.start(name: "strom-clean-\(number)") { Self.compactLogs(of: broker) }
@@ -34,8 +34,8 @@ struct BackgroundThreads {
     /// Does what is due now and then for groups and transactions.
     private static func coordinate(_ broker: LocalBroker, _ log: Log) {
         var hasForgottenCode = false
-        while broker.waitForUpkeep(of: .coordination, now: .now()) {
-            broker.tick(
+        while broker.scheduler.wait(in: .coordination, now: .now()) {
+            broker.scheduler.tick(
                 .coordination, now: .now(), wallTime: .now(),
                 asleepMs: Instant.millisecondsAsleep())
             // The first round belongs to the start: much of its code runs only once.
@@ -50,9 +50,9 @@ struct BackgroundThreads {
 
     /// Does what is due now and then for the files, however slow the disk is.
     private static func maintainFiles(of broker: LocalBroker, _ security: SecurityWatch) {
-        broker.reserveRoom()
-        while broker.waitForUpkeep(of: .files, now: .now()) {
-            broker.tick(
+        broker.directories.reserveRoom()
+        while broker.scheduler.wait(in: .files, now: .now()) {
+            broker.scheduler.tick(
                 .files, now: .now(), wallTime: .now(), asleepMs: Instant.millisecondsAsleep())
             security.look(now: .now())
         }
@@ -60,15 +60,17 @@ struct BackgroundThreads {
 
     /// Ends transactions that are decided.
     private static func endTransactions(of broker: LocalBroker) {
-        while broker.waitForTransactions() { broker.driveTransactions(now: .now()) }
+        while broker.transactionDriver.waitForTransactions() {
+            broker.transactionDriver.driveTransactions(now: .now())
+        }
     }
 
     /// Moves replicas between data directories.
     private static func moveReplicas(of broker: LocalBroker) {
         let throttler = Throttler(burstMs: 0)
-        while broker.waitForMoves() {
-            let rate = broker.moveBytesPerSecond
-            let hasMore = broker.copyMoving(now: .now()) {
+        while broker.mover.waitForMoves() {
+            let rate = broker.mover.moveBytesPerSecond
+            let hasMore = broker.mover.copyMoving(now: .now()) {
                 slowDown(after: $0, throttler, rate: rate)
             }
             if !hasMore { Thread.sleep(milliseconds: 20) }
@@ -79,12 +81,14 @@ struct BackgroundThreads {
     private static func compactLogs(of broker: LocalBroker) {
         let throttler = Throttler(burstMs: 0)
         repeat {
-            let rate = Int64(exactly: broker.cleaner.bytesPerSecond.rounded()) ?? .max
-            while broker.compact(
+            let rate =
+                Int64(exactly: broker.core.cleanerConfiguration.bytesPerSecond.rounded()) ?? .max
+            while broker.cleaner.compact(
                 now: .now(), wallTime: .now(), asleepMs: Instant.millisecondsAsleep(),
                 progress: { slowDown(after: $0, throttler, rate: rate) })
             {}
-        } while broker.waitForCompaction(milliseconds: broker.cleaner.backoffMs)
+        } while broker.cleaner.waitForCompaction(
+            milliseconds: broker.core.cleanerConfiguration.backoffMs)
     }
 
     /// Counts bytes, and sleeps if they came too fast.

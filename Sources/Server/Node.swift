@@ -135,7 +135,7 @@ package final class Node {
     ///
     /// - Returns: whether the node may stop.
     package func leave() -> Bool {
-        if leaving == nil { leaving = Leaving(broker) }
+        if leaving == nil { leaving = Leaving(broker.core) }
         return leaving?.advance() == true
     }
 
@@ -151,8 +151,7 @@ package final class Node {
     /// were told to end, have ended.
     package func stop(endingRequests: () -> Void, awaitingTasks: () -> Void) {
         endingRequests()
-        broker.endUpkeep()
-        broker.endCompaction()
+        broker.endBackgroundWork()
         awaitingTasks()
         if broker.stop(threads: broker.configuration.logs.recoveryThreads) {
             do {

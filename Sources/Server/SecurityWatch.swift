@@ -91,9 +91,10 @@ final class SecurityWatch: Sendable {
         for (listener, verifier) in tokens.all {
             let problem = verifier.problem(now: now).flatMap { problem in
                 // The listener may offer OAUTHBEARER no more.
-                broker.configuration(in: broker.image).logins[listener]?.bearer?.keys.map { keys in
-                    "the listener \(listener) can verify no token with \(keys.address): \(problem.reason)"
-                }
+                broker.core.settings.configuration(in: broker.image).logins[listener]?.bearer?.keys
+                    .map { keys in
+                        "the listener \(listener) can verify no token with \(keys.address): \(problem.reason)"
+                    }
             }
             report(
                 problem, about: "keys of \(listener)",

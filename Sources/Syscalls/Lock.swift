@@ -30,3 +30,13 @@ import Glibc
         return try unsafe body(&value)
     }
 }
+
+extension Lock<Bool> {
+    /// Makes it false; whether it was true.
+    package func take() -> Bool {
+        withLock { value in
+            defer { value = false }
+            return value
+        }
+    }
+}

@@ -124,7 +124,7 @@ import Testing
         let world = try World()
         #expect(world.ask("/readyz") == (200, "ok\n"))
         #expect(world.ask("/insyncz") == (200, "ok\n"))
-        _ = Leaving(world.broker)
+        _ = Leaving(world.broker.core)
         #expect(world.ask("/readyz").status == 503)
         #expect(world.ask("/insyncz").status == 503)
         #expect(world.ask("/healthz").status == 200)

@@ -131,6 +131,13 @@ extension BrokerLog {
             ["node": "\(node)"])
     }
 
+    /// Reports that this node gives up the lead of the quorum because of its disk.
+    func handsOverQuorum(because reason: String) {
+        log.error(
+            "the metadata log cannot be written; another voter becomes the controller",
+            ["reason": reason])
+    }
+
     // MARK: Directories
 
     /// Reports that the directory of a partition belongs to no topic and was renamed.

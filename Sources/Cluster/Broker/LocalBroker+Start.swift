@@ -1,110 +1,17 @@
-package import Bytes
+import Bytes
 import ClusterAlerts
 import ClusterController
 package import ClusterMetadata
-package import ClusterPeers
+import ClusterPeers
 import ClusterRaft
 import ClusterReplication
 package import Configuration
 import EventLoop
 import KafkaProtocol
-package import LogEngine
-package import Scheduling
+import LogEngine
+import Scheduling
 package import Syscalls
-package import Telemetry
-
-/// What a broker finds when it starts.
-package struct BrokerEnvironment: Sendable {
-    /// The root of the data directory.
-    package var disk: any Disk
-    /// Make the features that run in the broker.
-    package var services: [ServiceFactory] = []
-    package var clusterID: String
-    /// The data directory's identifier, as `meta.properties` has it.
-    package var directoryID: Uuid
-    /// The ids that it had before.
-    package var formerIDs: [Uuid] = []
-    /// The path of the data directory as the settings have it.
-    package var path = ""
-    /// Whether it can have partitions, and not only the metadata log.
-    package var holdsPartitions = true
-    package var otherDirectories: [LogDirectoryInfo] = []
-    /// The paths of data directories that cannot be used.
-    package var unusableDirectories: [String] = []
-    /// Whether the broker before was stopped in order.
-    package var wasStoppedClean: Bool
-    /// Where the broker can be reached by now.
-    package var endpoints: [Endpoint]
-    /// Where other nodes reach it: the same endpoints, each with a host.
-    package var nodeEndpoints: [Endpoint]
-    /// Where the nodes of the quorum reach this one; empty if they use the endpoints of the brokers.
-    package var controllerEndpoints: [Endpoint] = []
-    /// Whether this node begins as the only voter if all bootstrap servers are new.
-    package var formsQuorum = false
-    /// Whether the data directory was created by this start.
-    package var isNew: Bool
-    /// Whether Apache Kafka has written the data directory.
-    package var isOfKafka = false
-    /// The monotonic clock.
-    package var clock: @Sendable () -> Instant
-    /// How many files of logs may be open at a time.
-    package var openFiles: Int
-    /// How many bytes of a log the next start may read again, so that nothing beside it need be written.
-    package var smallTail: Int
-    /// Bytes of the machine's memory; 0 where they are not known.
-    package var memory: Int
-    /// Files of the start that are written and not in their places; the broker puts them there
-    /// before it takes part.
-    package var replacements: Replacements
-    /// Where an operator is told what went wrong.
-    package var log: Log
-    package var network: PeerNetworkFactory
-    /// In a simulation: does what would be the work of the quorum's threads.
-    package var later: Execution.Scheduler?
-    /// The same for the threads of services.
-    ///
-    /// Without it, a broker without threads does their work at once.
-    package var serviceWork: Execution.Scheduler?
-    /// Counts the bytes that producers write.
-    let produced = ChangeCount()
-
-    package init(
-        disk: any Disk, clusterID: String, directoryID: Uuid, wasStoppedClean: Bool,
-        endpoints: [Endpoint], nodeEndpoints: [Endpoint]? = nil, isNew: Bool = false,
-        clock: @escaping @Sendable () -> Instant = { .now() }, openFiles: Int = 1024,
-        smallTail: Int = 64 << 10, memory: Int = 0,
-        replacements: Replacements? = nil, log: Log = Logs.silent,
-        security: PeerSecurity = PeerSecurity()
-    ) {
-        self.disk = disk
-        self.clusterID = clusterID
-        self.directoryID = directoryID
-        self.wasStoppedClean = wasStoppedClean
-        self.endpoints = endpoints
-        self.nodeEndpoints = nodeEndpoints ?? endpoints
-        self.isNew = isNew
-        self.clock = clock
-        self.openFiles = openFiles
-        self.smallTail = smallTail
-        self.memory = memory
-        self.replacements = replacements ?? Replacements(on: disk)
-        self.log = log
-        network = Self.network(of: clusterID, with: security)
-    }
-
-    /// Sets how the broker connects to other nodes.
-    package mutating func connect(with security: PeerSecurity) {
-        network = Self.network(of: clusterID, with: security)
-    }
-
-    private static func network(of clusterID: String, with security: PeerSecurity)
-        -> PeerNetworkFactory
-    {
-        { clientID, timer in
-            Peers(clientID: clientID, clusterID: clusterID, security: security, timer: timer)
-        }
-    }
-}
+import Telemetry
 
 extension LocalBroker {
     /// Starts a broker on what lies on the disk.
@@ -167,26 +74,27 @@ extension LocalBroker {
                 of: opened.image, threads: threads ? configuration.logs.recoveryThreads : 1)
             if isLent { reserve.giveBackIfNeeded() }
         }
+        let core = BrokerCore(
+            configuration, member: member,
+            controller: Controller(
+                quorum: opened.quorum, image: opened.image, epoch: opened.epoch,
+                configuration: configuration, memory: reconciler.memory, random: random,
+                formatted: formatted),
+            quorum: opened.quorum,
+            publisher: MetadataPublisher(
+                quorum: opened.quorum, reconciler: reconciler, image: opened.image,
+                next: opened.next, isHeld: !isAlone),
+            reconciler: reconciler)
         let broker = LocalBroker(
-            Parts(
-                configuration: configuration, clusterID: environment.clusterID, member: member,
-                produced: environment.produced,
-                controller: Controller(
-                    quorum: opened.quorum, image: opened.image, epoch: opened.epoch,
-                    configuration: configuration, memory: reconciler.memory, random: random,
-                    formatted: formatted),
-                quorum: opened.quorum,
-                publisher: MetadataPublisher(
-                    quorum: opened.quorum, reconciler: reconciler, image: opened.image,
-                    next: opened.next, isHeld: !isAlone),
-                reconciler: reconciler, retentionClock: try retentionClock(from: environment.disk)))
-        opened.quorum.tell(broker)
+            core, clusterID: environment.clusterID, produced: environment.produced,
+            retentionClock: try retentionClock(from: environment.disk))
+        opened.quorum.tell(broker.quorumListener)
         member.serve(opened.quorum)
-        broker.noteHistory()
+        broker.admission.noteHistory()
         member.watch(reconciler.disks)
         if isAlone {
             try broker.register(environment, incarnation, now: now)
-            broker.assignReplicas(now: now)
+            broker.directories.assignReplicas(now: now)
             try broker.takePart(placing: &replacements, &environment, now: now)
             // The start changes nothing of a partition that another broker leads and this one is not in sync with.
             if broker.image.brokers.count > 1 { reconciler.followOthers(in: broker.image) }
@@ -194,15 +102,10 @@ extension LocalBroker {
             try broker.place(&replacements, &environment)
         }
         if threads { try broker.startSyncs() }
-        if opened.needsSnapshot { broker.snapshotMetadata(now: now) }
+        if opened.needsSnapshot { broker.snapshotter.snapshotMetadata(now: now) }
         if isLent { reserve.take() }
         for other in others { other.take() }
         return broker
-    }
-
-    /// Keeps room on the disk for the next start; to be called once clients are served.
-    package func reserveRoom() {
-        for directory in reconciler.directories { Reserve(on: directory.files.disk).take() }
     }
 
     static func reconciler(
@@ -256,12 +159,12 @@ extension LocalBroker {
         guard configuration.roles.isBroker else { return }
         var own = Registration(
             id: nodeID, incarnation: incarnation,
-            endpoints: isClustered ? environment.nodeEndpoints : environment.endpoints,
+            endpoints: core.isClustered ? environment.nodeEndpoints : environment.endpoints,
             rack: configuration.rack, directories: environment.registeredDirectories)
-        own.storedEpochs = member.directoryEpochs.found
+        own.storedEpochs = core.member.directoryEpochs.found
         let registration = try controller.register(own, now: now)
-        member.change { lifecycle, _ in lifecycle.resume(epoch: registration.value) }
-        storeEpochOnce()
+        core.member.change { lifecycle, _ in lifecycle.resume(epoch: registration.value) }
+        core.storeEpochOnce()
     }
 
     /// Unfences the broker, if the node is one, and waits until that is in force.
@@ -273,7 +176,7 @@ extension LocalBroker {
     ) throws(ClusterError) {
         let decision: Controller.Decision<Void>
         if configuration.roles.isBroker {
-            askForProducerIDs(now: now)
+            producerIDs.askForProducerIDs(now: now)
             decision = try controller.unfence(nodeID, epoch: epoch, now: now)
         } else {
             decision = try controller.bootstrap(now: now)
@@ -290,7 +193,7 @@ extension LocalBroker {
         guard image.offset >= decision.offset else {
             throw .storage("The metadata log cannot be made durable")
         }
-        serving.withLock { $0 = true }
+        core.hasJoined = true
     }
 
     /// Puts the files of the start in their places, before other nodes hear of this one.

@@ -32,7 +32,7 @@ package protocol Service: AnyObject, Sendable {
         in image: MetadataImage)
 
     /// Writes the ``ServiceFactory/metrics``, in their order.
-    func writeMetrics(of broker: LocalBroker, to page: inout MetricsPage)
+    func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage)
 
     /// Ends the service's work, within a second or two.
     ///
@@ -48,7 +48,7 @@ extension Service {
         in image: MetadataImage
     ) {}
 
-    package func writeMetrics(of broker: LocalBroker, to page: inout MetricsPage) {}
+    package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {}
 
     package func stop() {}
 }

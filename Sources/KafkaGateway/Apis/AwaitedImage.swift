@@ -1,5 +1,6 @@
 import ClusterBroker
 import ClusterMetadata
+import ClusterRaft
 import Configuration
 import KafkaMessages
 import KafkaProtocol
@@ -32,13 +33,14 @@ struct AwaitedImage<Response: ResponseMessage>: Waiting {
                 deadline: context.loop.now.advanced(
                     byMilliseconds: context.loop.configuration.requests.timeoutMs),
                 watched: [ObjectIdentifier(context.loop.imageWatch)], offset: offset,
-                epoch: context.broker.epoch(ofDecisionAt: offset), header: context.replyHeader,
+                epoch: context.broker.quorum.epoch(ofDecisionAt: offset),
+                header: context.replyHeader,
                 response: response, late: late))
     }
 
     mutating func finish(in loop: LoopContext) -> Reply? {
         if loop.image.offset >= offset {
-            let isKept = epoch.map { loop.broker.hasKept(offset, from: $0) } ?? false
+            let isKept = epoch.map { loop.broker.quorum.hasKept(offset, from: $0) } ?? false
             return header.reply(isKept ? response : late)
         }
         return loop.isDue(deadline) ? header.reply(late) : nil

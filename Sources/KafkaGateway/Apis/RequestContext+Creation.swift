@@ -11,7 +11,8 @@ extension RequestContext {
         _ name: String, within allowance: MutationAllowance = .unbounded
     ) -> Controller.Decision<Void>? {
         do throws(ClusterError) {
-            return try broker.createAutomatically(name, within: allowance, now: loop.wallTime)
+            return try broker.topicCreator.createAutomatically(
+                name, within: allowance, now: loop.wallTime)
         } catch {
             loop.warnings.warn(
                 about: "topic \(name)", now: loop.now, "auto topic creation failed",

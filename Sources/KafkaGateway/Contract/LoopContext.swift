@@ -78,7 +78,7 @@ package final class LoopContext {
         self.quotas = quotas
         self.mailbox = mailbox
         self.image = image
-        configuration = broker.configuration(in: image)
+        configuration = broker.core.settings.configuration(in: image)
         hasJoined = broker.isServing
         hasMetadata = broker.isCaughtUp(in: image)
         earlyAccess = broker.configuration.authorization.map { EarlyAccess($0, own: nodePrincipal) }
@@ -155,7 +155,7 @@ package final class LoopContext {
         let areOthers = settings(in: later) != settings(in: image)
         image = later
         if !hasMetadata { hasMetadata = broker.isCaughtUp(in: later) }
-        if areOthers { configuration = broker.configuration(in: later) }
+        if areOthers { configuration = broker.core.settings.configuration(in: later) }
         return areOthers
     }
 

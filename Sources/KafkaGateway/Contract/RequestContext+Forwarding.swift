@@ -11,13 +11,13 @@ extension RequestContext {
     /// The client hears the answer when it can use what was changed. If nobody can say whether the
     /// controller has done it, the connection ends.
     func forward(_ frame: RawSpan) -> Outcome {
-        let request = LocalBroker.ForwardedRequest(
+        let request = RequestForwarder.ForwardedRequest(
             bytes: unsafe frame.withUnsafeBytes { unsafe Array($0) },
             principal: connection.principal, usesToken: connection.usesToken,
             host: connection.peerAddress.ip.bytes)
-        let answer = Answer<LocalBroker.ForwardingResult>(to: loop)
+        let answer = Answer<RequestForwarder.ForwardingResult>(to: loop)
         let deadline = loop.now.advanced(byMilliseconds: loop.configuration.requests.timeoutMs)
-        broker.forward(request, until: deadline, answer.give)
+        broker.forwarder.forward(request, until: deadline, answer.give)
         return .wait(ForwardedWait(answer, until: deadline, in: loop))
     }
 }
@@ -26,10 +26,10 @@ extension RequestContext {
 private struct ForwardedWait: Waiting {
     let deadline: Instant
     let watched: [ObjectIdentifier]
-    private let answer: Answer<LocalBroker.ForwardingResult>
+    private let answer: Answer<RequestForwarder.ForwardingResult>
 
     init(
-        _ answer: Answer<LocalBroker.ForwardingResult>, until deadline: Instant,
+        _ answer: Answer<RequestForwarder.ForwardingResult>, until deadline: Instant,
         in loop: LoopContext
     ) {
         self.answer = answer

@@ -36,7 +36,7 @@ extension MirrorCopier {
     private func connect(_ settings: MirrorSource) throws(ClientError) -> KafkaClient {
         if let source { return source }
         let client = try settings.client { [job, broker] in
-            job.order(at: broker.clock())?.source.password ?? ""
+            job.order(at: broker.core.clock())?.source.password ?? ""
         }
         source = client
         return client
@@ -94,7 +94,7 @@ extension MirrorCopier {
         _ part: FetchedBatches.Part, in frame: inout ByteBuffer, to copy: Copy
     ) throws(ClientError) {
         let (start, epoch) = (copy.position.offset, copy.status.leaderEpoch)
-        let now = broker.wallTime
+        let now = broker.core.wallTime
         do throws(ReplicaError) {
             if !part.batches.isEmpty {
                 var bytes = frame.mutableBytes
@@ -142,7 +142,7 @@ extension MirrorCopier {
     }
 
     private func rest(_ copy: Copy, forMs milliseconds: Int64) {
-        originals[copy.key]?.restsUntil = broker.clock().advanced(byMilliseconds: milliseconds)
+        originals[copy.key]?.restsUntil = broker.core.clock().advanced(byMilliseconds: milliseconds)
     }
 }
 

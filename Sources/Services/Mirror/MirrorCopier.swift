@@ -58,10 +58,10 @@ final class MirrorCopier {
     /// Copies until the job ends.
     func run() {
         var restMs = 0
-        while let order = job.order(at: broker.clock()) {
+        while let order = job.order(at: broker.core.clock()) {
             let (due, awaitsCommit) = look(at: order.topics)
             let rate = order.bytesPerSecond > 0 ? order.bytesPerSecond : .max
-            if !due.isEmpty, job.throttle.allows(rate: rate, at: broker.clock()) {
+            if !due.isEmpty, job.throttle.allows(rate: rate, at: broker.core.clock()) {
                 fetch(inTurn(due), maxBytes: Int(min(Self.fetchBytes, rate / 4 + 1)), order.source)
                 restMs = 0
             } else {
@@ -81,7 +81,7 @@ final class MirrorCopier {
 
     /// Reports how far the partitions are, and returns those that are to be fetched now.
     private func look(at topics: [MirrorJob.Order.Topics]) -> (due: [Copy], awaitsCommit: Bool) {
-        let now = broker.clock()
+        let now = broker.core.clock()
         var (due, awaitsCommit, led) = ([Copy](), false, [PartitionKey: Original]())
         for (topic, key, replica) in replicas(of: topics) {
             let status = replica.status
@@ -130,6 +130,6 @@ final class MirrorCopier {
     private func trim(_ replica: Replica, _ status: Replica.Status, to start: Offset) {
         let goal = min(start, status.highWatermark)
         guard goal > status.startOffset, replica.configuration.isMirror else { return }
-        _ = try? broker.deleteRecords(of: replica, before: goal)
+        _ = try? broker.checkpoints.deleteRecords(of: replica, before: goal)
     }
 }

@@ -28,7 +28,7 @@ package final class MirrorService: Service {
     package func answer(
         _ order: DescribeProducersRequest.Mirror, on broker: LocalBroker
     ) -> DescribeProducersResponse.Mirror {
-        let now = broker.clock()
+        let now = broker.core.clock()
         let known = jobs.withLock { $0[order.id] }
         if let report = known?.renew(order, at: now) { return report }
         var report = MirrorJob.Report()

@@ -33,7 +33,7 @@ final class OrphanSweeper: Sendable {
     ///
     /// The pass ends when `isAlone` no longer says that this is the only history.
     func sweep(
-        on broker: LocalBroker, now: Timestamp, while isAlone: @escaping @Sendable () -> Bool
+        on broker: BrokerCore, now: Timestamp, while isAlone: @escaping @Sendable () -> Bool
     ) {
         jobs.run(.sweep) { [weak broker, self] in
             guard let broker, let name = broker.image.tierName else { return }
@@ -79,7 +79,7 @@ final class OrphanSweeper: Sendable {
     }
 
     private func sweep(
-        _ cluster: String, on broker: LocalBroker, now: Timestamp, _ others: OtherClusters,
+        _ cluster: String, on broker: BrokerCore, now: Timestamp, _ others: OtherClusters,
         _ isAlone: () -> Bool
     ) throws(ObjectStoreError) {
         var sweep =
@@ -100,7 +100,7 @@ final class OrphanSweeper: Sendable {
 
     /// The objects that the partitions of the newest image or of other clusters refer to, and those that no broker has made.
     private func references(
-        to keys: [String], of cluster: String, on broker: LocalBroker, _ others: OtherClusters,
+        to keys: [String], of cluster: String, on broker: BrokerCore, _ others: OtherClusters,
         _ isAlone: () -> Bool
     ) throws(ObjectStoreError) -> Set<String> {
         let image = broker.image

@@ -37,7 +37,7 @@ final class SegmentUploader: Sendable {
     }
 
     /// Does the next step of each pending partition.
-    func proceedWithPending(on broker: LocalBroker, _ times: SchedulerRound) {
+    func proceedWithPending(on broker: BrokerCore, _ times: SchedulerRound) {
         let due = pending.withLock { Array($0.values) }
         for partition in due.sorted(by: { $0.replica.partition < $1.replica.partition }) {
             if !partition.awaitsPointer {
@@ -48,7 +48,7 @@ final class SegmentUploader: Sendable {
     }
 
     /// Does the next step of a partition, if one is due.
-    func proceed(with partition: TieredPartition, on broker: LocalBroker, _ times: SchedulerRound) {
+    func proceed(with partition: TieredPartition, on broker: BrokerCore, _ times: SchedulerRound) {
         switch partition.takeStep(at: times.now, trustedTime: times.trustedTime) {
         case nil: return
         case .ask(let proposal): ask(for: proposal, of: partition, on: broker, now: times.wallTime)
@@ -66,7 +66,8 @@ final class SegmentUploader: Sendable {
             }
         case .round(let round, let epoch):
             let image = broker.image
-            let expirationMs = broker.configuration(in: image).transactions.producerExpirationMs
+            let expirationMs = broker.settings.configuration(in: image).transactions
+                .producerExpirationMs
             jobs.runUpload { [weak broker, self] in
                 let result = Result { () throws(TierFailure) in
                     if round.isFirst { try checkIsStore(of: image) }
@@ -82,7 +83,7 @@ final class SegmentUploader: Sendable {
 
     private func end(
         _ result: Result<TierPointer?, TierFailure>, of partition: TieredPartition,
-        in epoch: LeaderEpoch, on broker: LocalBroker, now: Timestamp
+        in epoch: LeaderEpoch, on broker: BrokerCore, now: Timestamp
     ) {
         if case .failure(let failure) = result, !broker.isStopping {
             log.warning(
@@ -97,7 +98,7 @@ final class SegmentUploader: Sendable {
     ///
     /// The next images tell whether it did.
     private func ask(
-        for proposal: TierCopying.Proposal, of partition: TieredPartition, on broker: LocalBroker,
+        for proposal: TierCopying.Proposal, of partition: TieredPartition, on broker: BrokerCore,
         now: Timestamp
     ) {
         addPending(partition)

@@ -13,8 +13,8 @@ struct TierCompactor: Sendable {
     let log: Log
 
     /// Begins with the partitions that have new records there, unless the last job still runs.
-    func compact(on broker: LocalBroker, now: Timestamp) {
-        let (cleaner, memory, begun) = (broker.cleaner, broker.memory, broker.clock())
+    func compact(on broker: BrokerCore, now: Timestamp) {
+        let (cleaner, memory, begun) = (broker.cleanerConfiguration, broker.memory, broker.clock())
         let dirty = broker.replicas.inUse.map(TieredPartition.init)
             .filter { $0.compaction(at: begun, now: now) != nil }
         guard cleaner.isEnabled, cleaner.threads > 0, !dirty.isEmpty else { return }
@@ -32,7 +32,7 @@ struct TierCompactor: Sendable {
     }
 
     private func compact(
-        _ partition: TieredPartition, on broker: LocalBroker, within limits: CompactionLimits,
+        _ partition: TieredPartition, on broker: BrokerCore, within limits: CompactionLimits,
         now: Timestamp
     ) {
         let (clock, begun) = (broker.clock, broker.clock())

@@ -116,14 +116,14 @@ package final class TieringService: Service {
             tier.log(of: replica.topicID, replica.partition.partition, in: name))
     }
 
-    package func writeMetrics(of broker: LocalBroker, to page: inout MetricsPage) {
+    package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
         TierMetrics(of: tier, broker.replicas.inUse).write(to: &page)
     }
 
     package func stop() { jobs.stop() }
 
     /// Takes over settings that were changed while the broker runs.
-    private func configure(from broker: LocalBroker) {
+    private func configure(from broker: BrokerCore) {
         let configuration = TieringConfiguration(
             broker.image.layers(ofBroker: broker.nodeID, given: broker.configuration.layers.given))
         guard configuration != jobs.configuration else { return }

@@ -32,7 +32,7 @@ private struct KnownTopic {
             case 0..<3: create(name, world, &known)
             case 3: delete(name, world, &known)
             case 4, 5: configure(name, world, &known, &random)
-            case 6: world.broker.tick(now: .init(nanoseconds: 0), wallTime: world.now)
+            case 6: world.broker.scheduler.tick(now: .init(nanoseconds: 0), wallTime: world.now)
             default: append(to: name, world, &known)
             }
         }
@@ -145,7 +145,7 @@ private struct KnownTopic {
                     world.settle()
                 }
                 if number % 5 == 4 {
-                    world.broker.tick(now: .init(nanoseconds: 0), wallTime: world.now)
+                    world.broker.scheduler.tick(now: .init(nanoseconds: 0), wallTime: world.now)
                     try number % 2 == 0 ? world.restart() : world.crash(.powerLoss)
                 }
             }
@@ -182,7 +182,7 @@ private struct KnownTopic {
             try world.append(["a"], to: world.replica("t", partition))
         }
         world.settle()
-        world.broker.reserveRoom()
+        world.broker.directories.reserveRoom()
         world.disk.limit(to: world.disk.used)
         for _ in 0..<5 { try world.crash(.kill) }
         #expect(try world.values(in: world.replica("t", 59)) == ["a"])

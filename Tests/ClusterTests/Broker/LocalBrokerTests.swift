@@ -126,7 +126,7 @@ import Testing
         var seen: Set<Int64> = []
         for round in 0..<6 {
             for _ in 0..<700 {
-                guard let id = world.broker.nextProducerID(now: world.now) else {
+                guard let id = world.broker.producerIDs.nextProducerID(now: world.now) else {
                     world.settle()
                     continue
                 }
@@ -144,14 +144,14 @@ import Testing
         for number in 0..<40 {
             try world.create("t\(number)", partitions: 2, configs: [("retention.ms", "5")])
             if number % 10 == 9 {
-                world.broker.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
+                world.broker.scheduler.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
             }
         }
         let deleted = try world.broker.controller.deleteTopics(
             [.init(name: "t7")], now: world.now)
         #expect(deleted.value[0].error == nil)
         world.settle()
-        world.broker.tick(now: Instant(nanoseconds: 2), wallTime: world.now)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 2), wallTime: world.now)
         let snapshots = world.disk.files.keys.filter { $0.hasSuffix(".checkpoint") }
         #expect(snapshots.count == 2)
         let before = world.broker.image.facts.filter { !$0.contains("Epoch") }
@@ -180,7 +180,7 @@ import Testing
         #expect(new.id != old.id)
         #expect(try world.append(["b"], to: world.replica("t")).baseOffset == .zero)
         world.settle()
-        world.broker.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
         #expect(!world.disk.files.keys.contains { $0.contains("-delete/") })
         try world.restart()
         #expect(try world.values(in: world.replica("t")) == ["b"])
@@ -191,7 +191,8 @@ import Testing
         try world.create("t")
         try world.append(["a", "b", "c"], to: world.replica("t"))
         world.settle()
-        _ = try world.broker.deleteRecords(of: world.replica("t"), before: Offset(rawValue: 2))
+        _ = try world.broker.checkpoints.deleteRecords(
+            of: world.replica("t"), before: Offset(rawValue: 2))
         try world.restart()
         #expect(try world.replica("t").status.startOffset == Offset(rawValue: 2))
         _ = try world.broker.controller.deleteTopics([.init(name: "t")], now: world.now)
@@ -211,8 +212,8 @@ import Testing
         try world.create("t")
         try world.append(["a"], to: world.replica("t"))
         world.settle()
-        world.broker.tick(now: Instant(nanoseconds: 0), wallTime: world.now)
-        world.broker.tick(now: Instant(nanoseconds: 6_000_000_000), wallTime: world.now)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 0), wallTime: world.now)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 6_000_000_000), wallTime: world.now)
         _ = try world.broker.controller.deleteTopics([.init(name: "t")], now: world.now)
         _ = try world.broker.controller.createTopics([NewTopic(name: "t")], now: world.now)
         // The process dies between the commit and the image.
@@ -243,10 +244,11 @@ import Testing
         try world.append(["b"], to: replica)
         world.settle()
         let mailbox = try Mailbox<LoopEvent>()
-        let start = try world.broker.deleteRecords(of: replica, before: Offset(rawValue: 1))
+        let start = try world.broker.checkpoints.deleteRecords(
+            of: replica, before: Offset(rawValue: 1))
         #expect(start == Offset(rawValue: 1))
         #expect(replica.watch(durableStartBefore: start, tell: mailbox))
-        world.broker.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
         #expect(!mailbox.isEmpty)
         #expect(replica.isStartDurable(at: start))
         try world.crash(.powerLoss)

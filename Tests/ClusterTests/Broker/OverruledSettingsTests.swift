@@ -9,7 +9,8 @@ import Testing
 @Suite struct OverruledSettingsTests {
     @Test func `settings that the brokers' own topics have outlived are named`() throws {
         let world = try BrokerWorld { $0.transactions.partitionCount = 2 }
-        _ = try world.broker.createAutomatically(TopicName.transactionState, now: world.now)
+        _ = try world.broker.topicCreator.createAutomatically(
+            TopicName.transactionState, now: world.now)
         world.settle()
         func overruled(_ given: [String: String]) throws -> [String] {
             let configuration = try BrokerConfiguration(BrokerLayers(given: given))

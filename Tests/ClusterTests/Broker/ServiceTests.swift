@@ -56,7 +56,7 @@ import Testing
     @Test func `tasks run in the order of the list, and services stop in the reverse order`() throws
     {
         let world = try world("a", "b")
-        world.broker.tick(now: Instant(nanoseconds: 0), wallTime: world.now)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 0), wallTime: world.now)
         #expect(world.broker.stop())
         #expect(takeEvents() == ["a sees 0 topics", "b sees 0 topics", "b stops", "a stops"])
     }

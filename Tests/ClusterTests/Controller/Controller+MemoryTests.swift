@@ -133,12 +133,13 @@ import Testing
 
     @Test func `the brokers' own topics are made whatever room there is`() throws {
         let world = try narrow()
-        _ = try world.broker.createAutomatically(TopicName.consumerOffsets, now: world.now)
+        _ = try world.broker.topicCreator.createAutomatically(
+            TopicName.consumerOffsets, now: world.now)
         world.settle()
         #expect(world.broker.image.topics[TopicName.consumerOffsets]?.partitions.count == 50)
         #expect(isRefused(try create(world, "t")))
         #expect(throws: ClusterError.self) {
-            _ = try world.broker.createAutomatically("t", now: world.now)
+            _ = try world.broker.topicCreator.createAutomatically("t", now: world.now)
         }
     }
 

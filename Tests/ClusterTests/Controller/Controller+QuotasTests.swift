@@ -87,7 +87,7 @@ import Testing
         #expect(try alter(world, [Part("ip", nil)], ("connection_creation_rate", 7)) == nil)
         #expect(try alter(world, client, ("controller_mutation_rate", 8)) == nil)
         #expect(try alter(world, client, ("producer_byte_rate", nil)) == nil)
-        world.broker.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
         #expect(world.disk.files.keys.contains { $0.hasSuffix(".checkpoint") } == isSnapshot)
         try world.crash(.powerLoss)
         #expect(try values(world, client) == ["controller_mutation_rate": 8])

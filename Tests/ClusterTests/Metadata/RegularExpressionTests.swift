@@ -1,6 +1,8 @@
 import ClusterGroups
 import Testing
 
+@testable import ClusterMetadata
+
 @Suite struct RegularExpressionTests {
     private func verdict(on pattern: String, _ text: String) -> Bool? {
         guard let expression = RegularExpression(pattern) else { return nil }

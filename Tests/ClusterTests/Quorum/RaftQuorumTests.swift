@@ -29,7 +29,7 @@ import Testing
         let world = try BrokerWorld { $0.metadataLog.maxBytesBetweenSnapshots = 1 }
         for number in 0..<8 {
             try world.create("t\(number)")
-            world.broker.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
+            world.broker.scheduler.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
             if number == 4 { try world.restart() }
         }
         let names = try world.disk.list(MetadataLog.directory).map(\.name)
@@ -52,7 +52,7 @@ import Testing
         var damaged: Set<String> = []
         for number in 0..<6 {
             try world.create("t\(number)")
-            world.broker.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
+            world.broker.scheduler.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
             guard number > 1 else { continue }
             let newest = try #require(try snapshots().last)
             world.disk.corrupt("\(MetadataLog.directory)/\(newest)") { $0[$0.count / 2] ^= 1 }
@@ -72,7 +72,7 @@ import Testing
         for name in names { try world.create(name) }
         // Gives back what the log has written ahead.
         try world.restart()
-        world.broker.reserveRoom()
+        world.broker.directories.reserveRoom()
         world.disk.limit(to: world.disk.used)
         for name in names {
             _ = try world.broker.controller.deleteTopics([.init(name: name)], now: world.now)

@@ -16,7 +16,7 @@ import Testing
     /// Lets five seconds pass, and upkeep do what is due.
     private func tick(_ world: BrokerWorld) {
         world.wall += 5000
-        world.broker.tick(
+        world.broker.scheduler.tick(
             now: Instant(nanoseconds: world.wall * 1_000_000), wallTime: world.now)
     }
 
@@ -28,7 +28,8 @@ import Testing
             try world.append([value], to: world.replica("t"))
             world.settle()
         }
-        _ = try world.broker.deleteRecords(of: world.replica("t"), before: Offset(rawValue: 1))
+        _ = try world.broker.checkpoints.deleteRecords(
+            of: world.replica("t"), before: Offset(rawValue: 1))
         for _ in 0..<2 { tick(world) }
         return world
     }

@@ -20,7 +20,7 @@ import Testing
         #expect(replica.status.isOnline)
         #expect(replica.status.highWatermark == .zero)
         world.disk.heal()
-        world.broker.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 1), wallTime: world.now)
         world.settle()
         #expect(replica.status.highWatermark == batch.end)
         try world.crash(.powerLoss)

@@ -25,7 +25,7 @@ import Testing
             #expect(now - before == slice.count)
             before = now
         }
-        _ = try world.broker.deleteRecords(of: replica, before: Offset(rawValue: 1))
+        _ = try world.broker.checkpoints.deleteRecords(of: replica, before: Offset(rawValue: 1))
         #expect(mailbox.drain().count == 1)
         #expect(replica.progress(tell: mailbox) - before > Int(Int32.max))
     }

@@ -145,7 +145,7 @@ final class ApiWorld {
     /// Syncs until nothing is dirty, does what else is due, and reads what came of it.
     func settle() {
         while broker.syncs.runRound() {}
-        broker.tick(now: context.now, wallTime: context.wallTime)
+        broker.scheduler.tick(now: context.now, wallTime: context.wallTime)
         readEvents()
     }
 

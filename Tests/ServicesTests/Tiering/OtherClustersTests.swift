@@ -73,7 +73,8 @@ import Testing
         throws
     {
         let heir = try restore(oldName, seed: 50, inheriting: oldName)
-        _ = try heir.world.broker.deleteRecords(of: heir.replica, before: Offset(rawValue: 9))
+        _ = try heir.world.broker.checkpoints.deleteRecords(
+            of: heir.replica, before: Offset(rawValue: 9))
         heir.tick(12)
         let inherited = oldName + (isDead ? ",\(try name(of: heir))" : "")
         try deleteTopicAndSweep(restore(name(of: heir), seed: 60, inheriting: inherited))

@@ -60,7 +60,7 @@ final class TieredBroker {
     func tick(_ count: Int = 1, everyMs step: Int64 = 1100) {
         for _ in 0..<count {
             world.wall += step
-            world.broker.tick(
+            world.broker.scheduler.tick(
                 now: Instant(nanoseconds: world.wall * 1_000_000), wallTime: world.now)
             world.settle()
         }
@@ -78,7 +78,7 @@ final class TieredBroker {
     func commit(_ offset: Int64, by group: String) throws {
         let (broker, now) = (world.broker, world.now)
         if broker.image.topics[TopicName.consumerOffsets] == nil {
-            _ = try broker.createAutomatically(TopicName.consumerOffsets, now: now)
+            _ = try broker.topicCreator.createAutomatically(TopicName.consumerOffsets, now: now)
             world.settle()
         }
         var request = CommitRequest()
@@ -86,7 +86,7 @@ final class TieredBroker {
             (try replica.partition, CommittedOffset(offset: offset, commitTimestamp: now))
         ]
         _ = try broker.groups.partition(of: group, in: broker.image)
-            .commit(request, for: group, now: broker.clock(), wallTime: now)
+            .commit(request, for: group, now: broker.core.clock(), wallTime: now)
     }
 
     var metrics: TierMetrics {

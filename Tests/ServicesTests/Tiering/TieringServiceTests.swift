@@ -138,7 +138,7 @@ import Testing
         let world = try TieredBroker()
         try world.append(20)
         world.tick(4)
-        let start = try world.world.broker.deleteRecords(
+        let start = try world.world.broker.checkpoints.deleteRecords(
             of: world.replica, before: Offset(rawValue: 5))
         #expect(start.rawValue == 5)
         world.tick(2)

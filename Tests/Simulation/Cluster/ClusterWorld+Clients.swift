@@ -26,7 +26,7 @@ extension ClusterWorld {
         guard let active, let life = active.life else { return }
         _ = try? life.broker.controller.createTopics([topic], now: life.wallTime)
         if let internalTopic {
-            _ = try? life.broker.createAutomatically(internalTopic, now: life.wallTime)
+            _ = try? life.broker.topicCreator.createAutomatically(internalTopic, now: life.wallTime)
         }
         try follow(active, life)
     }

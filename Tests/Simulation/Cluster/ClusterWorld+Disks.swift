@@ -83,7 +83,7 @@ extension ClusterWorld {
     /// to add the second.
     private var canLoseVote: Bool {
         let counts = nodes.compactMap(\.life).map { life in
-            life.broker.describeQuorum(now: life.wallTime).voters.count
+            life.broker.quorum.describe(now: life.wallTime).voters.count
         }
         return !counts.isEmpty && counts.allSatisfy { $0 > 2 }
     }

@@ -36,7 +36,7 @@ extension ClusterWorld {
 
     /// The quorum as its leader knows it.
     var quorum: QuorumDescription? {
-        activeController?.life.map { $0.broker.describeQuorum(now: $0.wallTime) }
+        activeController?.life.map { $0.broker.quorum.describe(now: $0.wallTime) }
     }
 
     /// Makes the active controller decide something, if there is one.

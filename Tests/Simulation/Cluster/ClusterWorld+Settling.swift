@@ -57,7 +57,7 @@ extension ClusterWorld {
     private var states: String {
         nodes.map { node in
             guard let life = node.life else { return "\(node.name) does not run" }
-            let quorum = life.broker.describeQuorum(now: life.wallTime)
+            let quorum = life.broker.quorum.describe(now: life.wallTime)
             return
                 "\(node.name): leader \(quorum.leaderID) of \(quorum.voters.map(\.id)) "
                 + "epoch \(quorum.epoch.rawValue) committed \(quorum.highWatermark) image \(life.broker.image.offset)"

@@ -82,7 +82,9 @@ extension ClusterWorld {
     private func takeProducerIDs() throws {
         guard let life = random.pick(nodes).life, life.broker.isServing else { return }
         for _ in 0..<200 {
-            guard let id = life.broker.nextProducerID(now: life.wallTime) else { return }
+            guard let id = life.broker.producerIDs.nextProducerID(now: life.wallTime) else {
+                return
+            }
             try hold(
                 "ID1", producerIDs.insert(id.rawValue).inserted,
                 "node \(life.node + 1) gives the producer id \(id.rawValue) a second time")

@@ -10,7 +10,7 @@ extension ClusterWorld {
     func removeVoter() {
         let leaders = nodes.compactMap(\.life).filter { $0.broker.controller.isActive }
         guard let life = leaders.first, machines[life.node].missed == nil else { return }
-        let quorum = life.broker.describeQuorum(now: life.wallTime)
+        let quorum = life.broker.quorum.describe(now: life.wallTime)
         guard quorum.voters.count > 1 else { return }
         let voter = random.pick(quorum.voters)
         note("a client asks to remove the voter \(voter.id)")

@@ -139,9 +139,9 @@ package final class ClusterWorld: SeededWorld {
         guard node.missed == nil else { return }
         if let life = node.life {
             if let failure = life.broker.failure { return try end(node, because: "\(failure)") }
-            life.broker.tick(now: life.now, wallTime: life.wallTime)
+            life.broker.scheduler.tick(now: life.now, wallTime: life.wallTime)
             if random.happens(0.2) {
-                _ = life.broker.compact(now: life.now, wallTime: life.wallTime)
+                _ = life.broker.cleaner.compact(now: life.now, wallTime: life.wallTime)
             }
             try follow(node, life)
         }

@@ -116,11 +116,11 @@ final class SimulatedProcess: @unchecked Sendable {
 
     /// Schedules the sending of the markers of decided transactions.
     func planMarkers() {
-        guard !hasMarkerRound, broker.mustDriveTransactions else { return }
+        guard !hasMarkerRound, broker.transactionDriver.mustDriveTransactions else { return }
         hasMarkerRound = true
         stage.add(to: (node, number), within: 0..<2_000) { process in
             process.hasMarkerRound = false
-            process.broker.driveTransactions(now: process.wallTime)
+            process.broker.transactionDriver.driveTransactions(now: process.wallTime)
         }
     }
 }

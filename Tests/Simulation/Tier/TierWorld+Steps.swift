@@ -53,7 +53,7 @@ extension TierWorld {
         let goal = deletedTo + Int64(random.number(in: 1..<Int(acknowledged - deletedTo) + 1))
         deletedTo = max(deletedTo, goal)
         note("delete records before \(goal)")
-        _ = try? broker.deleteRecords(of: replica, before: Offset(rawValue: goal))
+        _ = try? broker.checkpoints.deleteRecords(of: replica, before: Offset(rawValue: goal))
         tick()
     }
 
@@ -70,7 +70,7 @@ extension TierWorld {
     // MARK: The broker
 
     func tick() {
-        broker.tick(
+        broker.scheduler.tick(
             now: Instant(nanoseconds: wall * 1_000_000), wallTime: Timestamp(rawValue: wall))
         sync()
     }

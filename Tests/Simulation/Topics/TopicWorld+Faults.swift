@@ -97,7 +97,7 @@ extension TopicWorld {
     }
 
     private func deleteAndCreate(_ name: String) {
-        broker.tick(
+        broker.scheduler.tick(
             .coordination, now: clock.now, wallTime: clock.wall, asleepMs: clock.asleepMs)
         delete(name)
         sync()

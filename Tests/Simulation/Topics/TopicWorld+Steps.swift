@@ -67,7 +67,9 @@ extension TopicWorld {
         guard count > 0 else { return }
         let goal = status.startOffset.advanced(by: random.number(in: 1..<count + 1))
         topic.deletedTo = max(topic.deletedTo, goal.rawValue)
-        guard let start = try? broker.deleteRecords(of: replica, before: goal) else { return }
+        guard let start = try? broker.checkpoints.deleteRecords(of: replica, before: goal) else {
+            return
+        }
         note("delete records of \(name.suffix(2)) before \(start)")
         tick()
     }

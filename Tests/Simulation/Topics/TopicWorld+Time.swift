@@ -7,7 +7,7 @@ extension TopicWorld {
     private static var longestError: Int64 { 20 * hour }
 
     func tick() {
-        broker.tick(now: clock.now, wallTime: clock.wall, asleepMs: clock.asleepMs)
+        broker.scheduler.tick(now: clock.now, wallTime: clock.wall, asleepMs: clock.asleepMs)
         sync()
     }
 

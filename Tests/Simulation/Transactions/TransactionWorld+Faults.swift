@@ -18,11 +18,11 @@ extension TransactionWorld {
 
     func tick() {
         note("tick")
-        broker.tick(now: instant, wallTime: now)
+        broker.scheduler.tick(now: instant, wallTime: now)
     }
 
     func compact() {
-        let isCompacted = broker.compact(now: instant, wallTime: now)
+        let isCompacted = broker.cleaner.compact(now: instant, wallTime: now)
         note(isCompacted ? "a log is compacted" : "no log is compacted")
     }
 
@@ -78,7 +78,7 @@ extension TransactionWorld {
             do {
                 gateway = try Self.start(disk, configuration, random.next(), wall)
                 // Loads transactions and groups.
-                broker.tick(now: instant, wallTime: now)
+                broker.scheduler.tick(now: instant, wallTime: now)
             } catch {
                 guard disk.isDown else {
                     throw Breach("ST1", "the broker cannot start after a crash: \(error)")
@@ -133,9 +133,9 @@ extension TransactionWorld {
     private func settle() throws {
         for _ in 0..<40 {
             wall += 2_000
-            broker.tick(now: instant, wallTime: now)
+            broker.scheduler.tick(now: instant, wallTime: now)
             while broker.syncs.runRound() {}
-            broker.transactions.drive(with: broker.markerSender, now: now)
+            broker.transactions.drive(with: broker.transactionDriver.markerSender, now: now)
             while broker.syncs.runRound() {}
         }
     }

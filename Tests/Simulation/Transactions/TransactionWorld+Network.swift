@@ -86,7 +86,7 @@ extension TransactionWorld {
             if order.transactionVersion >= 2, world.random.happens(0.2) {
                 world.oldOrders.append(order)
             }
-            let delivery = world.broker.markerSender.deliver(order, now: now)
+            let delivery = world.broker.transactionDriver.markerSender.deliver(order, now: now)
             world.note("marker \(order.sentence): \(delivery.sentence)")
             // The answer may be lost.
             return world.random.happens(world.unrest / 2) ? .later : delivery
@@ -98,7 +98,7 @@ extension TransactionWorld {
         if random.happens(0.2), !oldOrders.isEmpty {
             let order = random.pick(oldOrders)
             note(
-                "old marker \(order.sentence): \(broker.markerSender.deliver(order, now: now).sentence)"
+                "old marker \(order.sentence): \(broker.transactionDriver.markerSender.deliver(order, now: now).sentence)"
             )
         }
         broker.transactions.drive(with: Sender(world: self), now: now)

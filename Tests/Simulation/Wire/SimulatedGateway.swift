@@ -106,7 +106,7 @@ final class SimulatedGateway {
     private func removeClosed() {
         for connection in connections where connection.isClosed && !isStopping {
             guard let (broker, epoch) = connection.info.heartbeats else { continue }
-            context.broker.connectionEnded(ofBroker: broker, epoch: epoch)
+            context.broker.fencing.connectionEnded(ofBroker: broker, epoch: epoch)
         }
         connections.removeAll(where: \.isClosed)
     }

@@ -13,16 +13,16 @@ final class FullFollowers: Sendable {
     private let starts = Lock<[(LeaderStarts.Question, Offset)]>([])
 
     /// It runs on a thread that may wait for disks.
-    static var tasks: [PeriodicTask] {
+    static func tasks(_ retention: Retention) -> [PeriodicTask] {
         [
             PeriodicTask(everyMs: 1000) { broker, round in
-                broker.reconciler.fullFollowers.raiseStarts(in: broker, now: round.wallTime)
+                broker.reconciler.fullFollowers.raiseStarts(for: retention, now: round.wallTime)
                 broker.reconciler.fullFollowers.ask(from: broker)
             }
         ]
     }
 
-    private func raiseStarts(in broker: LocalBroker, now: Timestamp) {
+    private func raiseStarts(for retention: Retention, now: Timestamp) {
         let known = starts.withLock { starts in
             defer { starts = [] }
             return starts
@@ -34,11 +34,11 @@ final class FullFollowers: Sendable {
             _ = try? replica.append(
                 fetched: [], from: position.offset, in: epoch,
                 .init(highWatermark: start, startOffset: start), now: now)
-            broker.upkeep.withLock { $0.owesRetention = true }
+            retention.applySoon()
         }
     }
 
-    private func ask(from broker: LocalBroker) {
+    private func ask(from broker: BrokerCore) {
         let reconciler = broker.reconciler
         let full = reconciler.directories.filter {
             reconciler.disks.health(of: $0).trouble == .full

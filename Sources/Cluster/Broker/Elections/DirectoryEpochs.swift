@@ -52,7 +52,7 @@ final class DirectoryEpochs: Sendable {
     }
 }
 
-extension LocalBroker {
+extension BrokerCore {
     /// Stores the epoch of a broker that started alone, once others have joined it.
     static var directoryEpochTasks: [PeriodicTask] {
         [PeriodicTask { broker, _ in if broker.isServing { broker.storeEpochOnce() } }]

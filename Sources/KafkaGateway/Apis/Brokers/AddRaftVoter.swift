@@ -15,7 +15,7 @@ package enum AddRaftVoter: Api {
         _ request: AddRaftVoterRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         context.awaitQuorum {
-            context.broker.answer(request, $0.give)
+            context.broker.quorumServer.answer(request, $0.give)
         } late: {
             var response = AddRaftVoterResponse()
             response.errorCode = ErrorCode.requestTimedOut.rawValue

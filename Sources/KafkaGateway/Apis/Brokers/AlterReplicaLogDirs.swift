@@ -59,6 +59,6 @@ package enum AlterReplicaLogDirs: Api {
         guard let replica = context.broker.replica(of: image.id, partition) else {
             return .replicaNotAvailable
         }
-        return context.broker.move(replica, to: path)
+        return context.broker.mover.move(replica, to: path)
     }
 }

@@ -44,7 +44,7 @@ package enum ApiVersions: Api {
         if context.connection.isFromPeer {
             response.incarnation = context.broker.incarnation
         }
-        let kraft = (SupportedFeature.kraftVersion.name, context.broker.quorumView.kraftVersion)
+        let kraft = (SupportedFeature.kraftVersion.name, context.broker.quorum.view.kraftVersion)
         let finalized =
             context.image.features.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
             + (kraft.1 > 0 ? [kraft] : [])

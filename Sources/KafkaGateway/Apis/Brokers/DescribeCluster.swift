@@ -43,7 +43,7 @@ package enum DescribeCluster: Api {
         }
         response.clusterId = context.image.clusterID
         if isForControllers {
-            response.controllerId = context.broker.quorumView.leaderID ?? -1
+            response.controllerId = context.broker.quorum.view.leaderID ?? -1
             response.brokers = controllers(in: context)
         } else {
             response.controllerId = context.controllerID
@@ -58,7 +58,7 @@ package enum DescribeCluster: Api {
     /// Why the client, a node that is about to join, must not; nil for all other clients.
     private static func obstacle(toJoining context: RequestContext) -> String? {
         guard context.header.clientID == Peers.joiningClientID,
-            let missing = context.broker.missingLogin
+            let missing = context.broker.core.missingLogin
         else { return nil }
         let reason = "\(missing.problem). \(missing.advice)"
         context.loop.warnings.warn(

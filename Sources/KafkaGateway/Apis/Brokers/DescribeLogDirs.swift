@@ -23,7 +23,7 @@ package enum DescribeLogDirs: Api {
             Dictionary(topics.map { ($0.topic, Set($0.partitions)) }) { $0.union($1) }
         }
         var response = DescribeLogDirsResponse()
-        response.results = context.broker.directories.map { directory in
+        response.results = context.broker.directories.statuses.map { directory in
             var entry = Entry()
             entry.logDir = directory.path
             guard directory.isOnline, let space = directory.space else {
@@ -40,7 +40,7 @@ package enum DescribeLogDirs: Api {
 
     /// No list asks for all; partitions that are not here are left out.
     private static func topics(
-        in directory: LocalBroker.DirectoryStatus, _ asked: [String: Set<Int32>]?
+        in directory: LogDirectories.DirectoryStatus, _ asked: [String: Set<Int32>]?
     ) -> [Entry.Topics] {
         typealias Row = (replica: Replica, byteCount: Int64, lag: Int64, isFuture: Bool)
         let rows: [Row] =

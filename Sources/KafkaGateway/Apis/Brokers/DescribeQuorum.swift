@@ -21,7 +21,7 @@ package enum DescribeQuorum: Api {
     package static func begin(
         _ request: DescribeQuorumRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        let quorum = context.broker.describeQuorum(now: context.loop.wallTime)
+        let quorum = context.broker.quorum.describe(now: context.loop.wallTime)
         var response = DescribeQuorumResponse()
         response.topics = request.topics.map { topic in
             var entry = DescribeQuorumResponse.Topics()

@@ -25,7 +25,8 @@ package enum FindCoordinator: Api {
     ) -> Outcome {
         guard let name = KeyType(rawValue: request.keyType)?.topic,
             context.image.topics[name] == nil,
-            let created = try? context.broker.createAutomatically(name, now: context.loop.wallTime),
+            let created = try? context.broker.topicCreator.createAutomatically(
+                name, now: context.loop.wallTime),
             context.image.offset < created.offset
         else { return .reply(reply(to: request, context)) }
         var context = context

@@ -24,7 +24,7 @@ package enum UpdateFeatures: Api {
         let updates = request.featureUpdates.map { FeatureUpdate($0, version: context.version) }
         let kraft = SupportedFeature.kraftVersion.name
         // `kafka-features --release-version` names the quorum's level also if it stays.
-        let present = context.broker.quorumView.kraftVersion
+        let present = context.broker.quorum.view.kraftVersion
         let stays = { (update: FeatureUpdate) in
             updates.count > 1 && update.feature == kraft && update.level == present
         }
@@ -34,7 +34,7 @@ package enum UpdateFeatures: Api {
         }
         do throws(ClusterError) {
             let decision = try context.broker.controller.updateFeatures(
-                changes, validateOnly: request.validateOnly, members: context.broker.quorumMembers,
+                changes, validateOnly: request.validateOnly, members: context.broker.quorum.members,
                 now: context.loop.wallTime)
             return AwaitedImage.outcome(
                 response((changes + kept).map(\.feature), decision.value + kept.map { _ in nil }),
@@ -55,7 +55,9 @@ package enum UpdateFeatures: Api {
             return .reply(context.reply(refusal(.invalidUpdateVersion, sentence)))
         }
         return context.awaitQuorum { (answer: Answer<UpdateFeaturesResponse>) in
-            context.broker.upgradeQuorum(to: update.level, validateOnly: request.validateOnly) {
+            context.broker.quorumServer.upgradeQuorum(
+                to: update.level, validateOnly: request.validateOnly
+            ) {
                 answer.give(response([update.feature], [$0]))
             }
         } late: {

@@ -128,7 +128,7 @@ struct ConfigAlteration {
                 "Unexpected broker id, expected \(own) or empty string, but received \(resource.name)"
             )
         }
-        return context.broker.complaint(
+        return context.broker.core.settings.complaint(
             about: changes.compactMap(\.change), replacingAll: Change.replacesAll,
             in: context.image,
             security: context.loop.security.complaint)

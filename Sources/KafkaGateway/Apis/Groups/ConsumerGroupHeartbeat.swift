@@ -25,7 +25,7 @@ package enum ConsumerGroupHeartbeat: Api {
             let partition = try context.groups(of: request.groupId)
             let outcome = try partition.heartbeat(
                 heartbeat(request, context), of: request.groupId,
-                settings: context.broker.consumerGroupSettings(
+                settings: context.broker.groupDriver.consumerGroupSettings(
                     of: request.groupId, in: context.image),
                 topics: context.topicDirectory, now: context.loop.now,
                 wallTime: context.loop.wallTime)

@@ -35,7 +35,7 @@ extension RequestContext {
     ///
     /// A pattern finds those that the client may describe, whoever else of the group has the same (N-8).
     var topicDirectory: TopicDirectory {
-        let directory = broker.topicDirectory(of: image)
+        let directory = broker.groupDriver.topicDirectory(of: image)
         guard let rule = accessRule else { return directory }
         return TopicDirectory(
             version: directory.version, topic: directory.topic, name: directory.name

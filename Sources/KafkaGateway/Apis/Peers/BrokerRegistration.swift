@@ -23,7 +23,7 @@ package enum BrokerRegistration: Api {
                 throw .inconsistentClusterID
             }
             guard !request.isMigratingZkBroker else { throw .brokerNotRegistered(request.brokerId) }
-            let decision = try context.broker.admit(
+            let decision = try context.broker.growth.admit(
                 Registration(request), at: context.loop.now,
                 now: context.loop.wallTime)
             return AwaitedImage.outcome(

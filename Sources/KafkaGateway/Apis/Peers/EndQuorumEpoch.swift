@@ -13,7 +13,7 @@ package enum EndQuorumEpoch: Api {
         _ request: EndQuorumEpochRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         context.awaitQuorum {
-            context.broker.answer(request, $0.give)
+            context.broker.quorumServer.answer(request, $0.give)
         } late: {
             var response = EndQuorumEpochResponse()
             response.errorCode = ErrorCode.requestTimedOut.rawValue

@@ -10,6 +10,6 @@ package enum LocateNodes: Api {
     package static func begin(
         _ request: LocateNodesRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        .reply(context.reply(context.broker.answer(request)))
+        .reply(context.reply(context.broker.quorumServer.answer(request)))
     }
 }

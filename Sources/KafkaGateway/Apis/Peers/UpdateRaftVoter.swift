@@ -11,7 +11,7 @@ package enum UpdateRaftVoter: Api {
         _ request: UpdateRaftVoterRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         context.awaitQuorum {
-            context.broker.answer(request, $0.give)
+            context.broker.quorumServer.answer(request, $0.give)
         } late: {
             var response = UpdateRaftVoterResponse()
             response.errorCode = ErrorCode.requestTimedOut.rawValue

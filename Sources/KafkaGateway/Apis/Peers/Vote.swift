@@ -14,7 +14,7 @@ package enum Vote: Api {
         _ request: VoteRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         context.awaitQuorum {
-            context.broker.answer(request, $0.give)
+            context.broker.quorumServer.answer(request, $0.give)
         } late: {
             var response = VoteResponse()
             response.errorCode = ErrorCode.requestTimedOut.rawValue

@@ -114,7 +114,7 @@ package enum DeleteRecords: Api {
             case .syncing(let end, let asked):
                 guard !replica.watch(before: end, tell: loop.mailbox) else { return deletion.step }
                 do throws(ReplicaError) {
-                    start = try loop.broker.deleteRecords(of: replica, before: asked)
+                    start = try loop.broker.checkpoints.deleteRecords(of: replica, before: asked)
                 } catch {
                     fail(deletion, error.code)
                     return nil

@@ -29,7 +29,7 @@ package enum Fetch: Api {
                 return beginForQuorum(request, in: context)
             }
             if context.connection.isFromPeer {
-                return .reply(context.reply(context.broker.redirect(request)))
+                return .reply(context.reply(context.broker.quorumServer.redirect(request)))
             }
         }
         if let follower = context.follower(sending: request) {
@@ -55,7 +55,7 @@ package enum Fetch: Api {
         _ request: FetchRequest, in context: RequestContext
     ) -> Outcome {
         context.awaitQuorum {
-            context.broker.answer(request, $0.give)
+            context.broker.quorumServer.answer(request, $0.give)
         } late: {
             var response = FetchResponse()
             response.errorCode = ErrorCode.requestTimedOut.rawValue

@@ -122,7 +122,7 @@ extension RequestContext {
         var read = ReadRequest()
         read.currentLeaderEpoch = target.currentLeaderEpoch
         read.lastFetchedEpoch = target.lastFetchedEpoch
-        broker.note(
+        broker.inSync.note(
             fetchBy: follower.id, brokerEpoch: follower.brokerEpoch, of: replica,
             at: target.offset, read, in: loop.image, now: loop.now)
         return replica

@@ -24,7 +24,7 @@ extension RequestContext {
 
     /// Gives a new producer id; nil where none is at hand yet.
     func nextProducerID() -> ProducerID? {
-        broker.nextProducerID(now: loop.wallTime)
+        broker.producerIDs.nextProducerID(now: loop.wallTime)
     }
 
     /// The partition of `__consumer_offsets` in which a group's offsets are kept (T-16).

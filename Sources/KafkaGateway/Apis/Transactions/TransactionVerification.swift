@@ -96,7 +96,7 @@ struct TransactionVerification: Prerequisite {
     private mutating func ask(in loop: LoopContext) throws(TransactionError) {
         if wasAsked { _ = renewGuards(loop.wallTime) }
         wasAsked = true
-        if let other = loop.broker.otherCoordinator(of: producer.transactionalID) {
+        if let other = loop.broker.verifier.otherCoordinator(of: producer.transactionalID) {
             return ask(other, in: loop)
         }
         let transactions = try loop.transactions(of: producer.transactionalID)
@@ -139,7 +139,7 @@ extension TransactionVerification {
     private mutating func ask(_ other: Int32, in loop: LoopContext) {
         let answer = Answer<[TransactionError?]>(to: loop)
         step = .elsewhere(answer)
-        loop.broker.ask(
+        loop.broker.verifier.ask(
             other, toAdd: partitions, to: producer.transactionalID, by: producer.identity,
             verifyOnly: producer.client != .implicit, answer.give)
     }

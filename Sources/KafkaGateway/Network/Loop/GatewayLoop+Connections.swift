@@ -85,7 +85,7 @@ extension GatewayLoop {
         let peer = connection.info.peerAddress
         shared.connections.leave(peer.ip, loop: index)
         if let (broker, epoch) = connection.info.heartbeats, !isStopping {
-            context.broker.connectionEnded(ofBroker: broker, epoch: epoch)
+            context.broker.fencing.connectionEnded(ofBroker: broker, epoch: epoch)
         }
         shared.log.debug(
             "a connection was closed", ["peer": "\(peer)", "reason": reason.rawValue])

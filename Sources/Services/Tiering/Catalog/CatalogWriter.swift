@@ -33,7 +33,7 @@ final class CatalogWriter: Sendable {
     func forgetPages() { pages.withLock { $0 = WrittenPages() } }
 
     /// Begins a round of writes, unless the last one still runs.
-    func write(for broker: LocalBroker, now: Timestamp) {
+    func write(for broker: BrokerCore, now: Timestamp) {
         if broker.image.tierName == nil, broker.controller.isActive {
             // The next round tries again.
             _ = try? broker.controller.nameTier(now: now)
@@ -47,7 +47,7 @@ final class CatalogWriter: Sendable {
         }
     }
 
-    private func write(_ written: inout WrittenPages, for broker: LocalBroker) {
+    private func write(_ written: inout WrittenPages, for broker: BrokerCore) {
         let image = broker.image
         let leads = broker.controller.isActive
         guard let name = image.tierName, !TierHistory.isBehind(image),
@@ -112,7 +112,7 @@ private struct WrittenPages: Sendable {
         let catalog: TierCatalog
         let tier: Tier
         let history: HistoryCheck
-        let broker: LocalBroker
+        let broker: BrokerCore
         let image: MetadataImage
     }
 

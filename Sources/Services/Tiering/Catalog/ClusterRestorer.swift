@@ -42,7 +42,7 @@ package struct ClusterRestorer {
             return !rest.isEmpty
         }
         if !stored.positions.isEmpty {
-            _ = try broker.createAutomatically(TopicName.consumerOffsets, now: now)
+            _ = try broker.topicCreator.createAutomatically(TopicName.consumerOffsets, now: now)
         }
         while broker.syncs.runRound() {}
         if let replica = broker.replicas.all.first(where: { !$0.status.isOnline }) {
@@ -125,7 +125,7 @@ package struct ClusterRestorer {
         request.offsets = [(position.partition, committed)]
         do throws(GroupError) {
             let refusals = try broker.groups.partition(of: position.group, in: broker.image)
-                .commit(request, for: position.group, now: broker.clock(), wallTime: now)
+                .commit(request, for: position.group, now: broker.core.clock(), wallTime: now)
             if let refusal = refusals.value[0] { throw refusal }
         } catch {
             throw .storage("the offsets of group \(position.group) cannot be stored: \(error)")

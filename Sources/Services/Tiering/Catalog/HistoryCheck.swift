@@ -73,7 +73,7 @@ final class HistoryCheck: Sendable {
     }
 
     /// Takes the next step of a check, if one is due.
-    func proceed(on broker: LocalBroker, now: Timestamp) {
+    func proceed(on broker: BrokerCore, now: Timestamp) {
         guard !jobs.isRunning(.history), let name = broker.image.tierName else { return }
         let epoch = broker.controller.epoch
         if state.withLock({ $0.epoch != epoch }) {
@@ -98,7 +98,7 @@ final class HistoryCheck: Sendable {
     }
 
     private func run(
-        _ number: Int64, of name: String, for broker: LocalBroker,
+        _ number: Int64, of name: String, for broker: BrokerCore,
         now: Timestamp
     ) {
         let (store, catalog) = (tier.store, TierCatalog(of: name, in: tier.store))
@@ -136,7 +136,7 @@ final class HistoryCheck: Sendable {
     /// Tells the operator of other histories, or removes them from the catalog if the settings call all of them dead.
     private func judge(
         _ versions: [TierCatalog.Version], _ history: TierHistory, of name: String,
-        for broker: LocalBroker, now: Timestamp
+        for broker: BrokerCore, now: Timestamp
     ) throws(ObjectStoreError) -> Verdict {
         var others = versions.filter { $0.isMark && !history.has($0) }
         if others.isEmpty, history.leader == nil { others = later(versions, than: broker.image) }
@@ -173,7 +173,7 @@ final class HistoryCheck: Sendable {
         }
     }
 
-    private func report(_ labels: [String], of name: String, isBehind: Bool, to broker: LocalBroker)
+    private func report(_ labels: [String], of name: String, isBehind: Bool, to broker: BrokerCore)
     {
         let alert = NodeAlert(
             .otherHistory, subject: name,

@@ -26,7 +26,7 @@ import Testing
     }
 
     private func troubles(_ world: World) -> [DiskFault?] {
-        world.broker.broker.diskFaults.map(\.trouble)
+        world.broker.broker.disks.diskFaults.map(\.trouble)
     }
 
     @Test func `a directory that hangs is reported alone, and returns by itself`() throws {
@@ -50,7 +50,7 @@ import Testing
         let world = try world()
         world.broker.disk.hang()
         world.tick(7)
-        let report = world.broker.broker.reconciler.disks.report(
+        let report = world.broker.broker.core.reconciler.disks.report(
             at: .init(nanoseconds: 0), isCutOff: false)
         #expect(report.troubled.count == 2 && report.isMetadataDoubtful)
     }
@@ -79,7 +79,7 @@ import Testing
         try world.broker.append(["b"], to: replica)
         world.broker.settle()
         world.tick(2)
-        let report = world.broker.broker.reconciler.disks.report(
+        let report = world.broker.broker.core.reconciler.disks.report(
             at: .init(nanoseconds: 0), isCutOff: false)
         #expect(report == DiskReport(failedReplicas: [PartitionKey(replica)]))
         #expect(troubles(world) == [.failed, nil])

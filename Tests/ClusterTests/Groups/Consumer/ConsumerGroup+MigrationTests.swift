@@ -119,7 +119,8 @@ extension CoordinatedWorld {
         request.generation = joined.generation
         request.assignments = [(joined.memberID, Self.bytes(share))]
         _ = try partition.sync(
-            request, of: "g", topics: broker.broker.topicDirectory(of: broker.broker.image),
+            request, of: "g",
+            topics: broker.broker.groupDriver.topicDirectory(of: broker.broker.image),
             now: clock, wallTime: broker.now)
         broker.settle()
         return joined.memberID

@@ -37,7 +37,8 @@ final class CoordinatedWorld {
     }
 
     func makeTopic() throws {
-        _ = try broker.broker.createAutomatically(TopicName.consumerOffsets, now: broker.now)
+        _ = try broker.broker.topicCreator.createAutomatically(
+            TopicName.consumerOffsets, now: broker.now)
         broker.settle()
         tick()
     }
@@ -83,7 +84,8 @@ final class CoordinatedWorld {
     @discardableResult
     func join(_ request: JoinRequest) throws -> GroupReply<JoinAnswer> {
         try partition.join(
-            request, to: "g", topics: broker.broker.topicDirectory(of: broker.broker.image),
+            request, to: "g",
+            topics: broker.broker.groupDriver.topicDirectory(of: broker.broker.image),
             now: clock, wallTime: broker.now)
     }
 
@@ -100,7 +102,7 @@ final class CoordinatedWorld {
     }
 
     private func tick() {
-        broker.broker.tick(now: clock, wallTime: broker.now)
+        broker.broker.scheduler.tick(now: clock, wallTime: broker.now)
         broker.settle()
     }
 
@@ -121,8 +123,10 @@ final class CoordinatedWorld {
         }
         let image = broker.broker.image
         return try partition.heartbeat(
-            request, of: "g", settings: broker.broker.consumerGroupSettings(of: "g", in: image),
-            topics: broker.broker.topicDirectory(of: image), now: clock, wallTime: broker.now
+            request, of: "g",
+            settings: broker.broker.groupDriver.consumerGroupSettings(of: "g", in: image),
+            topics: broker.broker.groupDriver.topicDirectory(of: image), now: clock,
+            wallTime: broker.now
         ).value
     }
 

@@ -58,7 +58,7 @@ private final class OffsetsHistory {
             // The horizons of tombstones and markers pass now and then.
             world.pass(milliseconds: .random(in: 0..<120_000, using: &random))
             let broker = world.broker
-            while broker.broker.compact(now: world.clock, wallTime: broker.now) {
+            while broker.broker.cleaner.compact(now: world.clock, wallTime: broker.now) {
                 compactions += 1
             }
         default:

@@ -36,7 +36,7 @@ import Testing
         #expect(entered(world) == alone + 3000)
         _ = try world.partition.leave(
             [("a-1", nil)], of: "g",
-            topics: world.broker.broker.topicDirectory(of: world.broker.broker.image),
+            topics: world.broker.broker.groupDriver.topicDirectory(of: world.broker.broker.image),
             now: world.clock, wallTime: world.broker.now)
         for partition in 0..<10 as Range<Int32> { try world.commit(5, of: partition) }
         let kept = entered(world)
@@ -75,7 +75,7 @@ import Testing
         request.protocols = [("range", [UInt8](repeating: 1, count: bytes))]
         _ = try world.partition.join(
             request, to: group,
-            topics: world.broker.broker.topicDirectory(of: world.broker.broker.image),
+            topics: world.broker.broker.groupDriver.topicDirectory(of: world.broker.broker.image),
             now: world.clock, wallTime: world.broker.now)
     }
 

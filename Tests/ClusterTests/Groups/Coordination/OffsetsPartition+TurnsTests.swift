@@ -23,7 +23,8 @@ import Testing
         for (group, request) in zip(["g", "another"], requests) {
             let reply = try world.partition.join(
                 CoordinatedWorld.request("a"), to: group,
-                topics: world.broker.broker.topicDirectory(of: world.broker.broker.image),
+                topics: world.broker.broker.groupDriver.topicDirectory(
+                    of: world.broker.broker.image),
                 now: world.clock, wallTime: world.broker.now)
             guard case .later(let ticket) = reply else { throw CancellationError() }
             tickets.append(ticket)

@@ -13,7 +13,7 @@ import Testing
     @Test func `a broker that is alone has a mark, and writes no file for it`() throws {
         let world = try BrokerWorld()
         let birth = try #require(world.broker.image.birth)
-        world.broker.snapshotMetadata(now: world.now)
+        world.broker.snapshotter.snapshotMetadata(now: world.now)
         try world.restart()
         #expect(world.broker.quorum.admission.history.current.birth == birth)
         #expect(world.disk.files[StoredHistory.birthFile] == nil)

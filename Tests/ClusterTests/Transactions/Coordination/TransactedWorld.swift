@@ -36,7 +36,7 @@ final class TransactedWorld {
     }
 
     private func makeTopic(_ name: String) throws {
-        _ = try broker.broker.createAutomatically(name, now: broker.now)
+        _ = try broker.broker.topicCreator.createAutomatically(name, now: broker.now)
         broker.settle()
     }
 
@@ -56,13 +56,13 @@ final class TransactedWorld {
     }
 
     func tick() {
-        broker.broker.tick(now: clock, wallTime: broker.now)
+        broker.broker.scheduler.tick(now: clock, wallTime: broker.now)
         broker.settle()
     }
 
     /// Goes on with what is decided, as far as can be without a sync.
     func drive() {
-        broker.broker.driveTransactions(now: broker.now)
+        broker.broker.transactionDriver.driveTransactions(now: broker.now)
     }
 
     /// Syncs and drives until nothing moves any more, as the threads of a broker would.
@@ -87,7 +87,8 @@ final class TransactedWorld {
     ) throws -> ProducerIdentity {
         let begun = try partition.initProducer(
             of: id, timeoutMs: timeoutMs, expected: expected,
-            nextProducerID: { broker.broker.nextProducerID(now: broker.now) }, now: broker.now)
+            nextProducerID: { broker.broker.producerIDs.nextProducerID(now: broker.now) },
+            now: broker.now)
         broker.settle()
         return begun.value
     }
@@ -150,7 +151,8 @@ final class TransactedWorld {
     ) throws -> Recorded<ProducerIdentity> {
         try partition.end(
             id, by: producer, commits: commits, clientVersion: version,
-            nextProducerID: { broker.broker.nextProducerID(now: broker.now) }, now: broker.now)
+            nextProducerID: { broker.broker.producerIDs.nextProducerID(now: broker.now) },
+            now: broker.now)
     }
 
     /// Begins, writes a record to both partitions of `t`, and decides.

@@ -83,7 +83,7 @@ import Testing
 
     @Test func `a topic that was made while markers go out gets its own`() throws {
         let world = try TransactedWorld()
-        let markerSender = world.broker.broker.markerSender
+        let markerSender = world.broker.broker.transactionDriver.markerSender
         try world.broker.create("late")
         let producer = try world.begin()
         _ = try world.partition.add(
@@ -151,7 +151,8 @@ import Testing
     @Test func `markers may come late, twice and in any order`() throws {
         for seed: UInt64 in 1...20 {
             let world = try TransactedWorld(seed: seed)
-            let markerSender = CarelessSender(world.broker.broker.markerSender, seed: seed)
+            let markerSender = CarelessSender(
+                world.broker.broker.transactionDriver.markerSender, seed: seed)
             let ids = ["x", "y", "z"]
             for id in ids { _ = try world.transact(id, commits: id != "y") }
             for _ in 0..<60 {
@@ -181,7 +182,7 @@ import Testing
         world.broker.settle()
 
         let refusals = try world.partition.drive(
-            with: world.broker.broker.markerSender, now: world.broker.now)
+            with: world.broker.broker.transactionDriver.markerSender, now: world.broker.now)
         let epoch = try world.partition.epoch.rawValue
         #expect(refusals.map(\.transactionalID) == [TransactedWorld.id])
         #expect(refusals.map(\.order.partition) == [TransactedWorld.place(0)])
@@ -202,7 +203,7 @@ import Testing
         try world.end(by: producer, commits: true)
         world.broker.settle()
         let refusals = try world.partition.drive(
-            with: world.broker.broker.markerSender, now: world.broker.now)
+            with: world.broker.broker.transactionDriver.markerSender, now: world.broker.now)
         #expect(
             refusals.map(\.reason) == [
                 .staleEpoch(

@@ -102,7 +102,7 @@ import Testing
         world.broker.settle()
         #expect(throws: TransactionError.notCoordinator) { try old.describe("x") }
         #expect(throws: TransactionError.notCoordinator) { try world.partition }
-        _ = try world.broker.broker.createAutomatically(
+        _ = try world.broker.broker.topicCreator.createAutomatically(
             TopicName.transactionState, now: world.broker.now)
         world.broker.settle()
         #expect(throws: TransactionError.notFound) { try world.state() }

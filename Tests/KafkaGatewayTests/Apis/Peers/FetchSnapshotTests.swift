@@ -32,7 +32,7 @@ import Testing
 
     @Test func `the bytes of a snapshot come from a position on`() throws {
         let world = try ApiWorld { $0.metadataLog.maxBytesBetweenSnapshots = 1 }
-        world.broker.tick(now: Instant(nanoseconds: 1), wallTime: world.context.wallTime)
+        world.broker.scheduler.tick(now: Instant(nanoseconds: 1), wallTime: world.context.wallTime)
         let end = world.broker.image.offset.rawValue + 1
         let all = try ask(world, end: end)
         #expect(all.size > 100)

@@ -101,7 +101,7 @@ import Testing
     {
         let world = try World()
         let (broker, now) = (world.api.broker, world.api.context.wallTime)
-        world.api.context.now = broker.clock()
+        world.api.context.now = broker.core.clock()
         let replica = try #require(broker.replica(of: world.topic, 0))
         func isProposed() -> Bool {
             let proposal = replica.proposeInSync(longestLagMs: 1, now: world.api.context.now) { _ in

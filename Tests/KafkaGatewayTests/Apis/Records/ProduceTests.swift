@@ -214,7 +214,7 @@ import Testing
 
     @Test func `a topic of the broker's own takes records from its administrator only`() throws {
         let world = try ApiWorld()
-        _ = try world.broker.createAutomatically(
+        _ = try world.broker.topicCreator.createAutomatically(
             "__consumer_offsets", now: world.context.wallTime)
         world.settle()
         var builder = RecordBatchBuilder()

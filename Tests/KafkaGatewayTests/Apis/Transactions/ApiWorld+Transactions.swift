@@ -52,7 +52,7 @@ extension ApiWorld {
     /// Writes the markers that are due, and waits until they are on the disk.
     func end() {
         for _ in 0..<3 {
-            broker.driveTransactions(now: context.wallTime)
+            broker.transactionDriver.driveTransactions(now: context.wallTime)
             settle()
         }
     }

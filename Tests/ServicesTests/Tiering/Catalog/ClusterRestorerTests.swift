@@ -87,7 +87,8 @@ import Testing
 
     @Test func `objects of an inherited cluster stay while it runs`() throws {
         let new = try restored(settings: ["strom.tier.inherited.clusters": name])
-        _ = try new.world.broker.deleteRecords(of: new.replica, before: Offset(rawValue: 9))
+        _ = try new.world.broker.checkpoints.deleteRecords(
+            of: new.replica, before: Offset(rawValue: 9))
         old.store.setTime(old.world.wall)
         old.tick(2, everyMs: OrphanSweep.intervalMs)
         new.tick(6, everyMs: OrphanSweep.intervalMs)
@@ -97,7 +98,8 @@ import Testing
     @Test(arguments: [false, true])
     func `objects of the old cluster are deleted only on request`(isRequested: Bool) throws {
         let new = try restored(settings: ["strom.tier.inherited.clusters": isRequested ? name : ""])
-        _ = try new.world.broker.deleteRecords(of: new.replica, before: Offset(rawValue: 9))
+        _ = try new.world.broker.checkpoints.deleteRecords(
+            of: new.replica, before: Offset(rawValue: 9))
         new.tick(6, everyMs: OrphanSweep.intervalMs)
         #expect(old.store.objects.keys.count { $0.hasSuffix(".segment") } == (isRequested ? 3 : 6))
         #expect(try new.world.values(in: new.replica, from: 9) == Array(old.values[9..<18]))

@@ -25,8 +25,8 @@ import Testing
         for name in ["t", "own"] {
             let (before, after) = (old.world.broker, new.world.broker)
             #expect(
-                try after.configuration(of: #require(after.image.topics[name]))
-                    == before.configuration(of: #require(before.image.topics[name])))
+                try after.core.configuration(of: #require(after.image.topics[name]))
+                    == before.core.configuration(of: #require(before.image.topics[name])))
         }
         #expect(
             try old.stored.keptRetention(beside: [:])["own"]?.keys.sorted() == [

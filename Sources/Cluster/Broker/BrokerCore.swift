@@ -1,0 +1,167 @@
+package import Bytes
+package import ClusterAlerts
+package import ClusterController
+package import ClusterGroups
+package import ClusterMetadata
+import ClusterPeers
+import ClusterRaft
+package import ClusterReplication
+package import ClusterTransactions
+package import Configuration
+package import KafkaMessages
+import KafkaProtocol
+package import LogEngine
+package import Syscalls
+package import Telemetry
+
+/// What all parts and services of a broker work on: its metadata, replicas, coordinators and connections.
+///
+/// It knows none of those parts. A part that needs another one gets it in ``LocalBroker``'s initializer.
+package final class BrokerCore: Sendable {
+    /// What the broker was started with; ``settings`` knows what was changed since.
+    package let configuration: BrokerConfiguration
+    package let settings: DynamicSettings
+    package let clock: @Sendable () -> Instant
+    package let controller: Controller
+    let quorum: RaftQuorum
+    let publisher: MetadataPublisher
+    let reconciler: ReplicaReconciler
+    /// This node among the others.
+    let member: ClusterMember
+    let signal = SchedulerSignal()
+    private let joined = Lock(false)
+
+    init(
+        _ configuration: BrokerConfiguration, member: ClusterMember, controller: Controller,
+        quorum: RaftQuorum, publisher: MetadataPublisher, reconciler: ReplicaReconciler
+    ) {
+        self.configuration = configuration
+        settings = DynamicSettings(configuration, log: reconciler.brokerLog.log)
+        clock = quorum.clock
+        self.member = member
+        self.controller = controller
+        self.quorum = quorum
+        self.publisher = publisher
+        self.reconciler = reconciler
+    }
+
+    package var nodeID: Int32 { configuration.nodeID }
+    package var replicas: Replicas { reconciler.replicas }
+    package var groups: GroupCoordinator { reconciler.groups }
+    package var transactions: TransactionCoordinator { reconciler.transactions }
+    package var memory: MemoryLedger { reconciler.memory }
+    package var syncs: SyncQueue { reconciler.syncs }
+    package var alerts: NodeAlerts { brokerLog.alerts }
+    var brokerLog: BrokerLog { reconciler.brokerLog }
+    var pauseDetector: PauseDetector { member.pauseDetector }
+
+    /// What the wall clock said last.
+    package var wallTime: Timestamp { quorum.wallTime }
+
+    // MARK: This incarnation
+
+    /// The broker epoch: the number that the controller has given this incarnation.
+    package var epoch: Int64 { member.epoch }
+
+    /// What tells this process from others of the same node.
+    var incarnation: Uuid { member.registration.incarnation }
+
+    /// Whether the broker has joined its cluster, and has not begun to leave.
+    var hasJoined: Bool {
+        get { joined.withLock { $0 } }
+        set { joined.withLock { $0 = newValue } }
+    }
+
+    /// Whether clients can use the broker.
+    var isServing: Bool { hasJoined && !pauseDetector.isWithdrawn }
+
+    /// Whether tasks must end.
+    ///
+    /// Work that goes from log to log breaks off: a supervisor waits only some seconds, and each log may take the
+    /// disk a while.
+    package var isStopping: Bool { signal.isStopping }
+
+    // MARK: Metadata
+
+    /// The image in force.
+    package var image: MetadataImage { publisher.image }
+
+    /// Whether there are other nodes.
+    var isClustered: Bool {
+        quorum.hasOtherVoters || image.brokers.keys.contains { $0 != nodeID }
+            || image.controllers.keys.contains { $0 != nodeID }
+    }
+
+    /// The replica of a partition, if this broker holds one.
+    package func replica(of topic: Uuid, _ partition: Int32) -> Replica? {
+        replicas.replica(of: topic, partition)
+    }
+
+    /// What holds for a topic now.
+    package func configuration(of topic: TopicImage) -> TopicConfiguration {
+        TopicConfigurations(image, on: nodeID, given: configuration)[topic]
+    }
+
+    /// How compaction runs now.
+    package var cleanerConfiguration: CleanerConfiguration {
+        CleanerConfiguration(image.layers(ofBroker: nodeID, given: configuration.layers.given))
+    }
+
+    /// How many replicas of this broker are not in their in-sync sets.
+    ///
+    /// A replica that a move adds does not count: nothing depends on it yet.
+    package var replicasOutOfSync: Int {
+        image.topics.all.reduce(0) { count, topic in
+            count
+                + topic.partitions.count {
+                    $0.replicas.contains(nodeID) && !$0.isr.contains(nodeID)
+                        && !$0.adding.contains(nodeID)
+                }
+        }
+    }
+
+    // MARK: Other nodes
+
+    /// Sends a request to the controller of another node, once; `completion` gets nil if there is no answer.
+    package func askController<Request: RequestMessage>(
+        _ request: Request, _ completion: @escaping @Sendable (Request.Response?) -> Void
+    ) {
+        member.ask(request, of: quorum) { completion(try? $0.get()) }
+    }
+
+    /// Sends a request to another broker, by the listener that brokers use among themselves.
+    ///
+    /// `done` is called once, on any thread, and must not wait. It gets nil if there is no response.
+    func askBroker<Request: RequestMessage>(
+        _ id: Int32, _ request: Request, over purpose: ConnectionKey.Purpose,
+        minimumVersion: Int16 = 0,
+        _ done: @escaping @Sendable (Request.Response?) -> Void
+    ) {
+        guard let endpoint = image.brokers[id].flatMap(nodeEndpoint) else { return done(nil) }
+        member.peers.send(
+            request, over: ConnectionKey(to: .node(id), for: purpose),
+            to: [PeerAddress(host: endpoint.host, port: endpoint.port)],
+            timeoutMs: configuration.requests.timeoutMs, minimumVersion: minimumVersion
+        ) { result in
+            done((try? result.get())?.response)
+        }
+    }
+
+    /// Where other brokers reach a broker: `inter.broker.listener.name`, or its first listener.
+    func nodeEndpoint(of broker: BrokerImage) -> Endpoint? {
+        guard let name = configuration.interBrokerListenerName else {
+            return broker.endpoints.first
+        }
+        return broker.endpoint(named: name)
+    }
+
+    /// How to ask who runs at a broker's endpoint; nil if that is reached as the listener of the quorum is.
+    func probePurpose(at endpoint: Endpoint) -> ConnectionKey.Purpose? {
+        let name = configuration.quorumListenerName
+        let security = SecurityProtocol.allCases.first { $0.number == endpoint.securityProtocol }
+        let isOpen =
+            security == .plaintext && configuration.protocols[name] ?? .plaintext == .plaintext
+        return isOpen || endpoint.name == name
+            ? nil : .brokerProbe(usesTLS: security?.usesTLS ?? false)
+    }
+}

@@ -1,0 +1,137 @@
+package import ClusterController
+package import ClusterMetadata
+import ClusterRaft
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+package import Syscalls
+
+/// Creates topics that clients want to use, and the internal ones.
+package final class AutoTopicCreator: Sendable {
+    private let core: BrokerCore
+    /// Topics that the controller of another node was asked to create.
+    private let requestedTopics = Lock<Set<String>>([])
+
+    init(_ core: BrokerCore) {
+        self.core = core
+    }
+
+    /// Creates a topic that a client wants to use, with the broker's defaults (M-2, M-3).
+    ///
+    /// If another node decides about metadata, that one is asked, and it is not known yet whether it can be made.
+    ///
+    /// - Throws: why it cannot be made; one that is there already is no error.
+    package func createAutomatically(
+        _ name: String, within allowance: MutationAllowance = .unbounded, now: Timestamp
+    ) throws(ClusterError) -> Controller.Decision<Void> {
+        let view = core.quorum.view
+        let topic =
+            NewTopic.internalTopic(
+                name, core.configuration, core.image,
+                onlyVoter: view.voterCount > 1 ? nil : view.leaderID)
+            ?? NewTopic(name: name)
+        guard core.controller.isActive else {
+            requestTopic(topic)
+            return .init(value: (), offset: core.image.offset.advanced(by: 1), allowance: allowance)
+        }
+        let decision = try core.controller.createTopics([topic], within: allowance, now: now)
+        switch decision.value[0].result {
+        case .success, .failure(.topicExists):
+            return .init(value: (), offset: decision.offset, allowance: decision.allowance)
+        case .failure(let error): throw error
+        }
+    }
+
+    /// Asks the controller to create a topic, unless it is asked already.
+    ///
+    /// Clients see the topic when it is there, and ask again until then.
+    private func requestTopic(_ topic: NewTopic) {
+        guard requestedTopics.withLock({ $0.insert(topic.name).inserted }) else { return }
+        core.member.ask(CreateTopicsRequest(topic), of: core.quorum) { [weak self] result in
+            guard let self else { return }
+            requestedTopics.withLock { names in _ = names.remove(topic.name) }
+            guard let answer = (try? result.get())?.topics.first else { return }
+            let error = ErrorCode(rawValue: answer.errorCode)
+            guard error != .none, error != .topicAlreadyExists, error != .notController else {
+                return
+            }
+            core.brokerLog.cannotCreate(topic.name, because: error, answer.errorMessage)
+        }
+    }
+
+}
+
+extension NewTopic {
+    /// A topic of the brokers' own, as their options say; nil for other names.
+    ///
+    /// It gets as many replicas as asked for, or as there are brokers, so that one broker alone
+    /// has coordinators too. If writes would need all of too few brokers (``InternalReplication``), it stays on
+    /// `onlyVoter`: the cluster needs that broker in any case.
+    static func internalTopic(
+        _ name: String, _ configuration: BrokerConfiguration, _ image: MetadataImage,
+        onlyVoter: Int32? = nil
+    ) -> NewTopic? {
+        func topic(
+            _ partitions: Int, _ factor: Int, leastInSync: Int, _ configs: [(String, Int)]
+        ) -> NewTopic {
+            var topic = NewTopic(
+                name: name, partitionCount: Int32(partitions),
+                replicationFactor: Int16(max(1, min(factor, image.brokers.count))),
+                configs: [(name: "cleanup.policy", value: "compact")]
+                    + configs.map { (name: $0.0, value: String($0.1)) })
+            topic.isOwn = true
+            let replication = InternalReplication(wanted: factor, leastInSync: leastInSync)
+            if let onlyVoter, image.brokers[onlyVoter] != nil, image.brokers.count > 1,
+                replication.factor(brokers: image.brokers.count) == nil
+            {
+                topic.assignments = (0..<topic.partitionCount).map { ($0, [onlyVoter]) }
+                (topic.partitionCount, topic.replicationFactor) = (-1, -1)
+            }
+            return topic
+        }
+        switch name {
+        case TopicName.consumerOffsets:
+            let settings = TopicConfigurations(
+                image, on: configuration.nodeID, given: configuration)
+            return topic(
+                configuration.offsets.partitionCount,
+                configuration.offsets.replicationFactor,
+                leastInSync: settings.common.minInsyncReplicas,
+                [("segment.bytes", configuration.offsets.segmentBytes)])
+        case TopicName.transactionState:
+            return topic(
+                configuration.transactions.partitionCount,
+                configuration.transactions.replicationFactor,
+                leastInSync: configuration.transactions.minInsyncReplicas,
+                [
+                    ("segment.bytes", configuration.transactions.segmentBytes),
+                    ("min.insync.replicas", configuration.transactions.minInsyncReplicas),
+                ])
+        default: return nil
+        }
+    }
+}
+
+extension CreateTopicsRequest {
+    fileprivate init(_ topic: NewTopic) {
+        self.init()
+        var entry = Topics()
+        entry.name = topic.name
+        entry.numPartitions = topic.partitionCount
+        entry.replicationFactor = topic.replicationFactor
+        entry.assignments = topic.assignments.map { partition, brokers in
+            var assignment = Topics.Assignments()
+            assignment.partitionIndex = partition
+            assignment.brokerIds = brokers
+            return assignment
+        }
+        entry.configs = topic.configs.map { name, value in
+            var config = Topics.Configs()
+            config.name = name
+            config.value = value
+            return config
+        }
+        topics = [entry]
+        timeoutMs = 30_000
+    }
+}

@@ -1,0 +1,44 @@
+import ClusterAlerts
+import ClusterController
+import ClusterMetadata
+import Configuration
+import KafkaProtocol
+import Telemetry
+
+/// What the active controller does from time to time.
+enum ControllerTasks {
+    /// Elects leaders, and gives internal topics their replicas.
+    static func forLeaders(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
+        let replication = configuration.replication
+        let unclean = PeriodicTask(everyMs: replication.uncleanElectionIntervalMs) {
+            broker, round in
+            guard broker.controller.isActive else { return }
+            // What cannot be written now is tried again the next time; so it is below.
+            try? broker.controller.electMissingLeaders(now: round.wallTime)
+        }
+        let preferred = PeriodicTask(everyMs: replication.leaderCheckIntervalMs) { broker, round in
+            guard broker.controller.isActive else { return }
+            try? broker.controller.returnLeaders(now: round.wallTime)
+        }
+        let growth = PeriodicTask(everyMs: 1000) { broker, round in
+            guard broker.controller.isActive, broker.image.brokers.count > 1 else { return }
+            let decision = try? broker.controller.replicateInternalTopics(now: round.wallTime)
+            for topic in decision?.value ?? [] {
+                broker.brokerLog.log.info("an internal topic gets more replicas", ["topic": topic])
+            }
+        }
+        return [unclean, growth] + (replication.returnsLeaders ? [preferred] : [])
+    }
+
+    /// Deletes delegation tokens that count no more.
+    static func forTokens(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
+        guard configuration.tokens.secret != nil else { return [] }
+        return [
+            PeriodicTask(everyMs: configuration.tokens.checkIntervalMs) { broker, round in
+                guard broker.controller.isActive else { return }
+                // What cannot be written now is tried again in the next round.
+                try? broker.controller.deleteTokens(now: round.wallTime)
+            }
+        ]
+    }
+}

@@ -1,0 +1,154 @@
+import Bytes
+import ClusterMetadata
+import ClusterPeers
+import ClusterRaft
+import KafkaMessages
+package import KafkaProtocol
+import Raft
+package import Security
+package import Syscalls
+
+/// Passes requests of clients to another node's controller (KIP-590).
+package final class RequestForwarder: Sendable {
+    private let core: BrokerCore
+
+    init(_ core: BrokerCore) {
+        self.core = core
+    }
+
+    /// A client's request as it is passed on.
+    package struct ForwardedRequest: Sendable {
+        /// Header and body, as the client sent them.
+        package let bytes: [UInt8]
+        package let principal: Principal
+        /// Whether the client has logged in with a delegation token.
+        package let usesToken: Bool
+        /// The client's address: 4 or 16 bytes.
+        package let host: [UInt8]
+
+        package init(bytes: [UInt8], principal: Principal, usesToken: Bool, host: [UInt8]) {
+            self.bytes = bytes
+            self.principal = principal
+            self.usesToken = usesToken
+            self.host = host
+        }
+    }
+
+    /// What became of a request that was passed on.
+    package enum ForwardingResult: Sendable {
+        /// The response with its header. It may be told once an image is in force with all records
+        /// before `end`.
+        case answered([UInt8], end: Offset)
+        /// The controller may have done what was asked for, or not.
+        case unknown
+    }
+
+    /// Forwards a request to the active controller.
+    ///
+    /// While there is none, it is tried again until `deadline`, and so is a request whose controller went
+    /// before it answered. That one may have been done already, and is then answered as a repetition, as by
+    /// Kafka's brokers. `done` is called once, on any thread.
+    package func forward(
+        _ request: ForwardedRequest, until deadline: Instant,
+        _ done: @escaping @Sendable (ForwardingResult) -> Void
+    ) {
+        let now = core.clock()
+        forward(request, during: now..<max(deadline, now), done)
+    }
+
+    private func forward(
+        _ request: ForwardedRequest, during time: Range<Instant>,
+        _ done: @escaping @Sendable (ForwardingResult) -> Void
+    ) {
+        let timeoutMs = time.upperBound.milliseconds(since: core.clock())
+        guard timeoutMs > 0 else { return done(.unknown) }
+        let again: @Sendable () -> Void = { [weak self] in
+            guard let self else { return done(.unknown) }
+            forward(request, during: time, done)
+        }
+        let isOpen = Lock(true)
+        let leader = core.quorum.leaderID
+        core.member.ask(
+            EnvelopeRequest(request), of: core.quorum, for: .forwarding, timeoutMs: timeoutMs
+        ) {
+            [weak self] result in
+            guard isOpen.take() else { return }
+            guard let self else { return done(.unknown) }
+            switch result {
+            case .success(let response) where response.errorCode == 0:
+                readMetadataEnd(during: time) { end in
+                    done(end.map { .answered(response.responseData ?? [], end: $0) } ?? .unknown)
+                }
+            case .success(let response)
+            where ErrorCode(rawValue: response.errorCode) != .notController:
+                done(.unknown)
+            case .success, .failure(.refused), .failure(.unsupported), .failure(.disconnected):
+                // Another node is about to lead.
+                retry(since: time.lowerBound, again)
+            case .failure: done(.unknown)
+            }
+        }
+        watch(leader, while: isOpen, again)
+    }
+
+    /// Tries again after an eighth of the time so far: a handover takes milliseconds, and an outage minutes.
+    private func retry(since start: Instant, _ again: @escaping @Sendable () -> Void) {
+        core.member.later(withinMs: 1 + core.clock().milliseconds(since: start) / 8, again)
+    }
+
+    /// Calls `again` if another node leads before the request is answered: the old controller may stand still.
+    private func watch(
+        _ leader: Int32?, while isOpen: Lock<Bool>, _ again: @escaping @Sendable () -> Void
+    ) {
+        core.member.later { [weak self] in
+            guard let self, isOpen.withLock({ $0 }) else { return }
+            guard let now = core.quorum.leaderID, now != leader else {
+                return watch(leader, while: isOpen, again)
+            }
+            if isOpen.take() { again() }
+        }
+    }
+
+    /// Asks the controller how far the metadata is committed; nil if none says it in time.
+    ///
+    /// What it has answered is before that, so that a client which hears the answer can use what it
+    /// has created. If the controller has gone meanwhile, the next one knows as much.
+    private func readMetadataEnd(
+        during time: Range<Instant>, _ done: @escaping @Sendable (Offset?) -> Void
+    ) {
+        guard core.clock() < time.upperBound else { return done(nil) }
+        let fetch = core.quorum.state.withLock { state in
+            RaftRequest.Fetch(
+                epoch: state.node.election.epoch, replica: nil, log: state.node.log.tip,
+                highWatermark: LogOffset(rawValue: .max), waitMs: 0)
+        }
+        core.member.ask(FetchRequest(fetch, from: core.member.identity), of: core.quorum) {
+            [weak self] result in
+            let partition = (try? result.get())?.responses.only?.partitions.only
+            if let partition, partition.errorCode == 0, partition.highWatermark > 0 {
+                return done(Offset(rawValue: partition.highWatermark))
+            }
+            guard let self else { return done(nil) }
+            retry(since: time.lowerBound) { [weak self] in
+                guard let self else { return done(nil) }
+                readMetadataEnd(during: time, done)
+            }
+        }
+    }
+}
+
+extension EnvelopeRequest {
+    fileprivate init(_ request: RequestForwarder.ForwardedRequest) {
+        self.init()
+        var principal = DefaultPrincipalData()
+        principal.type = request.principal.type
+        principal.name = request.principal.name
+        principal.tokenAuthenticated = request.usesToken
+        var writer = ByteWriter(capacity: 64)
+        writer.write(0 as Int16)
+        principal.encode(to: &writer, version: 0)
+        requestData = request.bytes
+        requestPrincipal = unsafe writer.buffer.bytes.withUnsafeBytes { unsafe Array($0) }
+        clientHostAddress = request.host
+    }
+}

@@ -1,0 +1,111 @@
+import ClusterCoordination
+import ClusterMetadata
+import ClusterPeers
+import ClusterTransactions
+import EventLoop
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// Brings markers to the leaders of their partitions, on this broker or on others.
+///
+/// It lives for one round of the driver, which waits for no other broker: see ``RemoteMarkers``.
+struct ClusterMarkerSender: MarkerSender {
+    let local: LocalMarkerSender
+    let nodeID: Int32
+    let remote: Lock<RemoteMarkers>
+    let now: Instant
+
+    func deliver(_ order: MarkerOrder, now wallTime: Timestamp) -> MarkerDelivery {
+        let leader = local.image().topics[order.partition.topic]?
+            .partition(order.partition.partition.rawValue)?.leader
+        guard let leader, leader != nodeID else { return local.deliver(order, now: wallTime) }
+        guard leader >= 0 else { return .later }
+        return remote.withLock { $0.deliver(order, to: leader, now: now) }
+    }
+}
+
+extension RemoteMarkers.Fate {
+    /// What an answer means: epochs never go back, and whatever else is wrong may pass.
+    ///
+    /// That a partition is unknown there may pass too: that broker has an older image.
+    init(_ code: ErrorCode, of order: MarkerOrder) {
+        switch code {
+        case .none: self = .known(.needless)
+        case .invalidProducerEpoch:
+            let error = ProducerStateError.staleEpoch(
+                order.producer.id, current: .none, found: order.producer.epoch)
+            self = .known(.refused(error))
+        case .transactionCoordinatorFenced:
+            let error = ProducerStateError.staleCoordinator(
+                current: -1, found: order.marker.coordinatorEpoch)
+            self = .known(.refused(error))
+        default: self = .open
+        }
+    }
+}
+
+// MARK: - On the wire
+
+/// Names a marker in a response.
+struct MarkerPlace: Hashable {
+    let producer: ProducerID
+    let partition: TopicPartition
+}
+
+extension WriteTxnMarkersRequest {
+    /// Puts the partitions of a transaction together.
+    init(_ orders: [MarkerOrder]) {
+        self.init()
+        var positions: [ProducerIdentity: Int] = [:]
+        for order in orders {
+            let position = positions[order.producer] ?? markers.count
+            if position == markers.count {
+                positions[order.producer] = position
+                markers.append(Markers(order))
+            }
+            markers[position].add(order.partition)
+        }
+    }
+}
+
+extension WriteTxnMarkersRequest.Markers {
+    fileprivate init(_ order: MarkerOrder) {
+        self.init()
+        producerId = order.producer.id.rawValue
+        producerEpoch = order.producer.epoch.rawValue
+        transactionResult = order.marker.isCommit
+        coordinatorEpoch = order.marker.coordinatorEpoch
+        transactionVersion = order.transactionVersion
+    }
+
+    /// Adds a partition; those of a topic come one after the other.
+    fileprivate mutating func add(_ partition: TopicPartition) {
+        if topics.last?.name != partition.topic {
+            var topic = Topics()
+            topic.name = partition.topic
+            topics.append(topic)
+        }
+        topics[topics.count - 1].partitionIndexes.append(partition.partition.rawValue)
+    }
+}
+
+extension WriteTxnMarkersResponse {
+    var codes: [MarkerPlace: ErrorCode] {
+        var codes: [MarkerPlace: ErrorCode] = [:]
+        for marker in markers {
+            for topic in marker.topics {
+                for partition in topic.partitions {
+                    let place = MarkerPlace(
+                        producer: ProducerID(rawValue: marker.producerId),
+                        partition: TopicPartition(
+                            topic: topic.name,
+                            partition: PartitionIndex(rawValue: partition.partitionIndex)))
+                    codes[place] = ErrorCode(rawValue: partition.errorCode)
+                }
+            }
+        }
+        return codes
+    }
+}

@@ -1,0 +1,65 @@
+package import ClusterGroups
+package import ClusterMetadata
+import Configuration
+import KafkaProtocol
+import Syscalls
+
+/// Tells the groups of this broker about time, topics and settings.
+package final class GroupDriver: Sendable {
+    private let core: BrokerCore
+
+    init(_ core: BrokerCore) {
+        self.core = core
+    }
+
+    /// What groups know of the topics of an image.
+    package func topicDirectory(of image: MetadataImage) -> TopicDirectory {
+        let matches = core.groups.matches
+        return TopicDirectory(
+            version: image.topicsVersion,
+            topic: { name in image.topics[name].map { ($0.id, Int32($0.partitions.count)) } },
+            name: { id in image.topics[id]?.name },
+            matching: { regex in matches.topics(matching: regex, in: image) })
+    }
+
+    /// What holds for a consumer group: the broker's settings, and its own where it has any.
+    package func consumerGroupSettings(
+        of groupID: String, in image: MetadataImage
+    ) -> ConsumerGroup.Settings {
+        var settings = core.groups.settings.consumer
+        let own = image.overrides(of: ConfigResource(.group, groupID))
+        if let session = own["consumer.session.timeout.ms"].flatMap({ Int64($0) }) {
+            settings.sessionTimeoutMs = session
+        }
+        if let interval = own["consumer.heartbeat.interval.ms"].flatMap({ Int32($0) }) {
+            settings.heartbeatIntervalMs = interval
+        }
+        return settings
+    }
+
+    var tasks: [PeriodicTask] {
+        [
+            PeriodicTask { [self] _, round in
+                for news in core.groups.load(now: round.now) { core.brokerLog.tell(news) }
+                // After a pause the loops read their sockets first: a heartbeat may lie there that keeps a
+                // session.
+                if !round.hasPaused { tickGroups(now: round.now, wallTime: round.wallTime) }
+            },
+            PeriodicTask(everyMs: core.configuration.offsets.retentionCheckIntervalMs) {
+                [self] _, round in
+                guard round.trustsStamps else { return }
+                for partition in core.groups.all {
+                    partition.expireOffsets(now: round.trustedTime)
+                }
+            },
+        ]
+    }
+
+    /// Does what time brings to the groups.
+    private func tickGroups(now: Instant, wallTime: Timestamp) {
+        let directory = topicDirectory(of: core.image)
+        for partition in core.groups.all {
+            partition.tick(topics: directory, now: now, wallTime: wallTime)
+        }
+    }
+}

@@ -1,0 +1,98 @@
+import Bytes
+import ClusterGroups
+import ClusterMetadata
+import ClusterReplication
+import KafkaProtocol
+package import LogEngine
+package import Syscalls
+
+/// How far a group is behind the end of a partition.
+package struct GroupLag: Sendable {
+    package let group: String
+    package let partition: TopicPartition
+    /// Records that it could read and has not committed.
+    package let records: Int64
+    /// How old the first of them is; 0 where there are none.
+    package let milliseconds: Int64
+}
+
+/// Measures how far groups are behind.
+package final class GroupLagMeter: Sendable {
+    private let core: BrokerCore
+    private let lagTimes = Lock(LagTimes())
+
+    init(_ core: BrokerCore) {
+        self.core = core
+    }
+
+    /// The lag of every group that is coordinated here, in every partition that is led here.
+    ///
+    /// The age of a record takes a look into the log where something has moved since this was asked
+    /// last: this is for threads that may wait for a disk.
+    package func groupLags(now: Timestamp) -> [GroupLag] {
+        let image = core.image
+        let known = lagTimes.withLock { $0 }
+        var times = LagTimes()
+        defer { lagTimes.withLock { $0 = times } }
+        return core.groups.positions.compactMap { position in
+            let index = position.partition.partition.rawValue
+            guard let topic = image.topics[position.partition.topic],
+                position.committed.isOf(topic: topic.id),
+                let replica = core.replica(of: topic.id, index)
+            else { return nil }
+            let status = replica.status
+            guard status.isLeader else { return nil }
+            let next = max(Offset(rawValue: position.committed.offset), status.startOffset)
+            let records = max(0, status.highWatermark.rawValue - next.rawValue)
+            let time = records > 0 ? times.time(at: next, of: replica, knowing: known) : nil
+            return GroupLag(
+                group: position.group, partition: position.partition, records: records,
+                milliseconds: time.map { max(0, now.rawValue - $0.rawValue) } ?? 0)
+        }
+    }
+}
+
+/// When the records were made at which groups stand.
+///
+/// A look into a log may open its file, and close that of another: with some thousand partitions
+/// all would be opened for each page, and those closed that producers and consumers use.
+struct LagTimes {
+    private var times: [Place: Timestamp] = [:]
+
+    private struct Place: Hashable {
+        let topic: Uuid
+        let partition: PartitionIndex
+        let offset: Offset
+        /// Compaction may take the record that was there.
+        let cleanedTo: Offset?
+    }
+
+    /// The time of the record at an offset, or of the first one behind it.
+    fileprivate mutating func time(
+        at offset: Offset, of replica: Replica, knowing last: LagTimes
+    ) -> Timestamp? {
+        let place = Place(
+            topic: replica.topicID, partition: replica.partition.partition, offset: offset,
+            cleanedTo: replica.cleanedTo)
+        let time = times[place] ?? last.times[place] ?? replica.timestamp(at: offset)
+        times[place] = time
+        return time
+    }
+}
+
+extension Replica {
+    /// When the batch of an offset was made: its first record where it begins there, else its last.
+    ///
+    /// - Returns: nil where there is no batch, or it has no time.
+    fileprivate func timestamp(at offset: Offset) -> Timestamp? {
+        var request = ReadRequest()
+        request.maxBytes = 1
+        guard let slice = read(at: offset, request).slice,
+            let bytes = try? slice.file.bytes(
+                in: slice.offset..<slice.offset + min(slice.count, RecordBatchHeader.byteCount)),
+            let header = unsafe RecordBatchHeader(bytes.span.bytes, at: 0)
+        else { return nil }
+        let time = header.baseOffset == offset ? header.baseTimestamp : header.maxTimestamp
+        return time < 0 ? nil : Timestamp(rawValue: time)
+    }
+}

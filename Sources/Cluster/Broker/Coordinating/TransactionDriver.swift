@@ -1,0 +1,109 @@
+import ClusterCoordination
+import ClusterMetadata
+import ClusterPeers
+package import ClusterTransactions
+import Configuration
+import EventLoop
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+package import Syscalls
+
+/// Ends the transactions that are decided or overdue, and forgets old ones.
+package final class TransactionDriver: Sendable {
+    private let core: BrokerCore
+    private let producerIDs: ProducerIDAllocator
+    /// The markers that other brokers write for these transactions.
+    private let remoteMarkers = Lock(RemoteMarkers())
+
+    init(_ core: BrokerCore, producerIDs: ProducerIDAllocator) {
+        self.core = core
+        self.producerIDs = producerIDs
+    }
+
+    /// Waits until there is something for ``driveTransactions(now:)`` to do.
+    ///
+    /// - Returns: false once the broker stops.
+    package func waitForTransactions() -> Bool {
+        guard !core.isStopping else { return false }
+        // A wait that fails is a round too many.
+        try? core.transactions.driver.wait()
+        return !core.isStopping
+    }
+
+    /// Whether ``waitForTransactions()`` would return at once.
+    package var mustDriveTransactions: Bool { !core.transactions.driver.isEmpty }
+
+    /// Brings the markers of decided transactions to their partitions, and completes what has ended.
+    ///
+    /// One thread calls it, which depends on no client; a simulation calls it as it likes.
+    package func driveTransactions(now: Timestamp) {
+        let markerSender = ClusterMarkerSender(
+            local: markerSender, nodeID: core.nodeID, remote: remoteMarkers, now: core.clock())
+        for refusal in core.transactions.drive(with: markerSender, now: now) {
+            core.brokerLog.tell(refusal)
+        }
+        sendMarkers()
+    }
+
+    /// Who brings markers to the partitions of this broker.
+    package var markerSender: LocalMarkerSender {
+        LocalMarkerSender(
+            image: { [core] in core.image }, replicas: core.replicas, groups: core.groups)
+    }
+
+    var tasks: [PeriodicTask] {
+        [
+            PeriodicTask { [self] _, round in tickTransactions(now: round.now) },
+            PeriodicTask(everyMs: core.configuration.transactions.abortCheckIntervalMs) {
+                [self] _, round in
+                abortOverdueTransactions(now: round.now, wallTime: round.wallTime)
+            },
+            PeriodicTask(everyMs: core.configuration.transactions.idExpirationCheckIntervalMs) {
+                [self] _, round in
+                guard round.trustsStamps else { return }
+                for partition in core.transactions.all {
+                    partition.forgetExpired(now: round.trustedTime)
+                }
+            },
+        ]
+    }
+
+    /// Loads what is to be loaded, and sees to what waits for no log.
+    private func tickTransactions(now: Instant) {
+        for news in core.transactions.load(now: now) { core.brokerLog.tell(news) }
+        for partition in core.transactions.all where partition.isEnding { partition.callDriver() }
+    }
+
+    private func abortOverdueTransactions(now: Instant, wallTime: Timestamp) {
+        for partition in core.transactions.all {
+            partition.abortOverdue(
+                nextProducerID: { producerIDs.nextProducerID(now: wallTime) }, now: now,
+                wallTime: wallTime)
+        }
+    }
+
+    /// Sends the markers of a round to the brokers that are to write them; each gets one request.
+    private func sendMarkers() {
+        for (leader, orders) in remoteMarkers.withLock({ $0.takeRequests() }) {
+            core.askBroker(leader, WriteTxnMarkersRequest(orders), over: .markers) {
+                [weak self] response in
+                self?.take(response, to: orders)
+            }
+        }
+    }
+
+    private func take(_ response: WriteTxnMarkersResponse?, to orders: [MarkerOrder]) {
+        let codes = response?.codes ?? [:]
+        let now = core.clock()
+        remoteMarkers.withLock { remote in
+            for order in orders {
+                let place = MarkerPlace(producer: order.producer.id, partition: order.partition)
+                let fate = codes[place].map { RemoteMarkers.Fate($0, of: order) } ?? .open
+                remote.note(fate, of: order, now: now)
+            }
+        }
+        // What failed is tried again with a later round of upkeep.
+        core.transactions.driver.post(.advanced(ObjectIdentifier(remoteMarkers)))
+    }
+}

@@ -1,0 +1,102 @@
+package import ClusterCoordination
+import ClusterMetadata
+import ClusterPeers
+package import ClusterTransactions
+import KafkaMessages
+import KafkaProtocol
+package import LogEngine
+
+/// Asks other brokers about their transactions that write to partitions of this one (KIP-890).
+package final class TransactionVerifier: Sendable {
+    private let core: BrokerCore
+
+    init(_ core: BrokerCore) {
+        self.core = core
+    }
+
+    /// The other broker that coordinates a transactional id; nil if this one does, or nobody.
+    package func otherCoordinator(of transactionalID: String) -> Int32? {
+        guard let topic = core.image.topics[TopicName.transactionState] else { return nil }
+        let index = TransactionCoordinator.partition(
+            of: transactionalID, count: Int32(topic.partitions.count))
+        guard let leader = topic.partition(index)?.leader, leader >= 0, leader != core.nodeID else {
+            return nil
+        }
+        return leader
+    }
+
+    /// Asks another broker to add partitions to a transaction that it coordinates, or to tell
+    /// whether they are in it.
+    ///
+    /// `done` is called once, on any thread, when that is on the coordinator's disk. For each partition it gets nil
+    /// or the reason why it is not in the transaction.
+    package func ask(
+        _ coordinator: Int32, toAdd partitions: [TopicPartition], to transactionalID: String,
+        by producer: ProducerIdentity, verifyOnly: Bool,
+        _ done: @escaping @Sendable ([TransactionError?]) -> Void
+    ) {
+        let request = AddPartitionsToTxnRequest(
+            partitions, to: transactionalID, by: producer, verifyOnly: verifyOnly)
+        core.askBroker(coordinator, request, over: .verification, minimumVersion: 4) { response in
+            let codes = response?.codes ?? [:]
+            done(partitions.map { codes[$0].map(TransactionError.init(answered:)) ?? .loading })
+        }
+    }
+}
+
+extension TransactionError {
+    /// What a coordinator on another broker has answered; nil for no error.
+    ///
+    /// What may pass is ``loading``: a client that hears it tries again, and looks for no other coordinator.
+    fileprivate init?(answered code: ErrorCode) {
+        switch code {
+        case .none: return nil
+        case .concurrentTransactions: self = .concurrent
+        case .invalidProducerIdMapping: self = .invalidMapping
+        case .producerFenced, .invalidProducerEpoch: self = .fenced
+        case .invalidTxnState: self = .invalidState
+        case .transactionAbortable: self = .abortable
+        case .invalidRequest: self = .invalidRequest
+        case .unknownServerError: self = .tooManyPartitions
+        case .policyViolation: self = .memoryFull
+        default: self = .loading
+        }
+    }
+}
+
+extension AddPartitionsToTxnRequest {
+    fileprivate init(
+        _ partitions: [TopicPartition], to transactionalID: String, by producer: ProducerIdentity,
+        verifyOnly: Bool
+    ) {
+        self.init()
+        var transaction = Transactions()
+        transaction.transactionalId = transactionalID
+        transaction.producerId = producer.id.rawValue
+        transaction.producerEpoch = producer.epoch.rawValue
+        transaction.verifyOnly = verifyOnly
+        let topics = Dictionary(grouping: partitions, by: \.topic)
+        transaction.topics = topics.map { name, partitions in
+            var topic = Transactions.Topics()
+            topic.name = name
+            topic.partitions = partitions.map(\.partition.rawValue)
+            return topic
+        }
+        transactions = [transaction]
+    }
+}
+
+extension AddPartitionsToTxnResponse {
+    fileprivate var codes: [TopicPartition: ErrorCode] {
+        var codes: [TopicPartition: ErrorCode] = [:]
+        for topic in resultsByTransaction.flatMap(\.topicResults) {
+            for partition in topic.resultsByPartition {
+                let place = TopicPartition(
+                    topic: topic.name,
+                    partition: PartitionIndex(rawValue: partition.partitionIndex))
+                codes[place] = ErrorCode(rawValue: partition.partitionErrorCode)
+            }
+        }
+        return codes
+    }
+}

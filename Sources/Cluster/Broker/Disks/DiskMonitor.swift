@@ -1,0 +1,106 @@
+import Bytes
+import ClusterController
+import ClusterMetadata
+import ClusterRaft
+import ClusterReplication
+import KafkaProtocol
+import LogEngine
+import Raft
+import Syscalls
+
+/// Decides what a node gives up while a disk is full, fails or hangs.
+///
+/// Heartbeats tell the controller, which gives its partitions to others (``DiskReport``).
+package final class DiskMonitor: Sendable {
+    private let core: BrokerCore
+
+    init(_ core: BrokerCore) {
+        self.core = core
+    }
+
+    /// For the lane of the scheduler that does not wait for disks.
+    var tasks: [PeriodicTask] {
+        [
+            PeriodicTask(everyMs: 1000) { [self] _, round in surveyDisks(now: round.now) },
+            PeriodicTask { [self] _, round in followDisks(now: round.now) },
+            PeriodicTask(everyMs: 1000) { [self] _, _ in handOverQuorum() },
+        ]
+    }
+
+    /// For the lane that does.
+    var probeTasks: [PeriodicTask] {
+        [
+            PeriodicTask(everyMs: 500) { [self] _, round in
+                core.reconciler.disks.probe(at: round.now)
+            }
+        ]
+    }
+
+    /// The path of each data directory that the start could use, and what keeps it from storing records.
+    package var diskFaults: [(path: String, trouble: DiskFault?)] { core.reconciler.disks.troubles }
+
+    private func surveyDisks(now: Instant) {
+        // A broker with one disk and no other nodes has nothing better to do than to wait.
+        if core.isClustered || core.reconciler.directories.count > 1 {
+            for directory in core.reconciler.directories {
+                directory.files.disk.enableSyncTimeouts(sparing: MetadataLog.directory)
+            }
+        }
+        core.reconciler.disks.survey(core.replicas.all, of: core.reconciler, at: now)
+        if let since = core.quorum.state.withLock({ $0.refusedSince }) {
+            core.reconciler.disks.noteFullMetadataLog(since: since, at: now)
+        }
+    }
+
+    private func followDisks(now: Instant) {
+        core.member.reportDisks(at: now)
+        core.reconciler.disks.tellOperator(stopsWrites: stopsWrites)
+        core.reconciler.fetchers.withhold(withheldReplicas(now: now))
+    }
+
+    /// Whether the trouble of a directory concerns the last member of an in-sync set.
+    private func stopsWrites(_ trouble: DiskFault, in directory: HostedDirectory) -> Bool {
+        let topics = core.image.topics
+        return core.reconciler.share(of: directory, in: core.replicas.all).contains { replica in
+            let key = PartitionKey(replica)
+            return topics[key.topic]?.partition(key.partition)?.isr == [core.nodeID]
+                && (trouble != .failed || replica.failure != nil)
+        }
+    }
+
+    /// The replicas that do not fetch: they would load their leaders, or join in-sync sets that they hold up.
+    ///
+    /// A member of a set goes on unless its disk hangs, since producers wait for it.
+    private func withheldReplicas(now: Instant) -> Set<PartitionKey> {
+        let isCutOff =
+            core.pauseDetector.isWithdrawn || core.reconciler.disks.metadataTrouble == .hanging
+        var withheld: Set<PartitionKey> = []
+        for directory in core.reconciler.directories {
+            let health = core.reconciler.disks.health(of: directory)
+            guard isCutOff || health.trouble != nil || health.isOnProbation(at: now) else {
+                continue
+            }
+            let (topics, isStuck) = (core.image.topics, isCutOff || health.trouble == .hanging)
+            for replica in core.reconciler.share(of: directory, in: core.replicas.all) {
+                let key = PartitionKey(replica)
+                let members = topics[key.topic]?.partition(key.partition)?.isr ?? []
+                if isStuck || !members.contains(core.nodeID) { withheld.insert(key) }
+            }
+        }
+        return withheld
+    }
+
+    /// Gives up the lead of the quorum, if a majority of the voters has better disks.
+    private func handOverQuorum() {
+        guard let trouble = core.reconciler.disks.metadataTrouble, core.controller.isActive else {
+            return
+        }
+        let voters = core.quorum.state.withLock { $0.node.voters.ids.map(\.rawValue) }
+        let reports = core.controller.diskReports
+        let able = voters.count { $0 != core.nodeID && reports[$0]?.isMetadataDoubtful != true }
+        guard 2 * able > voters.count else { return }
+        core.quorum.step(.appendRefused, mayWait: false)
+        guard core.quorum.state.withLock({ $0.node.epochStart == nil }) else { return }
+        core.brokerLog.handsOverQuorum(because: "the disk is \(trouble.rawValue)")
+    }
+}

@@ -1,0 +1,84 @@
+import ClusterAlerts
+package import ClusterMetadata
+package import Configuration
+import Syscalls
+import Telemetry
+
+/// The settings of this broker: what it was started with, and what was changed since.
+package final class DynamicSettings: Sendable {
+    private let configuration: BrokerConfiguration
+    private let log: Log
+    /// Why changed settings could not be used, as it was reported last.
+    private let reportedSettings = Lock("")
+
+    init(_ configuration: BrokerConfiguration, log: Log) {
+        self.configuration = configuration
+        self.log = log
+    }
+
+    private var nodeID: Int32 { configuration.nodeID }
+
+    /// The settings as an image has them.
+    package func configuration(in image: MetadataImage) -> BrokerConfiguration {
+        let layers = image.layers(ofBroker: nodeID, given: configuration.layers.given)
+        guard configuration.isChanged(by: layers) else { return configuration }
+        do throws(SettingError) {
+            return try BrokerConfiguration(layers, clusterID: configuration.clusterID)
+        } catch {
+            // They fitted when they were changed; the broker was started with others since.
+            cannotUseChangedSettings(because: error.message)
+            return configuration.withSecurity(of: layers)
+        }
+    }
+
+    /// Reports once that the settings which were changed by requests do not fit those of the start.
+    private func cannotUseChangedSettings(because reason: String) {
+        let isNews = reportedSettings.withLock { reported in
+            defer { reported = reason }
+            return reported != reason
+        }
+        guard isNews else { return }
+        log.error(
+            "the settings that were changed with strom config set are not in force; correct or delete them",
+            ["reason": reason])
+    }
+
+    /// Why this broker could not use its own settings after the changes; nil if it could.
+    ///
+    /// The controller checks each value. Only this broker knows the listeners and logins that they must fit. `security`
+    /// is asked about changes of TLS and SASL.
+    package func complaint(
+        about changes: [ConfigChange], replacingAll: Bool, in image: MetadataImage,
+        security: (BrokerConfiguration, _ hasPeers: Bool) -> String?
+    ) -> ClusterError? {
+        let before = image.layers(ofBroker: nodeID, given: configuration.layers.given)
+        guard
+            let values = try? BrokerSettings.apply(
+                changes, to: replacingAll ? [:] : before.broker, reach: .thisBroker,
+                given: before.given)
+        else { return nil }
+        var layers = before
+        layers.broker = values
+        let named = Set(changes.map(\.name))
+        let set = values.filter { named.contains($0.key) }
+        let touched = named.union(before.broker.keys.filter { values[$0] == nil })
+        let wanted: BrokerConfiguration
+        do throws(SettingError) {
+            wanted = try BrokerConfiguration(layers)
+        } catch {
+            // Settings that do not fit any more can be repaired one by one, but get no new protections.
+            let isRepairing =
+                (try? BrokerConfiguration(before)) == nil
+                && set.keys.allSatisfy { before.broker[$0] != nil || !SecurityReview.concerns($0) }
+            return isRepairing ? nil : .invalidRequest(error.message)
+        }
+        do throws(SettingError) {
+            try SecurityReview(wanted).check(changed: set)
+        } catch {
+            return .invalidRequest(error.message)
+        }
+        guard touched.contains(where: SecurityReview.concerns) else { return nil }
+        let hasPeers = image.brokers.count > 1 || configuration.quorum.hasOthers(than: nodeID)
+        return security(wanted, hasPeers).map(ClusterError.invalidRequest)
+    }
+}

@@ -1,0 +1,97 @@
+import ClusterAlerts
+import ClusterMetadata
+import ClusterPeers
+import ClusterReplication
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import Syscalls
+import Telemetry
+
+/// Copies of damaged batches that other brokers have sent.
+private struct BatchRepairs {
+    var arrived: [(replica: Replica, bytes: [UInt8], sender: Int32)] = []
+    /// How many batches were replaced since the start.
+    var count = 0
+}
+
+/// Replaces damaged batches by the copies of other brokers.
+package final class BatchRepair: Sendable {
+    private let core: BrokerCore
+    private let repairs = Lock(BatchRepairs())
+
+    init(_ core: BrokerCore) {
+        self.core = core
+    }
+
+    var tasks: [PeriodicTask] {
+        [
+            PeriodicTask(everyMs: 10_000) { [self] _, _ in
+                for replica in core.replicas.inUse {
+                    if let offset = replica.damagedOffset { askForCopy(replica, at: offset) }
+                }
+            },
+            PeriodicTask { [self] _, _ in repair() },
+        ]
+    }
+
+    /// How many damaged batches were replaced since the start.
+    package var repairedBatches: Int { repairs.withLock { $0.count } }
+
+    /// Asks another broker for the batch: one that is in sync, if there is one.
+    private func askForCopy(_ replica: Replica, at offset: Offset) {
+        let image = core.image
+        guard
+            let partition = image.topics[replica.topicID]?.partition(
+                replica.partition.partition.rawValue),
+            let sender = (partition.isr + partition.replicas).first(where: { id in
+                id != core.nodeID && image.brokers[id]?.isFenced == false
+            }), let endpoint = image.brokers[sender].flatMap(core.nodeEndpoint)
+        else { return }
+        core.member.peers.send(
+            FetchRequest(oneBatchOf: replica, at: offset),
+            over: ConnectionKey(to: .node(sender), for: .copies),
+            to: [PeerAddress(host: endpoint.host, port: endpoint.port)],
+            timeoutMs: core.configuration.requests.timeoutMs, minimumVersion: 13
+        ) { [weak self] result in
+            guard let self, let reply = try? result.get(),
+                let part = reply.response.responses.first?.partitions.first, part.errorCode == 0
+            else { return }
+            let bytes = Array(reply.bytes(of: part.records))
+            guard !bytes.isEmpty else { return }
+            repairs.withLock { $0.arrived.append((replica, bytes, sender)) }
+            core.signal.wake()
+        }
+    }
+
+    private func repair() {
+        let arrived = repairs.withLock { repairs in
+            guard !repairs.arrived.isEmpty else { return [(Replica, [UInt8], Int32)]() }
+            defer { repairs.arrived = [] }
+            return repairs.arrived.map { ($0.replica, $0.bytes, $0.sender) }
+        }
+        for (replica, bytes, sender) in arrived where (try? replica.repair(with: bytes)) == true {
+            repairs.withLock { $0.count += 1 }
+            core.brokerLog.log.warning(
+                "replaced a damaged batch by the copy of another broker",
+                ["partition": "\(replica.partition)", "broker": "\(sender)"])
+        }
+    }
+}
+
+extension FetchRequest {
+    /// A fetch of the batch that holds `offset`, as a consumer sends it.
+    fileprivate init(oneBatchOf replica: Replica, at offset: Offset) {
+        self.init()
+        maxBytes = 1
+        var topic = Topics()
+        topic.topicId = replica.topicID
+        var partition = Topics.Partitions()
+        partition.partition = replica.partition.partition.rawValue
+        partition.fetchOffset = offset.rawValue
+        partition.partitionMaxBytes = 1
+        topic.partitions = [partition]
+        topics = [topic]
+    }
+}

@@ -1,0 +1,141 @@
+import ClusterAlerts
+package import ClusterMetadata
+import ClusterRaft
+import Configuration
+import KafkaProtocol
+import Raft
+package import Syscalls
+
+/// The way of a broker into a cluster of several nodes.
+///
+/// It takes until a majority of the voters runs, this node has the metadata, and the controller has registered the
+/// broker. No step waits for that, so one thread can drive many brokers.
+package struct Joining {
+    private enum Stage {
+        case seeking, registering, done
+    }
+
+    private let broker: LocalBroker
+    private var core: BrokerCore { broker.core }
+    /// Whether the cluster has never had a broker with this id; a voter that the settings name may have replaced its disk.
+    private let isStranger: Bool
+    private var stage = Stage.seeking
+    /// Whether a refusal has made the broker ask for the id of the others' cluster.
+    private var hasComparedIDs = false
+    private var waits: WaitLog
+    /// When the other nodes are asked next for the id of their cluster.
+    private var nextCheck: Instant
+
+    private static let checkMs: Int64 = 10_000
+
+    /// Begins to look for the other voters.
+    ///
+    /// With `isNew` the broker has never taken part. Then another broker with its id is an error, and not
+    /// an earlier incarnation of this one. So is a cluster with tiered records, if this broker has no object store.
+    package init(_ broker: LocalBroker, isNew: Bool) {
+        self.broker = broker
+        isStranger = isNew && broker.configuration.quorum.voters[broker.nodeID] == nil
+        waits = WaitLog(of: broker.core, firstMs: 2_000)
+        nextCheck = broker.core.clock().advanced(byMilliseconds: Self.checkMs)
+        MissingLogin.report(broker.core)
+        broker.quorum.tick(mayWait: true)
+    }
+
+    /// Takes the steps that are possible now.
+    ///
+    /// A broker may wait for the wrong cluster: `isElsewhere` is asked now and then
+    /// whether the other nodes belong to another one. That ends the wait only if the broker has no metadata yet.
+    ///
+    /// - Returns: whether clients can use the broker.
+    /// - Throws: ``ClusterError/duplicateBroker``, ``ClusterError/inconsistentClusterID``,
+    ///   ``ClusterError/invalidConfig(_:)`` for the missing store, and errors of the disk.
+    package mutating func advance(
+        now: Timestamp, isElsewhere: () -> Bool
+    ) throws(ClusterError) -> Bool {
+        if let failure = broker.failure { throw failure }
+        if stage == .seeking { try seek(isElsewhere) }
+        if stage == .registering { try awaitRegistration(now: now) }
+        return stage == .done
+    }
+
+    /// Rests until it is worth calling ``advance(now:isElsewhere:)`` again.
+    package func rest() {
+        if stage == .seeking {
+            _ = broker.quorum.isCaughtUp(within: 100)
+        } else if !core.member.wait(for: .active, milliseconds: 100), core.member.isDuplicate {
+            Thread.sleep(milliseconds: 20)
+        }
+    }
+
+    private mutating func seek(_ isElsewhere: () -> Bool) throws(ClusterError) {
+        guard broker.quorum.isCaughtUp(within: 0) else {
+            try heedRefusals(isElsewhere)
+            if takeCheck(), isElsewhere(), broker.image.offset < .zero {
+                throw .inconsistentClusterID
+            }
+            return waits.note(.metadata)
+        }
+        broker.nodesWriter.storeClusterNodes()
+        try register()
+        stage = .registering
+    }
+
+    /// Ends the wait of a new node whose ids the others refuse.
+    private mutating func heedRefusals(_ isElsewhere: () -> Bool) throws(ClusterError) {
+        let refusals = broker.quorum.admission.refusals
+        if isStranger, refusals.duplicateMs != nil { throw .duplicateBroker }
+        guard !hasComparedIDs, refusals.hasMetOtherCluster, broker.image.offset < .zero else {
+            return
+        }
+        hasComparedIDs = true
+        if isElsewhere() { throw .inconsistentClusterID }
+    }
+
+    private mutating func awaitRegistration(now: Timestamp) throws(ClusterError) {
+        if isAccepted {
+            stage = .done
+            return serveClients(now: now)
+        }
+        if core.member.isDuplicate, isStranger { throw .duplicateBroker }
+        waits.note(.registration)
+    }
+
+    /// Opens the replicas of a broker, and asks the controller to register it.
+    ///
+    /// A stranger needs the cluster's object store: it could never catch up with a tiered partition otherwise.
+    private func register() throws(ClusterError) {
+        try core.reconciler.abandonedHistory.judge(
+            by: core.quorum.admission.history, core.brokerLog.log)
+        if core.reconciler.abandonedHistory.isPending { core.member.noteAbandonedHistory() }
+        try core.publisher.begin(threads: core.configuration.logs.recoveryThreads)
+        broker.admission.noteHistory()
+        core.quorum.admission.history.storeBirth()
+        core.member.note(metadataOffset: core.image.offset)
+        guard core.configuration.roles.isBroker else { return }
+        if isStranger, core.configuration.tier == nil, core.image.hasTieredPartitions {
+            throw .invalidConfig(
+                "the cluster keeps records in an object store, and this broker has none")
+        }
+        core.member.change { lifecycle, now in lifecycle.begin(at: now) }
+    }
+
+    /// Whether the controller lets this broker take part.
+    private var isAccepted: Bool {
+        !core.configuration.roles.isBroker || core.member.wait(for: .active, milliseconds: 0)
+    }
+
+    /// Lets clients use the broker.
+    private func serveClients(now: Timestamp) {
+        if core.configuration.roles.isBroker { broker.producerIDs.askForProducerIDs(now: now) }
+        core.hasJoined = true
+        broker.post(.image(core.image))
+    }
+
+    /// Whether it is time to ask the other nodes for the id of their cluster.
+    private mutating func takeCheck() -> Bool {
+        let now = core.clock()
+        guard now >= nextCheck else { return false }
+        nextCheck = now.advanced(byMilliseconds: Self.checkMs)
+        return true
+    }
+}

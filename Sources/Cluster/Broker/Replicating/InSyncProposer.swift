@@ -1,0 +1,196 @@
+import ClusterController
+package import ClusterMetadata
+package import ClusterReplication
+import Configuration
+import KafkaMessages
+package import KafkaProtocol
+import LogEngine
+package import Syscalls
+
+/// The changes of in-sync sets that this broker asks the controller for.
+///
+/// There is one AlterPartition request at a time, with all partitions that wait.
+private struct InSyncRequests {
+    var waiting: [ObjectIdentifier: Replica] = [:]
+    /// The partitions that a broker has copied before it takes part, by its id.
+    var early: [Int32: [ObjectIdentifier: Replica]] = [:]
+    /// The partitions of which the controller knows a newer state, until that is here.
+    var outdated: [ObjectIdentifier: Replica] = [:]
+    var isUnderWay = false
+}
+
+/// Asks the controller to change the in-sync sets of the partitions that this broker leads.
+package final class InSyncProposer: Sendable {
+    private let core: BrokerCore
+    private let inSyncRequests = Lock(InSyncRequests())
+
+    init(_ core: BrokerCore) {
+        self.core = core
+    }
+
+    /// Notes how far another broker has copied a partition that this one leads.
+    ///
+    /// A fetch of an earlier incarnation of the broker does not count. One of an incarnation that `image` does not know yet does: a
+    /// follower names a partition only once if nothing changes.
+    package func note(
+        fetchBy follower: Int32, brokerEpoch: Int64, of replica: Replica, at offset: Offset,
+        _ request: ReadRequest, in image: MetadataImage, now: Instant
+    ) {
+        guard brokerEpoch >= image.brokers[follower]?.epoch ?? 0 else { return }
+        switch replica.note(
+            fetchBy: follower, brokerEpoch: brokerEpoch, at: offset, request, now: now)
+        {
+        case .now:
+            inSyncRequests.withLock {
+                $0.early[follower, default: [:]][ObjectIdentifier(replica)] = replica
+            }
+            admitFollowers()
+        case .withNextImage:
+            inSyncRequests.withLock { $0.outdated[ObjectIdentifier(replica)] = replica }
+        case nil: break
+        }
+    }
+
+    /// Proposes the followers that have copied their partitions and take part now.
+    func admitFollowers() {
+        guard inSyncRequests.withLock({ !$0.early.isEmpty || !$0.outdated.isEmpty }) else { return }
+        let image = core.image
+        inSyncRequests.withLock { requests in
+            requests.waiting.merge(requests.outdated) { $1 }
+            requests.outdated = [:]
+            for (follower, replicas) in requests.early
+            where image.brokers[follower]?.isUsable == true {
+                requests.early[follower] = nil
+                requests.waiting.merge(replicas) { $1 }
+            }
+        }
+        sendInSyncRequest()
+    }
+
+    /// Looks for followers that have fallen behind, twice in the time that they may take.
+    var tasks: [PeriodicTask] {
+        [
+            PeriodicTask(everyMs: max(1, core.configuration.replication.longestLagMs / 2)) {
+                [self] _, round in
+                guard !round.hasPaused, core.image.brokers.count > 1 else { return }
+                requestInSync(core.replicas.all.filter(\.mayChangeInSync))
+            }
+        ]
+    }
+
+    /// Proposes the sets that are due, in one request.
+    func requestInSync(_ replicas: [Replica]) {
+        guard !replicas.isEmpty else { return }
+        inSyncRequests.withLock { requests in
+            for replica in replicas { requests.waiting[ObjectIdentifier(replica)] = replica }
+        }
+        sendInSyncRequest()
+    }
+
+    private func sendInSyncRequest() {
+        let waiting = inSyncRequests.withLock { requests -> [Replica] in
+            guard !requests.isUnderWay, !requests.waiting.isEmpty else { return [] }
+            requests.isUnderWay = true
+            defer { requests.waiting = [:] }
+            return requests.waiting.values.sorted { $0.partition < $1.partition }
+        }
+        guard !waiting.isEmpty else { return }
+        let (image, now) = (core.image, core.clock())
+        let proposals = waiting.compactMap { replica in
+            let key = PartitionKey(replica)
+            let partition = image.topics[key.topic]?.partition(key.partition)
+            return replica.proposeInSync(
+                longestLagMs: core.configuration.replication.longestLagMs, now: now
+            ) { member in
+                partition.map { image.canBeInSync(member, with: $0) } ?? false
+            }.map { (replica, $0) }
+        }
+        guard !proposals.isEmpty else { return endInSyncRequest() }
+        core.member.ask(
+            AlterPartitionRequest(proposals, by: core.nodeID, epoch: core.epoch), of: core.quorum
+        ) {
+            [weak self] result in
+            self?.take(try? result.get(), for: proposals)
+        }
+    }
+
+    private func take(
+        _ response: AlterPartitionResponse?, for proposals: [(Replica, Replica.InSyncProposal)]
+    ) {
+        guard let response, response.errorCode == 0 else {
+            // Nobody knows whether the controller has made the changes: they are asked for again.
+            inSyncRequests.withLock { requests in
+                for (replica, _) in proposals {
+                    requests.waiting[ObjectIdentifier(replica)] = replica
+                }
+            }
+            return core.member.later { [weak self] in self?.endInSyncRequest() }
+        }
+        let answers = response.answers
+        for (replica, proposal) in proposals {
+            guard let answer = answers[PartitionKey(replica)] else { continue }
+            let next = replica.answer(answer, to: proposal)
+            inSyncRequests.withLock { requests in
+                switch next {
+                case .now: requests.waiting[ObjectIdentifier(replica)] = replica
+                case .withNextImage: requests.outdated[ObjectIdentifier(replica)] = replica
+                case nil: break
+                }
+            }
+        }
+        endInSyncRequest()
+    }
+
+    private func endInSyncRequest() {
+        inSyncRequests.withLock { $0.isUnderWay = false }
+        sendInSyncRequest()
+    }
+}
+
+extension AlterPartitionRequest {
+    fileprivate init(
+        _ proposals: [(Replica, Replica.InSyncProposal)], by broker: Int32, epoch: Int64
+    ) {
+        self.init()
+        brokerId = broker
+        brokerEpoch = epoch
+        for (replica, proposal) in proposals {
+            if topics.last?.topicId != replica.topicID {
+                var topic = Topics()
+                topic.topicId = replica.topicID
+                topics.append(topic)
+            }
+            var partition = Topics.Partitions()
+            partition.partitionIndex = replica.partition.partition.rawValue
+            partition.leaderEpoch = proposal.leaderEpoch.rawValue
+            partition.partitionEpoch = proposal.partitionEpoch
+            partition.leaderRecoveryState = proposal.recoveryState
+            partition.newIsrWithEpochs = proposal.members.map { id, memberEpoch in
+                var member = Topics.Partitions.NewIsrWithEpochs()
+                member.brokerId = id
+                member.brokerEpoch = id == broker ? epoch : memberEpoch
+                return member
+            }
+            topics[topics.count - 1].partitions.append(partition)
+        }
+    }
+}
+
+extension AlterPartitionResponse {
+    fileprivate var answers: [PartitionKey: Replica.InSyncAnswer] {
+        var answers: [PartitionKey: Replica.InSyncAnswer] = [:]
+        for topic in topics {
+            for partition in topic.partitions {
+                let key = PartitionKey(topic: topic.topicId, partition: partition.partitionIndex)
+                answers[key] =
+                    switch ErrorCode(rawValue: partition.errorCode) {
+                    case .none:
+                        .confirmed(partition.isr, partitionEpoch: partition.partitionEpoch)
+                    case .invalidUpdateVersion, .fencedLeaderEpoch, .newLeaderElected: .outdated
+                    default: .rejected
+                    }
+            }
+        }
+        return answers
+    }
+}

@@ -1,0 +1,38 @@
+import Syscalls
+
+/// Wakes the threads of the ``TaskScheduler``, and tells tasks that the broker stops.
+final class SchedulerSignal: Sendable {
+    private struct State {
+        var isStopping = false
+        var isRoundWanted = false
+    }
+
+    private let state = Monitor(State())
+
+    var isStopping: Bool { state.withLock { $0.isStopping } }
+    var isRoundWanted: Bool { state.withLock { $0.isRoundWanted } }
+
+    /// Asks for a round of the lane for files now.
+    func wake() {
+        state.withLock { $0.isRoundWanted = true }
+        state.wakeAll()
+    }
+
+    /// Notes that a round of the lane for files begins.
+    func beginRound() { state.withLock { $0.isRoundWanted = false } }
+
+    func stop() {
+        state.withLock { $0.isStopping = true }
+        state.wakeAll()
+    }
+
+    /// Sleeps until the time is over or the broker stops; in the lane for files also until ``wake()``.
+    ///
+    /// - Returns: false once the broker stops.
+    func sleep(milliseconds: Int64, in lane: SchedulerLane) -> Bool {
+        let isStopping = state.wait(milliseconds: milliseconds) { state -> Bool? in
+            state.isStopping || lane == .files && state.isRoundWanted ? state.isStopping : nil
+        }
+        return isStopping != true
+    }
+}

@@ -1,0 +1,102 @@
+import ClusterGroups
+import ClusterTransactions
+import KafkaProtocol
+import LogEngine
+package import Syscalls
+
+/// The two lists of periodic tasks, each with a thread of its own.
+///
+/// Tasks for files wait for the disk, for many seconds where that is slow and many logs are written.
+/// Meanwhile sessions end and rebalances are completed.
+package enum SchedulerLane: Sendable {
+    case files
+    case coordination
+}
+
+/// Runs the periodic tasks of a broker and of its services.
+///
+/// It has no thread: whoever runs the broker calls ``wait(in:now:)`` and ``tick(_:now:wallTime:asleepMs:)``.
+package final class TaskScheduler: Sendable {
+    private struct State {
+        var schedules: [SchedulerLane: TaskSchedule]
+        /// Since when the lane for coordination sleeps; nil during a round.
+        var sleepsSince: Instant?
+    }
+
+    private let core: BrokerCore
+    private let trustedClock: TrustedClock
+    private let state: Lock<State>
+
+    private static let shortestSleepMs: Int64 = 10
+    private static let longestSleepMs: Int64 = 200
+    /// After a longer sleep the whole process must have stood still.
+    private static let pauseMs: Int64 = 1000
+
+    /// A round runs the tasks of its lane in this order.
+    init(
+        _ core: BrokerCore, trustedClock: TrustedClock, files: [PeriodicTask],
+        coordination: [PeriodicTask]
+    ) {
+        self.core = core
+        self.trustedClock = trustedClock
+        state = Lock(
+            State(schedules: [
+                .files: TaskSchedule(files), .coordination: TaskSchedule(coordination),
+            ]))
+    }
+
+    /// Waits until there is something to do in a lane, or it is time to look.
+    ///
+    /// - Returns: false once the broker stops.
+    package func wait(in lane: SchedulerLane, now: Instant) -> Bool {
+        switch lane {
+        case .files: return core.signal.sleep(milliseconds: Self.longestSleepMs, in: lane)
+        case .coordination:
+            state.withLock { $0.sleepsSince = now }
+            guard !core.groups.mustLoad, !core.transactions.mustLoad else { return true }
+            return core.signal.sleep(milliseconds: sleepMs(at: now), in: lane)
+        }
+    }
+
+    /// How long the lane for coordination may sleep: until the next deadline of a group.
+    ///
+    /// At least 10 ms, so that what is due almost together is done together. At most 200 ms, because a new
+    /// deadline may be earlier. What is overdue was just tried, and the disk refused it.
+    func sleepMs(at now: Instant) -> Int64 {
+        let due = core.groups.nextDeadline
+        guard due > now, due < now.advanced(byMilliseconds: Self.longestSleepMs) else {
+            return Self.longestSleepMs
+        }
+        return max(due.milliseconds(since: now) + 1, Self.shortestSleepMs)
+    }
+
+    /// Runs a round of both lanes; see ``tick(_:now:wallTime:asleepMs:)``.
+    package func tick(now: Instant, wallTime: Timestamp, asleepMs: Int64 = 0) {
+        tick(.files, now: now, wallTime: wallTime, asleepMs: asleepMs)
+        tick(.coordination, now: now, wallTime: wallTime, asleepMs: asleepMs)
+    }
+
+    /// Runs the tasks of a lane that are due.
+    ///
+    /// One thread calls it for each lane, at least every few hundred milliseconds unless the disk keeps it.
+    /// `asleepMs` is how long the machine has slept so far, during which `now` stood still.
+    package func tick(
+        _ lane: SchedulerLane, now: Instant, wallTime: Timestamp, asleepMs: Int64 = 0
+    ) {
+        core.reconciler.tell(wallTime)
+        core.syncs.tick(now: now)
+        let trustedTime = trustedClock.time(wallTime, at: now.advanced(byMilliseconds: asleepMs))
+        if lane == .files { core.signal.beginRound() }
+        let (due, hasPaused) = state.withLock { state in
+            let due = state.schedules[lane]?.takeDue(at: now) ?? []
+            guard lane == .coordination, let since = state.sleepsSince.take() else {
+                return (due, false)
+            }
+            return (due, now.milliseconds(since: since) > Self.pauseMs)
+        }
+        let round = SchedulerRound(
+            now: now, wallTime: wallTime, trustedTime: trustedTime,
+            trustsStamps: trustedClock.trustsStamps, hasPaused: hasPaused)
+        for task in due { task.run(core, round) }
+    }
+}
