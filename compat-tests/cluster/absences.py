@@ -57,6 +57,38 @@ def missed_compaction(_: int) -> None:
         assert list(Path(third.data).glob(f"{name}-0.cut-*/*.log")), "the old log is not kept"
 
 
+def late_tombstone(_: int) -> None:
+    """A broker copies a tombstone whose time is over at the leader. It does not remove it together with the value."""
+    quick = ["log.cleaner.backoff.ms=50", "replica.high.watermark.checkpoint.interval.ms=100"]
+    with Cluster.joined(3, [*SETTINGS, *quick]) as cluster:
+        await_voters(cluster)
+        name, (first, _second, third) = next(NAMES), cluster.nodes
+
+        def fetched(node: Node, offset: int) -> list[tuple[bytes, bytes | None]]:
+            with connect(to=node.bootstrap) as reader:
+                part = reader.fetch(name, offset, max_wait_ms=0)
+            assert part["ErrorCode"] == 0 and part["batches"], part
+            return [(record.key, record.value) for batch in part["batches"] for record in batch.records]
+
+        with connect(to=first.bootstrap) as connection:
+
+            def put_in_new_segment(key: bytes, value: bytes | None, timestamp: int) -> None:
+                assert connection.produce(name, wire.batch([value], keys=[key], timestamp=timestamp))["ErrorCode"] == 0
+
+            copied(connection, [first.node, third.node], name, COMPACTED)
+            put_in_new_segment(b"deleted", b"value", 1000)
+            until(lambda: fetched(third, 0) == [(b"deleted", b"value")], "a reader gets the value from the follower")
+            third.end()
+            put_in_new_segment(b"deleted", None, 2000)
+            # No segment closes after this, so each log compacts the tombstone only once.
+            put_in_new_segment(b"filler", b"value", 3000)
+        until(lambda: fetched(first, 0) == [(b"deleted", None)], "the leader has removed the value")
+        third.start()
+        until(lambda: (b"deleted", b"value") not in fetched(third, 0), "the follower has removed the value")
+        following = fetched(third, 1)
+        assert (b"deleted", None) in following, f"the reader misses the tombstone, and gets {following}"
+
+
 def lead(node: Node, name: str, replicas: list[int]) -> None:
     """Gives a partition these replicas, of which the first, `node`, leads."""
     strom(node, "topic", "reassign", f"{name}:0", "--to", ",".join(map(str, replicas)))

@@ -7,6 +7,8 @@ package struct BatchFate {
     private let now: Int64
     /// The time from which tombstones that are compacted now may go.
     private let horizon: Int64
+    /// The log has not compacted batches from this offset on, so a horizon in them is another replica's.
+    private let firstDirty: Offset
     private let mappedEnd: Offset
     /// Tombstones and markers from this offset on stay.
     private let purgeLimit: Offset
@@ -18,10 +20,12 @@ package struct BatchFate {
     private var epoch = LeaderEpoch(rawValue: 0)
 
     package init(
-        _ configuration: TopicConfiguration, now: Timestamp, mappedEnd: Offset,
+        _ configuration: TopicConfiguration, now: Timestamp,
+        firstDirty: Offset = Offset(rawValue: .max), mappedEnd: Offset,
         purgeLimit: Offset = Offset(rawValue: .max)
     ) {
         self.purgeLimit = purgeLimit
+        self.firstDirty = firstDirty
         self.mappedEnd = mappedEnd
         self.now = now.rawValue
         let (sum, overflows) = now.rawValue.addingReportingOverflow(configuration.deleteRetentionMs)
@@ -47,11 +51,13 @@ package struct BatchFate {
     ///
     /// A marker goes when no batch of its transaction is left, and its horizon is over. A tombstone
     /// is given its horizon only in a round that has removed everything older of its key.
+    ///
+    /// A horizon that was copied from a leader begins anew. This log may still have the older records,
+    /// and a reader who has just got one of them needs time to reach the tombstone or the marker.
     package mutating func judge(_ header: RecordBatchHeader, isAborted: Bool) -> Records {
-        let isOver =
-            header.attributes.hasDeleteHorizon && header.baseTimestamp <= now
-            && header.lastOffset < purgeLimit
-        let mayGetHorizon = !header.attributes.hasDeleteHorizon && header.lastOffset < mappedEnd
+        let hasOwnHorizon = header.attributes.hasDeleteHorizon && header.lastOffset < firstDirty
+        let isOver = hasOwnHorizon && header.baseTimestamp <= now && header.lastOffset < purgeLimit
+        let mayGetHorizon = !hasOwnHorizon && header.lastOffset < mappedEnd
         guard header.isControl else {
             if header.isTransactional { writing.insert(header.producerID) }
             return Records(
@@ -60,9 +66,10 @@ package struct BatchFate {
         }
         let isSpent = header.hasProducerID && writing.remove(header.producerID) == nil
         if !isSpent { unspentMarkers.insert(header.lastOffset) }
+        let needsHorizon = isSpent || header.attributes.hasDeleteHorizon
         return Records(
             allGo: isSpent && isOver, tombstonesGo: false,
-            horizon: isSpent && mayGetHorizon ? horizon : nil)
+            horizon: needsHorizon && mayGetHorizon ? horizon : nil)
     }
 
     /// Whether the next batch is the first of its leader epoch.

@@ -102,7 +102,8 @@ extension Compaction {
         on holder: some LogHolder, purgeLimit: Offset = Offset(rawValue: .max)
     ) throws(LogError) -> Bool {
         var fate = BatchFate(
-            work.configuration, now: work.now, mappedEnd: end, purgeLimit: purgeLimit)
+            work.configuration, now: work.now, firstDirty: work.firstDirty, mappedEnd: end,
+            purgeLimit: purgeLimit)
         let segments = work.segments.filter { $0.baseOffset < end }
         let groups = SegmentGroups.groups(
             of: segments, bytes: min(work.configuration.segmentBytes, work.files.largestFile)
