@@ -55,7 +55,7 @@ package struct QuorumState: Equatable {
 
 extension ElectionState {
     /// Reads the contents of the file; nil if they are damaged.
-    init?(json: String) {
+    package init?(json: String) {
         let file = JSON(reading: Array(json.utf8))
         func number(_ key: String) -> Int32? { file?[key]?.integer.flatMap { Int32(exactly: $0) } }
         guard let epoch = number("leaderEpoch"), epoch >= 0,

@@ -3,6 +3,7 @@ internal import ClusterMetadata
 internal import ClusterRaft
 internal import KafkaProtocol
 internal import LogEngine
+internal import Raft
 internal import Syscalls
 
 /// Disks without room, and files that are damaged while a node does not run (ST4, ST7).
@@ -27,13 +28,16 @@ extension ClusterWorld {
     func damageFile(of node: ClusterNode) {
         guard !hasDamagedFile, node.lives > 0 else { return }
         let paths = node.disk.files.keys.filter { $0.hasPrefix("\(Self.metadata)/") }.sorted()
-        switch canLoseVote ? random.number(in: 0..<4) : 1 {
+        let mayLoseVote = canLoseVote(of: node)
+        switch mayLoseVote ? random.number(in: 0..<4) : 1 {
         case 0:
             guard let path = paths.last(where: { $0.hasSuffix("quorum-state") }) else { return }
             note("\(path) of node \(node.index + 1) has only zeros")
             node.disk.corrupt(path) { $0 = Array(repeating: 0, count: $0.count) }
         case 1:
-            guard let path = paths.last(where: { $0.hasSuffix(".checkpoint") }) else { return }
+            guard let path = paths.last(where: { $0.hasSuffix(".checkpoint") }),
+                mayLoseVote || canRebuildNewestSnapshot(from: paths)
+            else { return }
             flipBit(in: 0..<(node.disk.files[path]?.count ?? 0), of: path, node)
         case 2:
             let batches = promisedBatches(in: paths.filter { $0.hasSuffix(".log") }, node)
@@ -79,12 +83,40 @@ extension ClusterWorld {
         }
     }
 
-    /// Whether a majority is left without the vote of one node: not so with two voters, nor with one that is about
+    /// Whether the log reaches back to the snapshot before the newest one, or to offset 0 if there is none.
+    ///
+    /// It does not if the leader has sent the newest one. A node that loses such a snapshot loses committed records,
+    /// and with them its vote.
+    private func canRebuildNewestSnapshot(from paths: [String]) -> Bool {
+        func offsets(_ suffix: String) -> [Int64] {
+            paths.filter { $0.hasSuffix(suffix) }.compactMap { path in
+                Int64(path.dropFirst("\(Self.metadata)/".count).prefix(20))
+            }
+        }
+        guard let logStart = offsets(".log").first, !paths.contains("\(Self.metadata)/restarting")
+        else { return false }
+        return logStart <= offsets(".checkpoint").dropLast().last ?? 0
+    }
+
+    /// Whether a majority is left without the vote of this node: not so with two voters, nor with one that is about
     /// to add the second.
-    private var canLoseVote: Bool {
+    ///
+    /// A voter that the settings name counts only once it has saved a vote. Until then it cannot tell its directory
+    /// from the replacement of a lost one, and it waits for a leader.
+    private func canLoseVote(of node: ClusterNode) -> Bool {
         let counts = nodes.compactMap(\.life).map { life in
             life.broker.quorum.describe(now: life.wallTime).voters.count
         }
-        return !counts.isEmpty && counts.allSatisfy { $0 > 2 }
+        guard !counts.isEmpty, counts.allSatisfy({ $0 > 2 }) else { return false }
+        guard settings.namesVoters else { return true }
+        let others = machines.prefix(settings.founders).count { $0 !== node && hasVoted($0) }
+        return others >= Majority.size(of: settings.founders)
+    }
+
+    /// Whether a voter that the settings name has ever voted: it saves no epoch before that.
+    private func hasVoted(_ node: ClusterNode) -> Bool {
+        let bytes = node.disk.files["\(Self.metadata)/\(QuorumState.fileName)"] ?? []
+        let election = ElectionState(json: String(decoding: bytes, as: UTF8.self))
+        return election.map { $0.epoch > .zero } ?? false
     }
 }
