@@ -71,7 +71,7 @@ enum Repository {
         let docs = root.appending(path: "docs").path
         let names = try FileManager.default.subpathsOfDirectory(atPath: docs)
         return names.filter { $0.hasSuffix(".md") }.map { "docs/\($0)" }.sorted()
-            + ["README.md", "CHANGELOG.md"]
+            + ["README.md", "CHANGELOG.md", "CONTRIBUTING.md"]
     }
 
     /// The folders directly under `folder`.

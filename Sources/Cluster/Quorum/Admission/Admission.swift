@@ -6,7 +6,7 @@ package import Syscalls
 
 /// What decides whose requests reach ``RaftQuorum``: one process for each node id, and one history of the metadata.
 ///
-/// `LocalBroker+Admission` asks it about each request.
+/// `NodeAdmission` asks it about each request.
 package final class Admission: Sendable {
     package let history: StoredHistory
     package let refusals: NodeRefusals
