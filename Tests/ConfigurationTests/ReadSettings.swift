@@ -13,7 +13,8 @@ struct ReadSettings {
         let sources = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "../../Sources").standardized
         for target in [
-            "Configuration", "LogEngine", "Cluster", "KafkaGateway", "Admin", "Server", "strom",
+            "Configuration", "LogEngine", "Cluster", "Services", "Authorization", "KafkaGateway",
+            "Admin", "Server", "strom",
         ] {
             let folder = sources.appending(path: target)
             let files = FileManager.default.enumerator(atPath: folder.path)

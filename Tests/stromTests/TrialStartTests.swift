@@ -1,4 +1,5 @@
 import ArgumentParser
+import KafkaProtocol
 import Server
 import Syscalls
 import Testing
@@ -28,9 +29,15 @@ struct TrialStartTests {
     @Test func `a first start that left a metadata log and no identity is repeated`() throws {
         let path = "/tmp/strom-trial-\(RandomBytes.integer())"
         defer { try? FileSystem.removeTree(path) }
-        try use(path, as: "alice")
+        let first = try StoppedBroker(#require(ServeOptions(["--data-dir", path])), advice: "")
+        try first.run(failure: "") { _ in Offset.zero }
         try FileSystem.remove("\(path)/meta.properties")
         try use(path, as: "bob")
         #expect(try TrialStart(of: [path], configFile: nil).problems.isEmpty)
+
+        // A user is data, so the directory no longer counts as that of a first start.
+        try FileSystem.remove("\(path)/meta.properties")
+        let failure = #expect(throws: Failure.self) { try use(path, as: "carol") }
+        #expect(failure?.sentence.hasSuffix("meta.properties is missing") == true)
     }
 }
