@@ -1,5 +1,5 @@
 package import KafkaProtocol
-package import LogEngine
+import LogEngine
 package import Raft
 import Syscalls
 
