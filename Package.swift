@@ -315,11 +315,11 @@ let programs: [Target] = [
                 ["-L", "\(Context.packageDirectory)/.build/static-libraries"],
                 .when(configuration: .release)),
             // Packed relocations make the binary 1.4 MB smaller, and an idle broker with it; gold,
-            // the toolchain's default, has none.
+            // the toolchain's default, has none. -O2 lets strings share their ends.
             .unsafeFlags(
                 [
                     "-use-ld=lld", "-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=all",
-                    "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs",
+                    "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs", "-Xlinker", "-O2",
                 ],
                 .when(configuration: .release)),
             // The functions that every broker runs lie side by side: scripts/order-functions says why.
