@@ -245,11 +245,11 @@ let excluded = [
     "KafkaMessages": ["Schema"], "KafkaGateway": ["Network"], "LogEngine": ["Tier", "Dump"],
 ]
 
-/// Targets that are optimized for size, like the commands: a broker runs none of their code for each record.
+/// Targets that are optimized for size, like the commands: a broker runs little or none of their code for a request.
 let smallTargets =
     [
-        "SegmentDump", "ClusterController", "ClusterRaft", "Web", "OAuth", "KafkaClient", "Admin",
-        "Server",
+        "SegmentDump", "ClusterController", "ClusterRaft", "ClusterBroker", "Web", "OAuth",
+        "KafkaClient", "Admin", "Server",
     ] + services
 let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
 
