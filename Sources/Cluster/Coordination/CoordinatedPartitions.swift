@@ -65,7 +65,8 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
     /// All of them, in ascending order.
     package var all: [Partition] {
         state.withLock { state in
-            state.taken.sorted { $0.key < $1.key }.map(\.value.partition)
+            // A key path would be built at run time, because other targets give the generic type.
+            state.taken.sorted { $0.key < $1.key }.map { $0.value.partition }
         }
     }
 
