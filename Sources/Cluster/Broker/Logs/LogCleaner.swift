@@ -40,7 +40,7 @@ package final class LogCleaner: Sendable {
     ///
     /// Threads that compact call it, and a simulation. `progress` is told of bytes that were read
     /// or written, and may wait. A log that cannot be compacted has its turn again after all others.
-    /// `asleepMs` is as in ``LocalBroker/tick(now:wallTime:asleepMs:)``.
+    /// `asleepMs` is as in ``TaskScheduler/tick(now:wallTime:asleepMs:)``.
     ///
     /// - Returns: false where no log needs it, or can be compacted now.
     package func compact(
