@@ -1,211 +1,136 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// The layers, lowest first: each target and what it may import.
+/// A Swift target.
 ///
-/// An arrow only ever points up this list. ArchitectureTests reads it and holds every file to it.
-let layers: [(target: String, imports: [String])] = [
-    ("Encoding", []),
-    ("Bytes", ["CShims", "Encoding"]),
-    ("Text", []),
-    ("Syscalls", ["CShims"]),
-    ("Scheduling", ["Syscalls"]),
-    ("Telemetry", ["Syscalls", "Encoding"]),
-    ("Security", ["Text", "Encoding", "CRE2"]),
-    ("Configuration", ["Text", "Security"]),
-    ("TLS", ["Text", "Syscalls", "Configuration", "Security", "COpenSSL", "Encoding"]),
-    ("Web", ["Syscalls", "TLS", "COpenSSL", "CCurl"]),
-    (
-        "OAuth",
-        [
-            "Syscalls", "Telemetry", "Configuration", "Security", "TLS", "Web", "Encoding",
-            "Scheduling",
-        ]
-    ),
-    ("Raft", ["Scheduling"]),
-    ("KafkaProtocol", ["Bytes", "CShims", "CZlib", "CSnappy", "CLZ4", "CZstd"]),
-    ("KafkaMessages", ["Bytes", "KafkaProtocol"]),
-    ("EventLoop", ["Bytes", "Syscalls", "Telemetry", "CShims"]),
-    (
-        "ObjectStorage",
-        [
-            "Text", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "COpenSSL",
-            "Web", "Encoding", "Scheduling",
-        ]
-    ),
-    (
-        "LogEngine",
-        [
-            "Encoding", "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration",
-            "KafkaProtocol",
-        ]
-    ),
-    (
-        "LogTier",
-        [
-            "Bytes", "Syscalls", "Scheduling", "Configuration", "KafkaProtocol", "ObjectStorage",
-            "LogEngine",
-        ]
-    ),
-    ("SegmentDump", ["Encoding", "Bytes", "Syscalls", "KafkaProtocol", "LogEngine"]),
-    (
-        "KafkaClient",
-        ["Bytes", "Syscalls", "Scheduling", "Security", "TLS", "KafkaProtocol", "KafkaMessages"]
-    ),
-    ("ClusterAlerts", ["Syscalls", "Telemetry"]),
-    (
-        "ClusterMetadata",
-        [
-            "Encoding", "Bytes", "Syscalls", "Telemetry", "Security", "Configuration",
-            "KafkaProtocol", "KafkaMessages", "LogEngine", "CRE2",
-        ]
-    ),
-    (
-        "ClusterPeers",
-        ["Bytes", "Syscalls", "Security", "TLS", "KafkaProtocol", "KafkaMessages", "EventLoop"]
-    ),
-    (
-        "ClusterController",
-        [
-            "Bytes", "Syscalls", "Telemetry", "Security", "Configuration", "KafkaProtocol",
-            "KafkaMessages", "LogEngine", "ClusterMetadata",
-        ]
-    ),
-    (
-        "ClusterReplication",
-        [
-            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol",
-            "KafkaMessages", "EventLoop", "LogEngine", "ClusterAlerts", "ClusterMetadata",
-            "ClusterPeers",
-        ]
-    ),
-    (
-        "ClusterRaft",
-        [
-            "Encoding", "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "Raft",
-            "KafkaProtocol", "KafkaMessages", "LogEngine", "ClusterAlerts", "ClusterMetadata",
-            "ClusterPeers", "ClusterReplication",
-        ]
-    ),
-    (
-        "ClusterCoordination",
-        [
-            "Bytes", "Syscalls", "Scheduling", "KafkaProtocol", "LogEngine", "ClusterMetadata",
-            "ClusterReplication",
-        ]
-    ),
-    (
-        "ClusterGroups",
-        [
-            "Bytes", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "KafkaMessages",
-            "EventLoop", "LogEngine", "ClusterMetadata", "ClusterReplication",
-            "ClusterCoordination",
-        ]
-    ),
-    (
-        "ClusterTransactions",
-        [
-            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol",
-            "KafkaMessages", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterReplication",
-            "ClusterCoordination", "ClusterGroups",
-        ]
-    ),
-    (
-        "ClusterBroker",
-        [
-            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "Raft",
-            "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine", "ClusterAlerts",
-            "ClusterMetadata", "ClusterPeers", "ClusterController", "ClusterReplication",
-            "ClusterRaft", "ClusterCoordination", "ClusterGroups", "ClusterTransactions",
-        ]
-    ),
-    (
-        "Tiering",
-        [
-            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Configuration", "KafkaProtocol",
-            "KafkaMessages", "ObjectStorage", "LogEngine", "LogTier", "ClusterAlerts",
-            "ClusterMetadata", "ClusterController", "ClusterReplication", "ClusterRaft",
-            "ClusterCoordination", "ClusterGroups", "ClusterBroker",
-        ]
-    ),
-    (
-        "Mirroring",
-        [
-            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS",
-            "KafkaProtocol", "KafkaMessages", "LogEngine", "KafkaClient", "ClusterMetadata",
-            "ClusterReplication", "ClusterBroker",
-        ]
-    ),
-    ("Authorization", ["Syscalls", "Telemetry", "Security", "Configuration", "ClusterMetadata"]),
-    (
-        "KafkaGateway",
-        [
-            "Encoding", "Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security",
-            "Configuration", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "LogEngine",
-            "ClusterAlerts", "ClusterMetadata", "ClusterPeers", "ClusterController",
-            "ClusterReplication", "ClusterRaft", "ClusterCoordination", "ClusterGroups",
-            "ClusterTransactions", "ClusterBroker", "Mirroring", "Authorization",
-        ]
-    ),
-    (
-        "GatewayNetwork",
-        [
-            "Bytes", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration", "TLS",
-            "KafkaProtocol", "EventLoop", "LogEngine", "ClusterMetadata", "ClusterBroker",
-            "KafkaGateway",
-        ]
-    ),
-    (
-        "Admin",
-        [
-            "Text", "Syscalls", "Telemetry", "Configuration", "KafkaProtocol", "EventLoop",
-            "LogEngine", "ClusterMetadata", "ClusterController", "ClusterReplication",
-            "ClusterRaft", "ClusterBroker", "GatewayNetwork", "CHttp",
-        ]
-    ),
-    (
-        "Server",
-        [
-            "Bytes", "Text", "Syscalls", "Scheduling", "Telemetry", "Security", "Configuration",
-            "TLS", "OAuth", "KafkaProtocol", "KafkaMessages", "EventLoop", "ObjectStorage",
-            "LogEngine", "LogTier", "KafkaClient", "ClusterAlerts", "ClusterMetadata",
-            "ClusterPeers", "ClusterRaft", "ClusterBroker", "Tiering", "Mirroring", "Authorization",
-            "KafkaGateway", "GatewayNetwork", "Admin",
-        ]
-    ),
-]
+/// Lists are separated by spaces, and `Cluster/*` stands for all layers in that folder.
+struct Row {
+    let name: String
+    /// Its folder under `Sources`, if that is not its name.
+    let folder: String?
+    /// Folders inside it that are not its sources.
+    let excluded: [String]
+    let options: [SwiftSetting]
+    let imports: String
 
-/// The targets that are not in `Sources/NAME`.
-let folders = [
-    "LogTier": "LogEngine/Tier",
-    "SegmentDump": "LogEngine/Dump",
-    "ClusterAlerts": "Cluster/Alerts",
-    "ClusterMetadata": "Cluster/Metadata",
-    "ClusterPeers": "Cluster/Peers",
-    "ClusterController": "Cluster/Controller",
-    "ClusterReplication": "Cluster/Replication",
-    "ClusterRaft": "Cluster/Quorum",
-    "ClusterCoordination": "Cluster/Coordination",
-    "ClusterGroups": "Cluster/Groups",
-    "ClusterTransactions": "Cluster/Transactions",
-    "ClusterBroker": "Cluster/Broker",
-    "Tiering": "Services/Tiering",
-    "Mirroring": "Services/Mirror",
-    "GatewayNetwork": "KafkaGateway/Network",
-]
-
-/// The targets in a folder of `Sources`.
-func targets(in folder: String) -> [String] {
-    layers.map(\.target).filter { (folders[$0] ?? $0).split(separator: "/")[0] == folder }
+    init(
+        _ name: String, in folder: String? = nil, without excluded: String = "",
+        _ options: [SwiftSetting] = [], imports: String = ""
+    ) {
+        (self.name, self.folder, self.options, self.imports) = (name, folder, options, imports)
+        self.excluded = excluded.split(separator: " ").map(String.init)
+    }
 }
 
-let (logEngine, cluster) = (targets(in: "LogEngine"), targets(in: "Cluster"))
-let services = targets(in: "Services")
+/// Optimized in debug builds too: every test run has thousands of seeds and of password hashes.
+let optimized = SwiftSetting.unsafeFlags(["-O"])
 
-/// What lies outside the package, and the one layer that may import it.
-let outside: [String: [Target.Dependency]] = [
-    "Telemetry": [.product(name: "Logging", package: "swift-log")]
+/// Release builds do not check that accesses to a variable do not overlap.
+///
+/// Debug builds do, and the tests run them. The checks took an eighth of a request's instructions.
+let unchecked = SwiftSetting.unsafeFlags(
+    ["-enforce-exclusivity=unchecked"], .when(configuration: .release))
+
+/// Optimized for size: a broker runs little or none of the target's code for a request.
+let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
+
+// The layers, lowest first, one on each line. A layer imports only those before it.
+// ArchitectureTests reads this table and holds every file to it.
+// swift-format-ignore
+let layers = [
+    Row("Encoding"),
+    Row("Bytes", imports: "CShims Encoding"),
+    Row("Text"),
+    Row("Syscalls", imports: "CShims"),
+    Row("Scheduling", imports: "Syscalls"),
+    Row("Telemetry", imports: "Syscalls Encoding Logging"),
+    Row("Security", [optimized], imports: "Text Encoding CRE2"),
+    Row("Configuration", imports: "Text Security"),
+    Row("TLS", imports: "Text Syscalls Configuration Security COpenSSL Encoding"),
+    Row("Web", [small], imports: "Syscalls TLS COpenSSL CCurl"),
+    Row("OAuth", [small], imports: "Syscalls Telemetry Configuration Security TLS Web Encoding Scheduling"),
+    Row("Raft", [optimized], imports: "Scheduling"),
+    Row("KafkaProtocol", imports: "Bytes CShims CZlib CSnappy CLZ4 CZstd"),
+    Row("KafkaMessages", without: "Schema", imports: "Bytes KafkaProtocol"),
+    Row("EventLoop", [unchecked], imports: "Bytes Syscalls Telemetry CShims"),
+    Row("ObjectStorage", imports: "Text Bytes Syscalls Telemetry Security Configuration COpenSSL Web Encoding Scheduling"),
+    Row("LogEngine", without: "Tier Dump", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol"),
+    Row("LogTier", in: "LogEngine/Tier", [unchecked], imports: "Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),
+    Row("SegmentDump", in: "LogEngine/Dump", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol LogEngine"),
+    Row("KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security TLS KafkaProtocol KafkaMessages"),
+    Row("ClusterAlerts", in: "Cluster/Alerts", [unchecked], imports: "Syscalls Telemetry"),
+    Row("ClusterMetadata", in: "Cluster/Metadata", [unchecked], imports: "Encoding Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine CRE2"),
+    Row("ClusterPeers", in: "Cluster/Peers", [unchecked], imports: "Bytes Syscalls Security TLS KafkaProtocol KafkaMessages EventLoop"),
+    Row("ClusterController", in: "Cluster/Controller", [unchecked, small], imports: "Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine ClusterMetadata"),
+    Row("ClusterReplication", in: "Cluster/Replication", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterAlerts ClusterMetadata ClusterPeers"),
+    Row("ClusterRaft", in: "Cluster/Quorum", [unchecked, small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration Raft KafkaProtocol KafkaMessages LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterReplication"),
+    Row("ClusterCoordination", in: "Cluster/Coordination", [unchecked], imports: "Bytes Syscalls Scheduling KafkaProtocol LogEngine ClusterMetadata ClusterReplication"),
+    Row("ClusterGroups", in: "Cluster/Groups", [unchecked], imports: "Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterReplication ClusterCoordination"),
+    Row("ClusterTransactions", in: "Cluster/Transactions", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterReplication ClusterCoordination ClusterGroups"),
+    Row("ClusterBroker", in: "Cluster/Broker", [unchecked, small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration Raft KafkaProtocol KafkaMessages EventLoop LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterRaft ClusterCoordination ClusterGroups ClusterTransactions"),
+    Row("Tiering", in: "Services/Tiering", [small], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages ObjectStorage LogEngine LogTier ClusterAlerts ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterCoordination ClusterGroups ClusterBroker"),
+    Row("Mirroring", in: "Services/Mirror", [small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterMetadata ClusterReplication ClusterBroker"),
+    Row("Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
+    Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring Authorization"),
+    Row("GatewayNetwork", in: "KafkaGateway/Network", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterBroker KafkaGateway"),
+    Row("Admin", [small], imports: "Text Syscalls Telemetry Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
+    Row("Server", [small], imports: "Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin"),
 ]
+
+// Each test target, and what it imports beside Swift Testing and Foundation.
+// swift-format-ignore
+let testTargets = [
+    Row("ArchitectureTests"),
+    Row("AuthorizationTests", imports: "Authorization Cluster/* Configuration Security Telemetry Syscalls Bytes"),
+    Row("EncodingTests", imports: "Encoding"),
+    Row("SchedulingTests", imports: "Scheduling Syscalls"),
+    Row("BytesTests", imports: "Bytes"),
+    Row("ConfigurationTests", imports: "Configuration Security"),
+    Row("ClusterTests", without: "Groups/Classic/Transcripts Transactions/Transcripts", imports: "Cluster/* LogEngine/* ObjectStorage Raft Simulation Configuration KafkaMessages KafkaProtocol EventLoop Security Syscalls Bytes"),
+    Row("ServicesTests", imports: "Services/* Cluster/* LogEngine/* ObjectStorage Simulation Configuration KafkaMessages KafkaProtocol EventLoop Security TLS Syscalls Bytes"),
+    Row("KafkaMessagesTests", without: "Golden", imports: "KafkaMessages Bytes MessageCompiler"),
+    Row("KafkaProtocolTests", without: "Fixtures", imports: "KafkaProtocol Bytes"),
+    Row("MessageCompilerTests", imports: "MessageCompiler"),
+    Row("KafkaClientTests", imports: "KafkaClient KafkaMessages KafkaProtocol Syscalls Bytes"),
+    Row("RaftTests", without: "Node/Transcripts", imports: "Raft Simulation"),
+    Row("RaftPaperTests", imports: "Raft Simulation"),
+    Row("SecurityTests", imports: "Security Encoding"),
+    Row("OAuthTests", imports: "OAuth TLS Configuration Security Telemetry Syscalls Encoding"),
+    Row("ObjectStorageTests", imports: "ObjectStorage Web Configuration Security Telemetry Syscalls Encoding"),
+    Row("WebTests", imports: "Web"),
+    Row("TextTests", imports: "Text"),
+    Row("SyscallsTests", imports: "Syscalls"),
+    Row("TLSTests", imports: "TLS Configuration Syscalls"),
+    Row("TelemetryTests", imports: "Telemetry Syscalls Encoding"),
+    Row("stromTests", imports: "strom KafkaClient KafkaMessages KafkaProtocol LogEngine/* Configuration Security TLS Telemetry Server Syscalls Bytes Encoding"),
+    Row("ServerTests", imports: "Server LogEngine/* Configuration Telemetry Syscalls Bytes"),
+    Row("LogEngineTests", imports: "LogEngine/* ObjectStorage Simulation Configuration KafkaProtocol Syscalls Bytes"),
+    Row("EventLoopTests", imports: "EventLoop Syscalls"),
+    Row("KafkaGatewayTests", imports: "Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration EventLoop KafkaClient KafkaMessages KafkaProtocol Scheduling Security TLS Telemetry Syscalls Bytes Encoding"),
+    Row("AdminTests", imports: "Admin Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Bytes"),
+    Row("SimulationTests", imports: "Simulation Raft LogEngine/* Configuration KafkaProtocol Syscalls Bytes"),
+]
+
+/// `TEST_TARGETS="BytesTests TLSTests"` leaves the other test targets out, for the sanitizers' builds.
+let chosenTests = Context.environment["TEST_TARGETS"]?.split(separator: " ").map { name in
+    guard let row = testTargets.first(where: { $0.name == name }) else {
+        fatalError("TEST_TARGETS names \(name), which is no test target")
+    }
+    return row
+}
+
+func dependencies(_ names: String) -> [Target.Dependency] {
+    names.split(whereSeparator: \.isWhitespace).flatMap { name -> [Target.Dependency] in
+        switch name {
+        case "Logging": [.product(name: "Logging", package: "swift-log")]
+        case "ArgumentParser": [.product(name: "ArgumentParser", package: "swift-argument-parser")]
+        case _ where name.hasSuffix("/*"):
+            layers.filter { "\($0.folder ?? $0.name)/".hasPrefix(name.dropLast()) }
+                .map { .target(name: $0.name) }
+        default: [.target(name: String(name))]
+        }
+    }
+}
 
 let strict: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
@@ -226,68 +151,34 @@ let strict: [SwiftSetting] = [
 let withoutRegex = SwiftSetting.unsafeFlags(
     ["-Xfrontend", "-disable-implicit-string-processing-module-import"])
 
-/// The names of the folders `LogEngine`, `Cluster` and `Services` stand for all targets in them.
-func dependencies(_ names: [String]) -> [Target.Dependency] {
-    let groups = ["LogEngine": logEngine, "Cluster": cluster, "Services": services]
-    return names.flatMap { groups[$0] ?? [$0] }.map { .target(name: $0) }
-}
-
-/// Targets whose release builds do not check that accesses to a variable do not overlap.
-///
-/// Debug builds do, and the tests run them. The checks took an eighth of a request's instructions.
-let uncheckedTargets =
-    ["Authorization", "EventLoop", "KafkaGateway", "GatewayNetwork"] + logEngine + cluster
-let unchecked = SwiftSetting.unsafeFlags(
-    ["-enforce-exclusivity=unchecked"], .when(configuration: .release))
-
-/// Folders of a target that are not its sources.
-let excluded = [
-    "KafkaMessages": ["Schema"], "KafkaGateway": ["Network"], "LogEngine": ["Tier", "Dump"],
-]
-
-/// Targets that are optimized for size, like the commands: a broker runs little or none of their code for a request.
-let smallTargets =
-    [
-        "SegmentDump", "ClusterController", "ClusterRaft", "ClusterBroker", "Web", "OAuth",
-        "KafkaClient", "Admin", "Server",
-    ] + services
-let small = SwiftSetting.unsafeFlags(["-Osize"], .when(configuration: .release))
-
-let libraries = layers.map { layer in
+let libraries = layers.map { row in
     Target.target(
-        name: layer.target,
-        dependencies: layer.imports.map { .target(name: $0) } + (outside[layer.target] ?? []),
-        path: folders[layer.target].map { "Sources/\($0)" },
-        exclude: excluded[layer.target] ?? [],
-        // Optimized in debug builds too: thousands of Raft's seeds are part of every test run, and passwords
-        // are hashed thousands of times.
-        swiftSettings: strict + [withoutRegex]
-            + (["Raft", "Security"].contains(layer.target) ? [.unsafeFlags(["-O"])] : [])
-            + (uncheckedTargets.contains(layer.target) ? [unchecked] : [])
-            + (smallTargets.contains(layer.target) ? [small] : []))
+        name: row.name, dependencies: dependencies(row.imports),
+        path: row.folder.map { "Sources/\($0)" }, exclude: row.excluded,
+        swiftSettings: strict + [withoutRegex] + row.options)
 }
 
-let systemLibraries: [Target] = [
+let tests = (chosenTests ?? testTargets).map { row in
+    Target.testTarget(
+        name: row.name, dependencies: dependencies(row.imports), exclude: row.excluded,
+        swiftSettings: strict + row.options)
+}
+
+let cLibraries: [Target] = [
+    .target(name: "CShims"),
+    // RE2 is C++: a shim of ours gives it a C face.
+    .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
+    // libmicrohttpd, OpenSSL and libcurl are loaded when a setting asks for them: nothing is linked.
+    .target(name: "CHttp"),
+    .target(name: "COpenSSL"),
+    .target(name: "CCurl"),
+    // Counts what the microbenchmarks allocate: a program that links it has another malloc.
+    .target(name: "CAllocations"),
     .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
     .systemLibrary(name: "CSnappy", providers: [.apt(["libsnappy-dev"])]),
     .systemLibrary(name: "CLZ4", providers: [.apt(["liblz4-dev"])]),
     .systemLibrary(name: "CZstd", providers: [.apt(["libzstd-dev"])]),
 ]
-
-/// RE2 is C++: a shim of ours gives it a C face.
-let regularExpressions = Target.target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")])
-
-/// libmicrohttpd is loaded when it is asked for: nothing is linked.
-let http = Target.target(name: "CHttp")
-
-/// OpenSSL is loaded when TLS is asked for: nothing is linked.
-let tls = Target.target(name: "COpenSSL")
-
-/// libcurl is loaded when an object store or an identity provider is asked for: nothing is linked.
-let web = Target.target(name: "CCurl")
-
-/// Counts what the microbenchmarks allocate: a program that links it has another malloc.
-let allocations = Target.target(name: "CAllocations")
 
 /// What is linked in the place of FoundationEssentials: `make release` names it, after having
 /// compiled it (scripts/FoundationEssentials.swift says what it is for).
@@ -299,14 +190,12 @@ let standIn = Context.environment["STAND_IN"].map { path in
 let programs: [Target] = [
     .executableTarget(
         name: "strom",
-        dependencies: dependencies([
-            "Admin", "GatewayNetwork", "KafkaGateway", "Services", "Cluster", "LogEngine",
-            "ObjectStorage",
-            "KafkaClient",
-            "KafkaMessages", "KafkaProtocol", "EventLoop", "TLS", "OAuth", "Configuration",
-            "Security", "Telemetry", "Server", "Syscalls", "Text", "Bytes", "Encoding",
-        ])
-            + [.product(name: "ArgumentParser", package: "swift-argument-parser")],
+        dependencies: dependencies(
+            """
+            Admin GatewayNetwork KafkaGateway Services/* Cluster/* LogEngine/* ObjectStorage
+            KafkaClient KafkaMessages KafkaProtocol EventLoop TLS OAuth Configuration Security
+            Telemetry Server Syscalls Text Bytes Encoding ArgumentParser
+            """),
         swiftSettings: strict + [small, withoutRegex],
         linkerSettings: [
             // The C and C++ libraries are linked statically where scripts/static-libraries has put
@@ -331,135 +220,29 @@ let programs: [Target] = [
                 .when(configuration: .release)),
         ] + (standIn.map { [$0] } ?? [])),
     .executableTarget(
-        name: "MessageCompiler", dependencies: dependencies(["Syscalls"]), swiftSettings: strict),
+        name: "MessageCompiler", dependencies: dependencies("Syscalls"), swiftSettings: strict),
     .executableTarget(
         name: "Microbenchmarks",
-        dependencies: dependencies([
-            "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "KafkaMessages",
-            "KafkaProtocol", "EventLoop",
-            "Configuration", "Security", "Telemetry", "Syscalls", "Bytes", "CAllocations",
-        ]),
+        dependencies: dependencies(
+            """
+            GatewayNetwork KafkaGateway Cluster/* LogEngine/* KafkaMessages KafkaProtocol
+            EventLoop Configuration Security Telemetry Syscalls Bytes CAllocations
+            """),
         swiftSettings: strict),
 ]
 
 /// The library of simulated worlds stands under Tests, so that production code cannot import it.
-let simulation: [Target] = [
-    .target(
-        name: "Simulation",
-        dependencies: dependencies([
-            "Server", "KafkaGateway", "Services", "Cluster", "LogEngine", "ObjectStorage", "Raft",
-            "Configuration",
-            "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes",
-        ]),
-        path: "Tests/Simulation",
-        // Optimized in debug builds too: hundreds of seeds are part of every test run.
-        swiftSettings: strict + [.unsafeFlags(["-O"])])
-]
-
-/// Each test target, and what it may import beside Swift Testing and Foundation.
-let testTargets: [(target: String, imports: [String], exclude: [String])] = [
-    ("ArchitectureTests", [], []),
-    (
-        "AuthorizationTests",
-        [
-            "Authorization", "Cluster", "Configuration", "Security", "Telemetry", "Syscalls",
-            "Bytes",
-        ], []
-    ),
-    ("EncodingTests", ["Encoding"], []),
-    ("SchedulingTests", ["Scheduling", "Syscalls"], []),
-    ("BytesTests", ["Bytes"], []),
-    ("ConfigurationTests", ["Configuration", "Security"], []),
-    (
-        "ClusterTests",
-        [
-            "Cluster", "LogEngine", "ObjectStorage", "Raft", "Simulation", "Configuration",
-            "KafkaMessages", "KafkaProtocol", "EventLoop", "Security", "Syscalls", "Bytes",
-        ], ["Groups/Classic/Transcripts", "Transactions/Transcripts"]
-    ),
-    (
-        "ServicesTests",
-        [
-            "Services", "Cluster", "LogEngine", "ObjectStorage", "Simulation", "Configuration",
-            "KafkaMessages", "KafkaProtocol", "EventLoop", "Security", "TLS", "Syscalls", "Bytes",
-        ], []
-    ),
-    ("KafkaMessagesTests", ["KafkaMessages", "Bytes", "MessageCompiler"], ["Golden"]),
-    ("KafkaProtocolTests", ["KafkaProtocol", "Bytes"], ["Fixtures"]),
-    ("MessageCompilerTests", ["MessageCompiler"], []),
-    (
-        "KafkaClientTests",
-        ["KafkaClient", "KafkaMessages", "KafkaProtocol", "Syscalls", "Bytes"], []
-    ),
-    ("RaftTests", ["Raft", "Simulation"], ["Node/Transcripts"]),
-    ("RaftPaperTests", ["Raft", "Simulation"], []),
-    ("SecurityTests", ["Security", "Encoding"], []),
-    (
-        "OAuthTests",
-        ["OAuth", "TLS", "Configuration", "Security", "Telemetry", "Syscalls", "Encoding"], []
-    ),
-    (
-        "ObjectStorageTests",
-        ["ObjectStorage", "Web", "Configuration", "Security", "Telemetry", "Syscalls", "Encoding"],
-        []
-    ),
-    ("WebTests", ["Web"], []),
-    ("TextTests", ["Text"], []),
-    ("SyscallsTests", ["Syscalls"], []),
-    ("TLSTests", ["TLS", "Configuration", "Syscalls"], []),
-    ("TelemetryTests", ["Telemetry", "Syscalls", "Encoding"], []),
-    (
-        "stromTests",
-        [
-            "strom", "KafkaClient", "KafkaMessages", "KafkaProtocol", "LogEngine", "Configuration",
-            "Security", "TLS", "Telemetry", "Server", "Syscalls", "Bytes", "Encoding",
-        ], []
-    ),
-    (
-        "ServerTests", ["Server", "LogEngine", "Configuration", "Telemetry", "Syscalls", "Bytes"],
-        []
-    ),
-    (
-        "LogEngineTests",
-        [
-            "LogEngine", "ObjectStorage", "Simulation", "Configuration", "KafkaProtocol",
-            "Syscalls",
-            "Bytes",
-        ], []
-    ),
-    ("EventLoopTests", ["EventLoop", "Syscalls"], []),
-    (
-        "KafkaGatewayTests",
-        [
-            "Server", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine", "Simulation",
-            "Configuration",
-            "EventLoop",
-            "KafkaClient", "KafkaMessages", "KafkaProtocol", "Scheduling", "Security", "TLS",
-            "Telemetry",
-            "Syscalls", "Bytes", "Encoding",
-        ], []
-    ),
-    (
-        "AdminTests",
-        [
-            "Admin", "Server", "GatewayNetwork", "KafkaGateway", "Cluster", "LogEngine",
-            "Simulation",
-            "Configuration",
-            "KafkaMessages", "KafkaProtocol", "EventLoop", "Telemetry", "Syscalls", "Bytes",
-        ], []
-    ),
-    (
-        "SimulationTests",
-        ["Simulation", "Raft", "LogEngine", "Configuration", "KafkaProtocol", "Syscalls", "Bytes"],
-        []
-    ),
-]
-
-let tests = testTargets.map { test in
-    Target.testTarget(
-        name: test.target, dependencies: dependencies(test.imports),
-        exclude: test.exclude, swiftSettings: strict)
-}
+///
+/// Only the seeds of SimulationTests are worth the time that it takes to optimize it.
+let simulation = Target.target(
+    name: "Simulation",
+    dependencies: dependencies(
+        """
+        Server KafkaGateway Services/* Cluster/* LogEngine/* ObjectStorage Raft Configuration
+        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Bytes
+        """),
+    path: "Tests/Simulation",
+    swiftSettings: strict + (tests.contains { $0.name == "SimulationTests" } ? [optimized] : []))
 
 let package = Package(
     name: "strom",
@@ -468,8 +251,5 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
         .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
     ],
-    targets: [.target(name: "CShims"), regularExpressions, http, tls, web, allocations]
-        + systemLibraries
-        + libraries + programs
-        + simulation + tests
+    targets: cLibraries + libraries + programs + [simulation] + tests
 )

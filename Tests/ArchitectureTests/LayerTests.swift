@@ -12,12 +12,12 @@ import Testing
     @Test func `a layer imports only what the manifest lets it`() throws {
         let layers = try Repository.layers()
         #expect(layers.last?.target == "Server")
-        for (target, allowed) in layers {
-            let files = try Repository.sources(of: target)
-            #expect(!files.isEmpty, "\(target) has no sources")
+        for layer in layers {
+            let files = try Repository.sources(of: layer)
+            #expect(!files.isEmpty, "\(layer.target) has no sources")
             for file in files {
-                for module in file.imports where !allowed.contains(module) {
-                    #expect(mayImport(target, module), "\(file.path) imports \(module)")
+                for module in file.imports where !layer.imports.contains(module) {
+                    #expect(mayImport(layer.target, module), "\(file.path) imports \(module)")
                 }
             }
         }
@@ -36,11 +36,11 @@ import Testing
     @Test func `an arrow only ever points up the list`() throws {
         var below: Set = [
             "CShims", "CZlib", "CSnappy", "CLZ4", "CZstd", "CRE2", "CHttp", "COpenSSL",
-            "CCurl",
+            "CCurl", "Logging",
         ]
-        for (target, imports) in try Repository.layers() {
-            #expect(imports.isSubset(of: below), "\(target) reaches above itself")
-            below.insert(target)
+        for layer in try Repository.layers() {
+            #expect(layer.imports.isSubset(of: below), "\(layer.target) reaches above itself")
+            below.insert(layer.target)
         }
     }
 
@@ -72,8 +72,8 @@ import Testing
             /^\s*(?:@\w+(?:\([^)]*\))? )*package (?:final |static |mutating |consuming |borrowing )*(?:struct|enum|class|protocol|func (?!==|<|hash)(\w+))/
         let required = try requirements()
         var bare: [String] = []
-        for (target, _) in try Repository.layers() {
-            for file in try Repository.sources(of: target)
+        for layer in try Repository.layers() {
+            for file in try Repository.sources(of: layer)
             where !file.path.contains("/Messages/") {
                 for (number, line) in file.lines.enumerated() {
                     guard let found = line.firstMatch(of: declaration),

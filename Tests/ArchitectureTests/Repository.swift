@@ -1,4 +1,5 @@
 import Foundation
+import Testing
 
 /// The repository as its tests see it.
 enum Repository {
@@ -20,6 +21,12 @@ enum Repository {
         }
     }
 
+    struct Layer {
+        let target: String
+        let folder: String
+        let imports: Set<String>
+    }
+
     static let root = URL(filePath: #filePath)
         .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
 
@@ -27,33 +34,31 @@ enum Repository {
         try String(contentsOf: root.appending(path: path), encoding: .utf8)
     }
 
-    /// The table at the head of the manifest, in its order.
-    static func layers() throws -> [(target: String, imports: Set<String>)] {
-        let manifest = try text("Package.swift")
-        let table = manifest.prefix(
-            upTo: manifest.firstRange(of: "\n]\n")?.lowerBound ?? manifest.endIndex)
-        return
-            table
-            .matches(of: /\(\s*"(\w+)",\s*\[([^\]]*)\]\s*\)/)
-            .map { row in
-                let imports = row.output.2.matches(of: /\w+/).map { String($0.output) }
-                return (String(row.output.1), Set(imports))
+    /// The table of layers in the manifest, in its order.
+    static func layers() throws -> [Layer] {
+        let table = try text("Package.swift").firstMatch(of: /(?s)let layers = \[\n(.*?)\n\]/)
+        let row = /\s+Row\("(\w+)"(?:, in: "([^"]+)")?.*?(?:imports: "([^"]+)")?\),/
+        var layers: [Layer] = []
+        for line in try #require(table).output.1.split(separator: "\n") {
+            let (_, target, folder, names) = try #require(line.wholeMatch(of: row)).output
+            let imports = (names ?? "").split(separator: " ").flatMap { name in
+                guard name.hasSuffix("/*") else { return [String(name)] }
+                return layers.filter { "\($0.folder)/".hasPrefix("Sources/\(name.dropLast())") }
+                    .map(\.target)
             }
-    }
-
-    /// The folder of each layer that is not in `Sources/NAME`, as the manifest has it.
-    static func layerFolders() throws -> [String: String] {
-        let rows = try text("Package.swift").matches(of: /(?m)^    "(\w+)": "(\w+\/\w+)",$/)
-        return Dictionary(
-            uniqueKeysWithValues: rows.map { (String($0.output.1), "Sources/\($0.output.2)") })
+            layers.append(
+                Layer(
+                    target: String(target), folder: "Sources/\(folder ?? target)",
+                    imports: Set(imports)))
+        }
+        return layers
     }
 
     /// The sources of a layer, without those of layers inside its folder.
-    static func sources(of layer: String) throws -> [File] {
-        let folders = try layerFolders()
-        if let folder = folders[layer] { return try swiftFiles(under: folder) }
-        return try swiftFiles(under: "Sources/\(layer)").filter { file in
-            !folders.values.contains { file.path.hasPrefix("\($0)/") }
+    static func sources(of layer: Layer) throws -> [File] {
+        let inner = try layers().map(\.folder).filter { $0.hasPrefix("\(layer.folder)/") }
+        return try swiftFiles(under: layer.folder).filter { file in
+            !inner.contains { file.path.hasPrefix("\($0)/") }
         }
     }
 
