@@ -4,7 +4,11 @@ package import KafkaMessages
 /// A record of the metadata log: one fact about the cluster.
 ///
 /// Kafka's schemas and numbers: all that Kafka 4.2 writes. A type that came later is refused when it
-/// is read, so that no fact is lost in the next snapshot.
+/// is read, so that no fact is lost in the next snapshot. A new type therefore needs a feature level.
+///
+/// Begin a new type in `records_kraft_metadata.txt`, with a number from 10000 on, and with a case here. The compiler
+/// then asks for its line in ``message`` and in `MetadataImage+Replay.swift`. Tests ask for a sample, for its entry in
+/// `decoders`, and that `MetadataImage+Records.swift` writes it into snapshots.
 package enum MetadataRecord: Sendable {
     case registerBroker(RegisterBrokerRecord)
     case unregisterBroker(UnregisterBrokerRecord)
@@ -35,39 +39,37 @@ package enum MetadataRecord: Sendable {
 }
 
 extension MetadataRecord {
-    /// Writes the record as the value of a log record.
-    package func encode(to writer: inout ByteWriter) {
+    /// The record's fields, and the version in which this build writes them.
+    package var message: (fields: any TypedMessage, version: Int16) {
         switch self {
-        case .registerBroker(let record): writer.writeMetadataRecord(record, version: 3)
-        case .unregisterBroker(let record): writer.writeMetadataRecord(record, version: 0)
-        case .topic(let record): writer.writeMetadataRecord(record, version: 0)
+        case .registerBroker(let record): (record, 3)
+        case .unregisterBroker(let record): (record, 0)
+        case .topic(let record): (record, 0)
         case .partition(let record):
-            writer.writeMetadataRecord(
-                record, version: Self.version(record.eligibleLeaderReplicas, record.lastKnownElr))
-        case .config(let record): writer.writeMetadataRecord(record, version: 0)
+            (record, Self.version(record.eligibleLeaderReplicas, record.lastKnownElr))
+        case .config(let record): (record, 0)
         case .partitionChange(let record):
-            writer.writeMetadataRecord(
-                record, version: Self.version(record.eligibleLeaderReplicas, record.lastKnownElr))
-        case .fenceBroker(let record): writer.writeMetadataRecord(record, version: 0)
-        case .unfenceBroker(let record): writer.writeMetadataRecord(record, version: 0)
-        case .removeTopic(let record): writer.writeMetadataRecord(record, version: 0)
-        case .featureLevel(let record): writer.writeMetadataRecord(record, version: 0)
-        case .clientQuota(let record): writer.writeMetadataRecord(record, version: 0)
-        case .producerIDs(let record): writer.writeMetadataRecord(record, version: 0)
-        case .brokerRegistrationChange(let record): writer.writeMetadataRecord(record, version: 2)
-        case .registerController(let record): writer.writeMetadataRecord(record, version: 0)
-        case .accessControlEntry(let record): writer.writeMetadataRecord(record, version: 0)
-        case .removeAccessControlEntry(let record): writer.writeMetadataRecord(record, version: 0)
-        case .scramCredential(let record): writer.writeMetadataRecord(record, version: 0)
-        case .removeScramCredential(let record): writer.writeMetadataRecord(record, version: 0)
-        case .delegationToken(let record): writer.writeMetadataRecord(record, version: 0)
-        case .removeDelegationToken(let record): writer.writeMetadataRecord(record, version: 0)
-        case .clearEligibleLeaders(let record): writer.writeMetadataRecord(record, version: 0)
-        case .zooKeeperMigration(let record): writer.writeMetadataRecord(record, version: 0)
-        case .beginTransaction(let record): writer.writeMetadataRecord(record, version: 0)
-        case .endTransaction(let record): writer.writeMetadataRecord(record, version: 0)
-        case .abortTransaction(let record): writer.writeMetadataRecord(record, version: 0)
-        case .noOp(let record): writer.writeMetadataRecord(record, version: 0)
+            (record, Self.version(record.eligibleLeaderReplicas, record.lastKnownElr))
+        case .fenceBroker(let record): (record, 0)
+        case .unfenceBroker(let record): (record, 0)
+        case .removeTopic(let record): (record, 0)
+        case .featureLevel(let record): (record, 0)
+        case .clientQuota(let record): (record, 0)
+        case .producerIDs(let record): (record, 0)
+        case .brokerRegistrationChange(let record): (record, 2)
+        case .registerController(let record): (record, 0)
+        case .accessControlEntry(let record): (record, 0)
+        case .removeAccessControlEntry(let record): (record, 0)
+        case .scramCredential(let record): (record, 0)
+        case .removeScramCredential(let record): (record, 0)
+        case .delegationToken(let record): (record, 0)
+        case .removeDelegationToken(let record): (record, 0)
+        case .clearEligibleLeaders(let record): (record, 0)
+        case .zooKeeperMigration(let record): (record, 0)
+        case .beginTransaction(let record): (record, 0)
+        case .endTransaction(let record): (record, 0)
+        case .abortTransaction(let record): (record, 0)
+        case .noOp(let record): (record, 0)
         }
     }
 
@@ -76,70 +78,50 @@ extension MetadataRecord {
         eligible == nil && lastKnown == nil ? 1 : 2
     }
 
+    private static let decoders: [Decoder] = [
+        Decoder(registerBroker), Decoder(unregisterBroker), Decoder(topic), Decoder(partition),
+        Decoder(config), Decoder(partitionChange), Decoder(fenceBroker), Decoder(unfenceBroker),
+        Decoder(removeTopic), Decoder(featureLevel), Decoder(clientQuota), Decoder(producerIDs),
+        Decoder(brokerRegistrationChange), Decoder(registerController), Decoder(accessControlEntry),
+        Decoder(removeAccessControlEntry), Decoder(scramCredential), Decoder(removeScramCredential),
+        Decoder(delegationToken), Decoder(removeDelegationToken), Decoder(clearEligibleLeaders),
+        Decoder(zooKeeperMigration), Decoder(beginTransaction), Decoder(endTransaction),
+        Decoder(abortTransaction), Decoder(noOp),
+    ]
+
+    /// Writes the record as the value of a log record.
+    package func encode(to writer: inout ByteWriter) {
+        let (fields, version) = message
+        writer.writeMetadataRecord(fields, version: version)
+    }
+
     /// Reads what ``encode(to:)`` writes, in any version of the message.
     package init(from reader: inout ByteReader) throws(MalformedMessage) {
         let head = try MetadataRecordHead(from: &reader)
-        switch head.type {
-        case RegisterBrokerRecord.recordType:
-            self = .registerBroker(try Self.read(&reader, head.version))
-        case UnregisterBrokerRecord.recordType:
-            self = .unregisterBroker(try Self.read(&reader, head.version))
-        case TopicRecord.recordType:
-            self = .topic(try Self.read(&reader, head.version))
-        case PartitionRecord.recordType:
-            self = .partition(try Self.read(&reader, head.version))
-        case ConfigRecord.recordType:
-            self = .config(try Self.read(&reader, head.version))
-        case PartitionChangeRecord.recordType:
-            self = .partitionChange(try Self.read(&reader, head.version))
-        case FenceBrokerRecord.recordType:
-            self = .fenceBroker(try Self.read(&reader, head.version))
-        case UnfenceBrokerRecord.recordType:
-            self = .unfenceBroker(try Self.read(&reader, head.version))
-        case RemoveTopicRecord.recordType:
-            self = .removeTopic(try Self.read(&reader, head.version))
-        case FeatureLevelRecord.recordType:
-            self = .featureLevel(try Self.read(&reader, head.version))
-        case ClientQuotaRecord.recordType:
-            self = .clientQuota(try Self.read(&reader, head.version))
-        case ProducerIdsRecord.recordType:
-            self = .producerIDs(try Self.read(&reader, head.version))
-        case BrokerRegistrationChangeRecord.recordType:
-            self = .brokerRegistrationChange(try Self.read(&reader, head.version))
-        case RegisterControllerRecord.recordType:
-            self = .registerController(try Self.read(&reader, head.version))
-        case AccessControlEntryRecord.recordType:
-            self = .accessControlEntry(try Self.read(&reader, head.version))
-        case RemoveAccessControlEntryRecord.recordType:
-            self = .removeAccessControlEntry(try Self.read(&reader, head.version))
-        case UserScramCredentialRecord.recordType:
-            self = .scramCredential(try Self.read(&reader, head.version))
-        case RemoveUserScramCredentialRecord.recordType:
-            self = .removeScramCredential(try Self.read(&reader, head.version))
-        case DelegationTokenRecord.recordType:
-            self = .delegationToken(try Self.read(&reader, head.version))
-        case RemoveDelegationTokenRecord.recordType:
-            self = .removeDelegationToken(try Self.read(&reader, head.version))
-        case ClearElrRecord.recordType:
-            self = .clearEligibleLeaders(try Self.read(&reader, head.version))
-        case ZkMigrationStateRecord.recordType:
-            self = .zooKeeperMigration(try Self.read(&reader, head.version))
-        case BeginTransactionRecord.recordType:
-            self = .beginTransaction(try Self.read(&reader, head.version))
-        case EndTransactionRecord.recordType:
-            self = .endTransaction(try Self.read(&reader, head.version))
-        case AbortTransactionRecord.recordType:
-            self = .abortTransaction(try Self.read(&reader, head.version))
-        case NoOpRecord.recordType:
-            self = .noOp(try Self.read(&reader, head.version))
-        default: throw MalformedMessage()
-        }
+        try self.init(behind: head, from: &reader)
     }
 
-    private static func read<Record: Message>(
-        _ reader: inout ByteReader, _ version: Int16
-    ) throws(MalformedMessage) -> Record {
-        guard Record.versions.contains(version) else { throw MalformedMessage() }
-        return try Record(from: &reader, version: version)
+    /// Reads the fields that follow a head.
+    package init(
+        behind head: MetadataRecordHead, from reader: inout ByteReader
+    ) throws(MalformedMessage) {
+        guard let decoder = Self.decoders.first(where: { $0.type == head.type }),
+            let record = decoder.read(&reader, head.version)
+        else { throw MalformedMessage() }
+        self = record
+    }
+
+    /// Reads the records of one case.
+    private struct Decoder: Sendable {
+        let type: Int16
+        let read: @Sendable (inout ByteReader, _ version: Int16) -> MetadataRecord?
+
+        init<Record: TypedMessage>(_ make: @escaping @Sendable (Record) -> MetadataRecord) {
+            type = Record.recordType
+            read = { reader, version in
+                guard Record.versions.contains(version) else { return nil }
+                return (try? Record(from: &reader, version: version)).map(make)
+            }
+        }
     }
 }

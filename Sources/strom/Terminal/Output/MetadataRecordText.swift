@@ -1,4 +1,5 @@
 import Bytes
+import ClusterMetadata
 import Configuration
 import KafkaMessages
 import LogEngine
@@ -14,19 +15,10 @@ struct MetadataRecordText {
         var reader = ByteReader(
             buffer.bytes, budget: ByteReader.budget(forFrameOf: value.count))
         guard let head = try? MetadataRecordHead(from: &reader),
-            let type = Self.types.first(where: { $0.recordType == head.type }),
-            type.versions.contains(head.version),
-            let fields = Self.fields(type, &reader, head.version)
+            let record = try? MetadataRecord(behind: head, from: &reader).message.fields
         else { return nil }
-        text = "\(type) v\(head.version) \(fields)"
-    }
-
-    /// The fields, in parentheses.
-    private static func fields<Record: TypedMessage>(
-        _: Record.Type, _ reader: inout ByteReader, _ version: Int16
-    ) -> String? {
-        guard let record = try? Record(from: &reader, version: version) else { return nil }
-        return String("\(withoutSecrets(record))".drop { $0 != "(" })
+        let fields = "\(Self.withoutSecrets(record))".drop { $0 != "(" }
+        text = "\(type(of: record)) v\(head.version) \(fields)"
     }
 
     /// The record without passwords and what is derived from them: dumps are sent to others.
@@ -44,20 +36,6 @@ struct MetadataRecordText {
 
     /// The number of brokers among the resources that have configs.
     private static let brokerType: Int8 = 4
-
-    private static var types: [any TypedMessage.Type] {
-        [
-            RegisterBrokerRecord.self, UnregisterBrokerRecord.self, TopicRecord.self,
-            PartitionRecord.self, ConfigRecord.self, PartitionChangeRecord.self,
-            FenceBrokerRecord.self, UnfenceBrokerRecord.self, RemoveTopicRecord.self,
-            DelegationTokenRecord.self, UserScramCredentialRecord.self, FeatureLevelRecord.self,
-            ClientQuotaRecord.self, ProducerIdsRecord.self, BrokerRegistrationChangeRecord.self,
-            AccessControlEntryRecord.self, RemoveAccessControlEntryRecord.self, NoOpRecord.self,
-            ZkMigrationStateRecord.self, RemoveUserScramCredentialRecord.self,
-            BeginTransactionRecord.self, EndTransactionRecord.self, AbortTransactionRecord.self,
-            RemoveDelegationTokenRecord.self, RegisterControllerRecord.self, ClearElrRecord.self,
-        ]
-    }
 }
 
 /// Whether a file, as it is named in a dump, belongs to the metadata log.

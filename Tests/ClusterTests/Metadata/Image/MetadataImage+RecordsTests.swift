@@ -33,11 +33,7 @@ import Testing
         let names = try String(contentsOf: schema, encoding: .utf8).split(separator: "\n")
             .filter { $0.hasPrefix("message ") }
             .map { $0.split(separator: " ")[1] }
-        let samples =
-            MetadataSample.facts + MetadataSample.changes + MetadataSample.removals
-            + MetadataSample.marks
-        #expect(names.count == 26)
-        #expect(Set(names.map(String.init)) == Set(samples.map(\.description)))
+        #expect(Set(names.map(String.init)) == Set(MetadataSample.all.map(\.description)))
     }
 
     /// The log is read in the oldest versions first, then in newer ones.

@@ -235,6 +235,8 @@ extension MetadataSample {
         MetadataSample(FeatureLevelRecord.self) { $0.name = "metadata.version" },
     ]
 
+    static var all: [MetadataSample] { facts + changes + removals + marks }
+
     /// Records about the log itself.
     static let marks = [
         MetadataSample(NoOpRecord()), MetadataSample(BeginTransactionRecord()),
