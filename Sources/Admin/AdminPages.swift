@@ -106,14 +106,14 @@ package struct AdminPages: Sendable {
         for disk in disks { syncTimes.add(disk.syncTimes) }
         page.sample(histogram: syncTimes)
         page.begin(Metrics.diskFault)
-        let troubles = broker.disks.diskFaults
-        for (path, trouble) in troubles {
+        let faults = broker.disks.diskFaults
+        for (path, fault) in faults {
             for kind in DiskFault.allCases {
-                page.sample(path, kind.rawValue, value: Int64(kind == trouble ? 1 : 0))
+                page.sample(path, kind.rawValue, value: Int64(kind == fault ? 1 : 0))
             }
         }
         // The question for its space may hang too.
-        guard !troubles.contains(where: { $0.trouble == .hanging }),
+        guard !faults.contains(where: { $0.fault == .hanging }),
             let space = try? broker.directories.diskSpace()
         else { return }
         page.begin(Metrics.diskTotal)

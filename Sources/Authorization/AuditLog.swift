@@ -11,10 +11,10 @@ package final class AuditLog {
     private var refusals = Ration()
     private var changes = Ration()
     /// Until when a refusal is not logged again.
-    private var rests: [String: Instant] = [:]
+    private var mutedUntil: [String: Instant] = [:]
 
-    private static let restMs: Int64 = 60_000
-    private static let mostRests = 1000
+    private static let muteMs: Int64 = 60_000
+    private static let mostMuted = 1000
 
     /// The lines of one kind in one second.
     private struct Ration {
@@ -51,10 +51,10 @@ package final class AuditLog {
     ) {
         let fields = fields(right, name, client, request: request)
         let subject = fields.dropLast().map { $0.value }.joined(separator: " ")
-        if let end = rests[subject], now < end { return }
+        if let end = mutedUntil[subject], now < end { return }
         guard refusals.take(for: "refusals", now: now, log) else { return }
-        if rests.count >= Self.mostRests { rests.removeAll(keepingCapacity: true) }
-        rests[subject] = now.advanced(byMilliseconds: Self.restMs)
+        if mutedUntil.count >= Self.mostMuted { mutedUntil.removeAll(keepingCapacity: true) }
+        mutedUntil[subject] = now.advanced(byMilliseconds: Self.muteMs)
         log.warning(
             right == .clusterAction
                 ? "access denied to a broker; if it is one of this cluster, add its principal to super.users on "

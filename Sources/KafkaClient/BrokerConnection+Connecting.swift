@@ -31,14 +31,14 @@ extension BrokerConnection {
         let begin = Instant.now()
         var longestMs = Wait.timeoutMs
         while true {
-            let restMs = max(silence.restMs(since: begin), Int64(silence.stepMs))
+            let remainingMs = max(silence.remainingMs(since: begin), Int64(silence.stepMs))
             do throws(Errno) {
                 let socket = try Socket.connected(
-                    to: address, timeoutMs: Int32(min(restMs, longestMs)))
+                    to: address, timeoutMs: Int32(min(remainingMs, longestMs)))
                 try socket.setTimeout(milliseconds: silence.stepMs)
                 return socket
             } catch {
-                guard error == .timedOut, restMs > longestMs,
+                guard error == .timedOut, remainingMs > longestMs,
                     silence.goesOn(since: begin, for: "\(address) to accept the connection")
                 else { throw error }
                 longestMs = .max

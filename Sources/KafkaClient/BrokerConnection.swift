@@ -62,7 +62,7 @@ package final class BrokerConnection {
     }
 
     /// For how many more milliseconds the broker reads nothing; a request would wait, and time out.
-    package var quotaRestMs: Int64 { max(0, quotaEnd.milliseconds(since: .now())) }
+    package var quotaRemainingMs: Int64 { max(0, quotaEnd.milliseconds(since: .now())) }
 
     /// Whether the broker answers the API in a version that we know.
     package func offers<Request: RequestMessage>(_: Request.Type) -> Bool {

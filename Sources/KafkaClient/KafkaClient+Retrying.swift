@@ -31,31 +31,31 @@ extension KafkaClient {
             do throws(ClientError) {
                 return try body()
             } catch {
-                guard canPass(error), wait.restMs > 0 else { throw error }
+                guard canPass(error), wait.remainingMs > 0 else { throw error }
                 wait.note("\(error.message); trying again")
                 failures += 1
                 let delayMs = backoff.delayMs(afterFailures: failures)
-                Thread.sleep(milliseconds: Int(min(delayMs, wait.restMs)))
+                Thread.sleep(milliseconds: Int(min(delayMs, wait.remainingMs)))
             }
         }
     }
 
     /// Waits until the broker reads requests again, after this client has exceeded a quota.
     func waitForQuota(of connection: BrokerConnection) throws(ClientError) {
-        let restMs = connection.quotaRestMs
-        guard restMs > 0 else { return }
-        let waitedMs = operation.map { Int64(timeoutMs) - $0.wait.restMs } ?? 0
-        guard waitedMs + restMs <= longestQuotaWaitMs else {
+        let remainingMs = connection.quotaRemainingMs
+        guard remainingMs > 0 else { return }
+        let waitedMs = operation.map { Int64(timeoutMs) - $0.wait.remainingMs } ?? 0
+        guard waitedMs + remainingMs <= longestQuotaWaitMs else {
             throw .refused(
                 .throttlingQuotaExceeded, subject: connection.address.description,
                 message: "A quota makes this client wait.")
         }
-        if restMs >= Wait.timeoutMs {
-            whileSlowedDown?(restMs)
+        if remainingMs >= Wait.timeoutMs {
+            whileSlowedDown?(remainingMs)
             whileSlowedDown = nil
         }
-        operation?.wait.extend(byMilliseconds: restMs)
-        Thread.sleep(milliseconds: Int(restMs))
+        operation?.wait.extend(byMilliseconds: remainingMs)
+        Thread.sleep(milliseconds: Int(remainingMs))
     }
 
     /// Asks for a change that a second request would find made.

@@ -13,15 +13,15 @@ struct Silence {
     var stepMs: Int32 { min(timeoutMs, 250) }
 
     /// How many milliseconds are left of a silence.
-    func restMs(since begin: Instant) -> Int64 {
+    func remainingMs(since begin: Instant) -> Int64 {
         let elapsedMs = Instant.now().milliseconds(since: begin)
         return min(
-            Int64(timeoutMs) - elapsedMs, max(wait()?.restMs ?? .max, shortestMs - elapsedMs))
+            Int64(timeoutMs) - elapsedMs, max(wait()?.remainingMs ?? .max, shortestMs - elapsedMs))
     }
 
     /// Whether to go on waiting; the user is told for what.
     func goesOn(since begin: Instant, for subject: @autoclosure () -> String) -> Bool {
-        guard restMs(since: begin) > 0 else { return false }
+        guard remainingMs(since: begin) > 0 else { return false }
         wait()?.note("waiting for \(subject())")
         return true
     }

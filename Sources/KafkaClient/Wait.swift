@@ -20,7 +20,7 @@ package final class Wait {
     private var elapsedMs: Int64 { Instant.now().milliseconds(since: begin) }
 
     /// How many milliseconds are left.
-    package var restMs: Int64 { max(0, limitMs - elapsedMs) }
+    package var remainingMs: Int64 { max(0, limitMs - elapsedMs) }
 
     /// Tells the sentence after two seconds, and then every ten.
     package func note(_ sentence: @autoclosure () -> String) {

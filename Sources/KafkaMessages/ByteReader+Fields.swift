@@ -74,7 +74,7 @@ extension ByteReader {
         let text = unsafe readBytes(length).withUnsafeBytes {
             unsafe String(decoding: $0, as: UTF8.self)
         }
-        // Compact or not, and however it is mended, it must fit where it is written again.
+        // Compact or not, and however it is repaired, it must fit where it is written again.
         guard text.utf8.count <= Int(Int16.max) else {
             fail()
             return nil

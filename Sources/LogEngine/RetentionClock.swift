@@ -59,7 +59,7 @@ package struct RetentionClock: Sendable {
 
     /// The time to go by when the wall clock says `wall`.
     ///
-    /// Every round of upkeep and of compaction asks. `now` goes on while the machine sleeps.
+    /// Every round of periodic tasks and of compaction asks. `now` goes on while the machine sleeps.
     package mutating func time(_ wall: Timestamp, at now: Instant) -> Timestamp {
         let wall = wall.rawValue
         if let latest {

@@ -5,7 +5,7 @@ extension Microbenchmarks {
     /// with their number.
     static func crowdSteps(in directory: String) throws -> [Step] {
         let reason = "a Produce, a Heartbeat, and the buffers of a turn of the loop"
-        let letter = reason + ", the letter that wakes those who wait, and the list of them"
+        let waking = reason + ", the event that wakes those who wait, and the list of them"
         return [
             try produce("nobody", in: directory, allows: 17, because: reason) { _ in },
             try produce("1,000 topics", in: directory, allows: 17, because: reason) {
@@ -13,11 +13,11 @@ extension Microbenchmarks {
             },
             try produce(
                 "50 fetches that wait for 100 partitions", in: directory, allows: 20,
-                because: letter
+                because: waking
             ) { try $0.wait(50, for: 100) },
             try produce(
                 "500 fetches that wait for the same partition", in: directory, allows: 20,
-                because: letter
+                because: waking
             ) { try $0.wait(500, for: 1) },
         ]
     }

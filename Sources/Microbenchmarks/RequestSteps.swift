@@ -17,7 +17,7 @@ extension Microbenchmarks {
     /// What a whole Produce allocates is the same for any number of records.
     private static func produces(in world: World) -> [Step] {
         let request = "the request's three arrays and the answer's two, its bytes and its object"
-        let round = "as above, the wait, the letter, and a round of the sync queue"
+        let round = "as above, the wait, the event, and a round of the sync queue"
         return [
             produce("Produce, async", to: "async", acks: 1, in: world, allows: 7, because: request),
             produce(

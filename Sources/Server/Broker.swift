@@ -68,7 +68,7 @@ package struct Broker {
             // Each round is a step of its own; the node itself reports its waits for the cluster.
             watch.wait(for: "the disks to open the logs, or other nodes to name their cluster")
             switch try node.join(now: .now()) {
-            case .waiting: node.rest()
+            case .waiting: node.wait()
             case .serving: return
             case .mustBeginAnew:
                 Process.beginAnew()
@@ -123,7 +123,7 @@ package struct Broker {
         Process.notifySupervisor("STOPPING=1")
         log.info("stopping", why)
         Signals.endAtNext()
-        while !node.leave() { node.rest() }
+        while !node.leave() { node.wait() }
         let watch = StepWatch(waitingFor: "the event loops to finish their requests", log)
         defer { watch.end() }
         node.stop {

@@ -139,10 +139,10 @@ package final class Node {
         return leaving?.advance() == true
     }
 
-    /// Rests until it is worth calling ``join(now:)`` or ``leave()`` again.
-    func rest() {
-        joining?.rest()
-        leaving?.rest()
+    /// Waits until it is worth calling ``join(now:)`` or ``leave()`` again.
+    func wait() {
+        joining?.wait()
+        leaving?.wait()
     }
 
     /// Stops in order: requests, tasks, the broker with its logs, and last the clean markers.

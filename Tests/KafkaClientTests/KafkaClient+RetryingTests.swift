@@ -123,8 +123,8 @@ struct KafkaClientRetryingTests {
             return answer
         }
         let client = client(broker.address)
-        #expect(try client.connection().quotaRestMs == 0)
+        #expect(try client.connection().quotaRemainingMs == 0)
         _ = try client.metadata(of: nil)
-        #expect(try 1...3_600_000 ~= client.connection().quotaRestMs)
+        #expect(try 1...3_600_000 ~= client.connection().quotaRemainingMs)
     }
 }

@@ -181,12 +181,12 @@ enum TestApis {
         if wait == .append { Gate.named(request.groupId + " begun").open(tell: []) }
         if wait == .poll { Gate.named(request.groupId + " polls").open(tell: []) }
         guard !gate.isOpen else { return .reply(context.reply(response(request))) }
-        let patience = words.first.flatMap { Int64($0) } ?? 60_000
+        let timeoutMs = words.first.flatMap { Int64($0) } ?? 60_000
         return .wait(
             Pending(
                 header: context.replyHeader, response: response(request),
                 gate: gate, first: first, wait: wait,
-                deadline: context.loop.now.advanced(byMilliseconds: patience)))
+                deadline: context.loop.now.advanced(byMilliseconds: timeoutMs)))
     }
 
     private struct Pending: Waiting {

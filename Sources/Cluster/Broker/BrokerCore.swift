@@ -47,11 +47,12 @@ package final class BrokerCore: Sendable {
 
     package var nodeID: Int32 { configuration.nodeID }
     package var replicas: Replicas { reconciler.replicas }
-    package var groups: GroupCoordinator { reconciler.groups }
-    package var transactions: TransactionCoordinator { reconciler.transactions }
+    package var groups: GroupCoordinator { coordinators.groups }
+    package var transactions: TransactionCoordinator { coordinators.transactions }
     package var memory: MemoryLedger { reconciler.memory }
     package var syncs: SyncQueue { reconciler.syncs }
     package var alerts: NodeAlerts { brokerLog.alerts }
+    var coordinators: Coordinators { reconciler.coordinators }
     var brokerLog: BrokerLog { reconciler.brokerLog }
     var pauseDetector: PauseDetector { member.pauseDetector }
 

@@ -33,9 +33,9 @@ extension BrokerLog {
     }
 
     /// Reports that the groups or transactions of a partition cannot be loaded, or were loaded after all.
-    func tell(_ news: LoadResult) {
-        let partition = "\(news.replica.partition)"
-        if let failure = news.failure {
+    func tell(_ result: LoadResult) {
+        let partition = "\(result.replica.partition)"
+        if let failure = result.failure {
             log.error(
                 "cannot load the groups or transactions of a partition: \(failure)",
                 ["partition": partition])

@@ -33,11 +33,11 @@ package final class DynamicSettings: Sendable {
 
     /// Reports once that the settings which were changed by requests do not fit those of the start.
     private func cannotUseChangedSettings(because reason: String) {
-        let isNews = reportedSettings.withLock { reported in
+        let isNew = reportedSettings.withLock { reported in
             defer { reported = reason }
             return reported != reason
         }
-        guard isNews else { return }
+        guard isNew else { return }
         log.error(
             "the settings that were changed with strom config set are not in force; correct or delete them",
             ["reason": reason])

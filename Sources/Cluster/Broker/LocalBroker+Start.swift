@@ -94,7 +94,7 @@ extension LocalBroker {
         member.watch(reconciler.disks)
         if isAlone {
             try broker.register(environment, incarnation, now: now)
-            broker.directories.assignReplicas(now: now)
+            broker.assignments.report(now: now)
             try broker.takePart(placing: &replacements, &environment, now: now)
             // The start changes nothing of a partition that another broker leads and this one is not in sync with.
             if broker.image.brokers.count > 1 { reconciler.followOthers(in: broker.image) }
@@ -164,7 +164,7 @@ extension LocalBroker {
         own.storedEpochs = core.member.directoryEpochs.found
         let registration = try controller.register(own, now: now)
         core.member.change { lifecycle, _ in lifecycle.resume(epoch: registration.value) }
-        core.storeEpochOnce()
+        DirectoryEpochs.storeOnce(of: core)
     }
 
     /// Unfences the broker, if the node is one, and waits until that is in force.

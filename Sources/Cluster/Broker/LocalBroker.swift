@@ -22,8 +22,6 @@ package import Telemetry
 /// ``mover`` and ``transactionDriver``.
 package final class LocalBroker: Sendable {
     package let core: BrokerCore
-    /// The features that run in this broker, in the order of their list.
-    package let services: [any Service]
     package let scheduler: TaskScheduler
 
     // MARK: Logs and directories
@@ -34,6 +32,7 @@ package final class LocalBroker: Sendable {
     package let directories: LogDirectories
     package let mover: DirectoryMover
     package let disks: DiskMonitor
+    let assignments: AssignmentReporter
     let trustedClock: TrustedClock
 
     // MARK: Replication
@@ -64,29 +63,23 @@ package final class LocalBroker: Sendable {
 
     // MARK: What requests use
 
-    package let nodeID: Int32
     /// In 22 letters (M-9).
     package let clusterID: String
+    /// What producers have to send again.
+    package let refusedBatches: Lock<RefusedBatches>
+    /// What goes to throttled followers.
+    package let throttle = Throttler()
+    /// The bytes that producers have written.
+    package let produced: ChangeCount
+
+    // Produce and Fetch read these of the core. They are stored, so that no reference is counted for a record.
+    package let nodeID: Int32
     /// What the broker was started with; what was changed since stands in the image's configs.
     package let configuration: BrokerConfiguration
     /// The memory that clients can make this broker take.
     package let memory: MemoryLedger
     package let replicas: Replicas
-    package let controller: Controller
-    package let quorum: RaftQuorum
-    /// The groups that are coordinated here.
-    package let groups: GroupCoordinator
-    /// The transactions that are coordinated here.
-    package let transactions: TransactionCoordinator
-    /// What makes the logs durable; whoever starts a broker without threads runs its rounds.
-    package let syncs: SyncQueue
-    /// What producers have to send again.
-    package let refusedBatches: Lock<RefusedBatches>
-    package let reusedNames: ReusedNames
-    /// What goes to throttled followers.
-    package let throttle = Throttler()
-    /// The bytes that producers have written.
-    package let produced: ChangeCount
+    private let waitingLogs: Tally
 
     init(
         _ core: BrokerCore, clusterID: String, produced: ChangeCount, retentionClock: RetentionClock
@@ -95,10 +88,7 @@ package final class LocalBroker: Sendable {
         self.clusterID = clusterID
         self.produced = produced
         (nodeID, configuration, memory) = (core.nodeID, core.configuration, core.memory)
-        (replicas, controller, quorum) = (core.replicas, core.controller, core.quorum)
-        (groups, transactions, syncs) = (core.groups, core.transactions, core.syncs)
-        services = core.reconciler.services
-        reusedNames = core.reconciler.reusedNames
+        (replicas, waitingLogs) = (core.replicas, core.reconciler.waitingLogs)
         refusedBatches = Lock(
             RefusedBatches(producerExpirationMs: configuration.transactions.producerExpirationMs))
 
@@ -109,6 +99,7 @@ package final class LocalBroker: Sendable {
         repair = BatchRepair(core)
         mover = DirectoryMover(core, checkpoints: checkpoints, cleaner: cleaner)
         directories = LogDirectories(core, mover: mover)
+        assignments = AssignmentReporter(core)
         disks = DiskMonitor(core)
 
         inSync = InSyncProposer(core)
@@ -136,17 +127,20 @@ package final class LocalBroker: Sendable {
         verifier = TransactionVerifier(core)
 
         let files: [[PeriodicTask]] = [
-            truncation.tasks, mover.tasks, repair.tasks, DamagedLogs.tasks, trustedClock.tasks,
+            truncation.tasks, mover.tasks, repair.tasks, ReplicaRebuilder.tasks(of: core),
+            trustedClock.tasks,
             checkpoints.tasks(meanwhile: truncation.truncateFollowers), retention.tasks,
             disks.probeTasks, retention.removalTasks, snapshotter.tasks, nodesWriter.tasks,
-            directories.tasks, services.flatMap(\.tasks), BrokerCore.directoryEpochTasks,
-            FullFollowers.tasks(retention), AbandonedHistory.tasks,
+            DirectoryFailures(core).tasks, core.reconciler.services.flatMap { $0.tasks(of: core) },
+            DirectoryEpochs.tasks(of: core),
+            FullFollowers(core, retention: retention).tasks, AbandonedHistory.tasks(of: core),
         ]
         let coordination: [[PeriodicTask]] = [
-            disks.tasks, groupDriver.tasks, transactionDriver.tasks, PauseDetector.tasks,
-            admission.tasks, fencing.tasks, ControllerTasks.forTokens(configuration), growth.tasks,
-            inSync.tasks, ControllerTasks.forLeaders(configuration), directories.assignmentTasks,
-            elections.tasks, OverruledSettings.tasks, ForgottenThrottles.tasks, MissingLogin.tasks,
+            disks.tasks, groupDriver.tasks, transactionDriver.tasks, PauseDetector.tasks(of: core),
+            admission.tasks, fencing.tasks, ControllerTasks.forTokens(core), growth.tasks,
+            inSync.tasks, ControllerTasks.forLeaders(core), assignments.tasks,
+            elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
+            MissingLogin.tasks(of: core),
         ]
         scheduler = TaskScheduler(
             core, trustedClock: trustedClock, files: Array(files.joined()),
@@ -154,7 +148,23 @@ package final class LocalBroker: Sendable {
         core.reconciler.fetchers.context.whenTruncating(core.signal.wake)
     }
 
-    // MARK: State
+    // MARK: What requests read of the core
+
+    /// The features that run in this broker, in the order of their list.
+    package var services: [any Service] { core.reconciler.services }
+
+    package var controller: Controller { core.controller }
+    package var quorum: RaftQuorum { core.quorum }
+    package var groups: GroupCoordinator { core.groups }
+    package var transactions: TransactionCoordinator { core.transactions }
+
+    /// What makes the logs durable; whoever starts a broker without threads runs its rounds.
+    package var syncs: SyncQueue { core.syncs }
+
+    package var deletedNames: DeletedNames { core.reconciler.deletedNames }
+
+    /// Whether the log of a new topic waits until that of a deleted one has left its place; this takes no lock.
+    package var hasWaitingLogs: Bool { waitingLogs.value > 0 }
 
     /// The broker epoch: the number that the controller has given this incarnation.
     package var epoch: Int64 { core.epoch }

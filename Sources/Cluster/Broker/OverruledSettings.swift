@@ -6,9 +6,9 @@ import Syscalls
 
 /// Warns of settings that have no effect, because the metadata keeps the value of an earlier start.
 enum OverruledSettings {
-    static var tasks: [PeriodicTask] {
+    static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 1000, first: 0) { broker, _ in
+            PeriodicTask(everyMs: 1000, first: 0) { _ in
                 guard broker.isServing || !broker.configuration.roles.isBroker else { return }
                 broker.brokerLog.keepAlerts(
                     find(in: broker.image, broker.configuration), of: .overruledSetting)
@@ -18,7 +18,9 @@ enum OverruledSettings {
 
     /// An alert for each setting of a node that an image overrules.
     static func find(in image: MetadataImage, _ configuration: BrokerConfiguration) -> [NodeAlert] {
-        let ofTopics = copied.compactMap { $0.alert(in: image, configuration) }
+        let ofTopics = InternalTopic.all(configuration).flatMap {
+            alerts(of: $0, in: image, configuration)
+        }
         return (leastInSync(in: image, configuration).map { [$0] } ?? []) + ofTopics
     }
 
@@ -38,57 +40,37 @@ enum OverruledSettings {
         )
     }
 
-    /// A setting that is copied to one of the brokers' own topics when that is created.
-    private struct Copied {
-        let setting: String
-        let topic: String
-        /// The topic's config; nil for the number of its partitions.
-        let config: String?
-        let value: @Sendable (BrokerConfiguration) -> Int
-
-        func alert(in image: MetadataImage, _ configuration: BrokerConfiguration) -> NodeAlert? {
-            guard configuration.layers.given[setting] != nil,
-                let count = image.topics[topic]?.partitions.count
-            else { return nil }
-            let own = value(configuration)
-            guard let config else {
-                guard count != own else { return nil }
-                return NodeAlert(
-                    setting, is: own, inForce: count, on: configuration.nodeID,
-                    advice: "\(topic) keeps the partitions that it was created with. "
-                        + "Set \(setting)=\(count), or remove the setting.")
-            }
-            guard let present = image.overrides(of: .topic(topic))[config].flatMap({ Int($0) }),
-                present != own
-            else { return nil }
-            return NodeAlert(
-                setting, is: own, inForce: present, on: configuration.nodeID,
-                advice: "\(topic) keeps the value that it was created with. Change it with "
-                    + "`strom config set --topic \(topic) \(config)=\(own)`.")
+    /// The settings that were copied to an internal topic when it was created, and differ now.
+    private static func alerts(
+        of wanted: InternalTopic, in image: MetadataImage, _ configuration: BrokerConfiguration
+    ) -> [NodeAlert] {
+        let topic = wanted.name
+        guard let count = image.topics[topic]?.partitions.count else { return [] }
+        var alerts: [NodeAlert] = []
+        func compare(
+            _ setting: InternalTopic.Setting, with inForce: Int?, advice: @autoclosure () -> String
+        ) {
+            guard configuration.layers.given[setting.name] != nil, let inForce,
+                inForce != setting.value
+            else { return }
+            alerts.append(
+                NodeAlert(
+                    setting.name, is: setting.value, inForce: inForce, on: configuration.nodeID,
+                    advice: advice()))
         }
+        compare(
+            wanted.partitionCount, with: count,
+            advice: "\(topic) keeps the partitions that it was created with. "
+                + "Set \(wanted.partitionCount.name)=\(count), or remove the setting.")
+        let overrides = image.overrides(of: .topic(topic))
+        for (config, setting) in wanted.configs {
+            compare(
+                setting, with: overrides[config].flatMap { Int($0) },
+                advice: "\(topic) keeps the value that it was created with. Change it with "
+                    + "`strom config set --topic \(topic) \(config)=\(setting.value)`.")
+        }
+        return alerts
     }
-
-    private static let copied = [
-        Copied(
-            setting: "offsets.topic.num.partitions", topic: TopicName.consumerOffsets, config: nil
-        ) { $0.offsets.partitionCount },
-        Copied(
-            setting: "offsets.topic.segment.bytes", topic: TopicName.consumerOffsets,
-            config: "segment.bytes"
-        ) { $0.offsets.segmentBytes },
-        Copied(
-            setting: "transaction.state.log.num.partitions", topic: TopicName.transactionState,
-            config: nil
-        ) { $0.transactions.partitionCount },
-        Copied(
-            setting: "transaction.state.log.segment.bytes", topic: TopicName.transactionState,
-            config: "segment.bytes"
-        ) { $0.transactions.segmentBytes },
-        Copied(
-            setting: "transaction.state.log.min.isr", topic: TopicName.transactionState,
-            config: LeastInSync.name
-        ) { $0.transactions.minInsyncReplicas },
-    ]
 }
 
 extension NodeAlert {

@@ -14,14 +14,14 @@ package import Telemetry
 /// owns its state. It starts no thread before it has work, and it does not keep the broker, which keeps it. Each
 /// requirement has a default that does nothing.
 ///
-/// - **A job on a partition's leader** is one of the ``tasks``. It goes through `broker.replicas.inUse`, and hands
+/// - **A job on a partition's leader** is one of the ``tasks(of:)``. It goes through `broker.replicas.inUse`, and hands
 ///   what may block to a `ThreadPool` with the ``ServiceContext/execution``. A `BlockingThrottler` limits its rate.
 /// - **A request** reaches a service from its API, which calls ``LocalBroker/service(_:)``.
 package protocol Service: AnyObject, Sendable {
     /// What the service does periodically; the broker asks once, when it starts.
     ///
-    /// The tasks run in this order on the thread that looks after files. Each gets the broker, and so its newest image.
-    var tasks: [PeriodicTask] { get }
+    /// The tasks run in this order on the thread that looks after files. They may keep `broker`.
+    func tasks(of broker: BrokerCore) -> [PeriodicTask]
 
     /// Tells of a replica that was opened, or whose partition or settings have changed.
     ///
@@ -41,7 +41,7 @@ package protocol Service: AnyObject, Sendable {
 }
 
 extension Service {
-    package var tasks: [PeriodicTask] { [] }
+    package func tasks(of broker: BrokerCore) -> [PeriodicTask] { [] }
 
     package func follow(
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,

@@ -38,8 +38,8 @@ extension Controller {
         _ directories: [Uuid], of id: Int32, epoch: Int64, now: Timestamp
     ) throws(ClusterError) -> Offset? {
         let failed = Set(directories)
-        let isNews = try decide(now: now) { draft in draft.hasOnline(failed, of: id, epoch) }.value
-        guard isNews else { return nil }
+        let isNew = try decide(now: now) { draft in draft.hasOnline(failed, of: id, epoch) }.value
+        guard isNew else { return nil }
         return try decideInPieces(now: now) { draft in
             guard draft.hasOnline(failed, of: id, epoch), let broker = draft.image.brokers[id]
             else { return false }

@@ -66,7 +66,7 @@ extension Controller {
     /// Fences the brokers that were silent for longer than `broker.session.timeout.ms`.
     ///
     /// A broker that the controller did not watch before has its full time from now on. The controller's
-    /// own broker lives as long as the controller, and is never fenced for silence. After a pause of the
+    /// own broker runs as long as the controller, and is never fenced for silence. After a pause of the
     /// controller, which could hear nobody, all have their full time again.
     ///
     /// - Returns: those that were fenced, by ascending id.

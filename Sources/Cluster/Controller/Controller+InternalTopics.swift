@@ -5,26 +5,29 @@ import LogEngine
 package import Syscalls
 
 extension Controller {
-    /// Gives the brokers' own topics the replicas that their options ask for, as soon as there are enough brokers
+    /// Gives the brokers' own topics the replicas that the settings ask for, as soon as there are enough brokers
     /// (``InternalReplication``).
     ///
     /// - Returns: the topics that get more replicas.
     package func replicateInternalTopics(now: Timestamp) throws(ClusterError) -> Decision<[String]>
     {
         try decide(now: now) { draft in
-            [TopicName.consumerOffsets, TopicName.transactionState].filter { draft.replicate($0) }
+            InternalTopic.all(draft.configuration).compactMap {
+                draft.replicate($0) ? $0.name : nil
+            }
         }
     }
 }
 
 extension Draft {
     /// - Returns: whether the topic lacked replicas.
-    fileprivate mutating func replicate(_ name: String) -> Bool {
+    fileprivate mutating func replicate(_ wanted: InternalTopic) -> Bool {
+        let name = wanted.name
         guard let topic = image.topics[name] else { return false }
         let brokers = image.brokers.values.filter(\.isUsable)
         let settings = TopicConfigurations(image, on: configuration.nodeID, given: configuration)
         let replication = InternalReplication(
-            wanted: internalReplicationFactor(of: name),
+            wanted: wanted.replicationFactor,
             leastInSync: settings[topic].minInsyncReplicas)
         guard let factor = replication.factor(brokers: brokers.count),
             topic.partitions.contains(where: { $0.replicas.count < factor && !$0.isMoving }),
@@ -44,11 +47,5 @@ extension Draft {
             try? make(.init(partition.name, to: partition.replicas), true)
         }
         return !layout.moves.isEmpty
-    }
-
-    private func internalReplicationFactor(of topic: String) -> Int {
-        topic == TopicName.consumerOffsets
-            ? configuration.offsets.replicationFactor
-            : configuration.transactions.replicationFactor
     }
 }

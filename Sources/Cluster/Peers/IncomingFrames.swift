@@ -20,7 +20,8 @@ struct IncomingFrames {
 
     private static let decoder = FrameDecoder(largestFrame: PeerFrame.limit)
     private static let small = 64 << 10
-    private static let patience = 100
+    /// A large buffer is freed after so many small frames.
+    private static let framesBeforeShrinking = 100
 
     var capacity: Int { bytes.count }
 
@@ -43,7 +44,9 @@ struct IncomingFrames {
 
     /// The memory grows only when it is full, so a wrong size does not get it.
     private mutating func makeRoom() {
-        if unread.isEmpty, smallFrames >= Self.patience, capacity > Self.small { bytes = [] }
+        if unread.isEmpty, smallFrames >= Self.framesBeforeShrinking, capacity > Self.small {
+            bytes = []
+        }
         if unread.lowerBound > 0 {
             if !unread.isEmpty {
                 bytes.replaceSubrange(..<unread.count, with: Array(bytes[unread]))

@@ -1,7 +1,7 @@
 import EventLoop
 import Syscalls
 
-/// What the thread of ``Peers`` does: it reads letters and serves connections.
+/// What the thread of ``Peers`` does: it reads commands and serves connections.
 final class PeerLoop {
     /// The arguments of ``Peers``.
     struct Settings: Sendable {

@@ -214,7 +214,7 @@ package final class MetadataLog: Sendable {
         return result.slice
     }
 
-    // MARK: Upkeep
+    // MARK: Maintenance
 
     /// Calls the observer after each sync.
     func tellSyncs(to observer: any ReplicaObserver) { replica.tellAdvances(to: observer) }

@@ -52,7 +52,7 @@ extension Replica {
         forFollower watch: LoopWatch, after version: Int, above highWatermark: Offset
     ) -> Bool {
         state.withLock { state in
-            guard news.value == version else { return false }
+            guard changeCount.value == version else { return false }
             state.followerHighWatermark = min(state.followerHighWatermark, highWatermark)
             if !state.followerWatchers.contains(watch) { state.followerWatchers.append(watch) }
             return true
@@ -135,7 +135,7 @@ extension Replica {
 extension Replica.State {
     /// The loops with followers that wait for records; called after records were written.
     mutating func takeFollowerWatchers() -> [LoopWatch] {
-        if isShared { news.note() }
+        if isShared { changeCount.note() }
         guard !followerWatchers.isEmpty else { return [] }
         defer { followerWatchers = [] }
         followerHighWatermark = Offset(rawValue: .max)

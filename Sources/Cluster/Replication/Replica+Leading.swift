@@ -132,6 +132,6 @@ extension Replica.State {
         if error == .full { (isFull, wasRefused) = (true, true) }
         guard error.isFinal, isOnline else { return }
         service = .failed(error)
-        news.note()
+        changeCount.note()
     }
 }

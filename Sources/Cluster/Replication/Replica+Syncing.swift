@@ -32,7 +32,7 @@ extension Replica {
 
 extension Replica.State {
     /// For so long records of a topic that is `async` are in the page cache alone, at most, and
-    /// until the next round of upkeep.
+    /// until the next round of periodic tasks.
     private static var longestRestMs: Int64 { 1000 }
 
     /// How soon what is not on the disk should be; nil where that was asked for already.
@@ -82,7 +82,7 @@ extension Replica: Syncable {
 
     /// Moves the high watermark, and tells who waits for it.
     ///
-    /// What is postponed is tried again with the next round of upkeep.
+    /// What is postponed is tried again with the next round of periodic tasks.
     package func synced(_ result: SyncResult) {
         guard !result.isPostponed else { return syncs.add(self, restingMs: 0) }
         let (loops, observer) = state.withLock { state in (state.note(result), state.observer) }

@@ -20,7 +20,7 @@ package import Syscalls
 /// - `Replica+Reading`, `Replica+Lookup`: fetches; offsets by time and by epoch
 /// - `Replica+Waiting`: who is told of an advance
 /// - `Replica+Syncing`: when the log is synced, and what that moves
-/// - `Replica+Upkeep`: changes of role and configuration, retention
+/// - `Replica+Maintenance`: changes of role and configuration, retention
 /// - `Replica+Checkpoints`: what the next start is told of the log
 /// - `Replica+Compaction`: rounds of compaction, whose swaps take the lock
 /// - `Replica+Moving`: another data directory
@@ -32,7 +32,7 @@ package final class Replica: Sendable {
     package let syncs: SyncQueue
     package let state: Lock<State>
     /// Changes with everything that a follower may be told.
-    package let news: ChangeCount
+    package let changeCount: ChangeCount
 
     /// What the lock holds.
     ///
@@ -102,7 +102,7 @@ package final class Replica: Sendable {
         /// The loops that are told when the last stable offset has reached the goal; each once.
         var stableWatchers: [LoopWatch] = []
         var stableGoal = Offset(rawValue: .max)
-        let news = ChangeCount()
+        let changeCount = ChangeCount()
         /// The loops with followers that wait for records.
         var followerWatchers: [LoopWatch] = []
         /// The lowest high watermark that one of them knows and wants to see raised.
@@ -183,7 +183,7 @@ package final class Replica: Sendable {
         self.topicID = topicID
         self.partition = partition
         self.syncs = syncs
-        news = state.news
+        changeCount = state.changeCount
         self.state = Lock(state)
     }
 
@@ -302,7 +302,7 @@ extension Replica.State {
         let written = countsSyncs ? nil : log?.writtenByteCount
         progress.commit(written: written)
         log?.advanced(highWatermark: end)
-        news.note()
+        changeCount.note()
         return end > followerHighWatermark
             ? takeAdvanced() + takeFollowerWatchers() : takeAdvanced()
     }
@@ -329,7 +329,7 @@ extension Replica.State {
     /// The loops to tell that something other than the high watermark has changed: all readers look again.
     mutating func takeWatchers() -> [LoopWatch] {
         progress.noteChange()
-        news.note()
+        changeCount.note()
         return takeAllWatchers()
     }
 

@@ -45,7 +45,7 @@ package final class Replicas: Sendable {
         return sorted
     }
 
-    /// Those that rounds of upkeep must look at, in the same order: most partitions of a large
+    /// Those that rounds of periodic tasks must look at, in the same order: most partitions of a large
     /// cluster were never written to, and have nothing to keep.
     package var inUse: [Replica] { all.filter(\.isInUse) }
 

@@ -73,7 +73,7 @@ extension Transaction {
         deadline = now.advanced(byMilliseconds: Int64(timeoutMs))
     }
 
-    /// Whether the id has rested for so long that it is to be forgotten; never while anything is open (T-18).
+    /// Whether the id was idle for so long that it is to be forgotten; never while anything is open (T-18).
     func isExpired(after milliseconds: Int64, _ now: Timestamp) -> Bool {
         state != .ongoing && !isEnding && now.rawValue &- updateTime.rawValue >= milliseconds
     }

@@ -30,7 +30,7 @@ package struct Transaction: Sendable, Equatable {
     package internal(set) var startTime: Timestamp?
     /// When what is open is aborted; no record holds it.
     var deadline: Instant?
-    /// When anything changed last: an id that rests is forgotten after a while.
+    /// When anything changed last: an idle id is forgotten after a while.
     package internal(set) var updateTime: Timestamp
     /// The `transaction.version` that the producer keeps to: from 2 on each transaction has its epoch.
     package internal(set) var clientVersion: Int16 = 0

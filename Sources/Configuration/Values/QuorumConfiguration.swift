@@ -28,7 +28,7 @@ package struct QuorumConfiguration: Sendable, Equatable {
     package var autoJoin: Bool
     /// Whether nodes become voters by themselves until there are three.
     package var growsAlone: Bool
-    /// How often a broker tells the controller that it lives.
+    /// How often a broker tells the controller that it is alive.
     package var heartbeatIntervalMs: Int64
 
     /// Whether the settings name other nodes.

@@ -7,9 +7,9 @@ package import Telemetry
 package final class ClientWarnings: Sendable {
     let log: Log
     /// Until when a subject is not mentioned again.
-    private let rests = Lock<[String: Instant]>([:])
+    private let mutedUntil = Lock<[String: Instant]>([:])
 
-    private static let restMs: Int64 = 60_000
+    private static let muteMs: Int64 = 60_000
     /// Clients choose subjects, such as names of topics: of more than these in a minute nothing is said.
     private static let mostSubjects = 1000
 
@@ -26,11 +26,13 @@ package final class ClientWarnings: Sendable {
         about subject: String, now: Instant, _ message: @autoclosure () -> String,
         _ fields: @autoclosure () -> KeyValuePairs<String, String> = [:]
     ) -> Bool {
-        let isDue = rests.withLock { rests in
-            if let end = rests[subject], now < end { return false }
-            if rests.count >= Self.mostSubjects { rests = rests.filter { now < $0.value } }
-            guard rests.count < Self.mostSubjects else { return false }
-            rests[subject] = now.advanced(byMilliseconds: Self.restMs)
+        let isDue = mutedUntil.withLock { mutedUntil in
+            if let end = mutedUntil[subject], now < end { return false }
+            if mutedUntil.count >= Self.mostSubjects {
+                mutedUntil = mutedUntil.filter { now < $0.value }
+            }
+            guard mutedUntil.count < Self.mostSubjects else { return false }
+            mutedUntil[subject] = now.advanced(byMilliseconds: Self.muteMs)
             return true
         }
         if isDue { log.warning(message(), fields()) }

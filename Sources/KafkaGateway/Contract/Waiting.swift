@@ -9,7 +9,7 @@ package protocol Waiting {
     /// When it is asked for the last time: it answers then, with what there is (``LoopContext/isDue(_:)``).
     var deadline: Instant { get }
 
-    /// The objects (replicas, the image) of whose advance the loop is told by letter.
+    /// The objects (replicas, the image) of whose advance the loop is told by a `LoopEvent`.
     var watched: [ObjectIdentifier] { get }
 
     /// Whether a broker that stops waits for it, shortly: so for records on their way to the disk.

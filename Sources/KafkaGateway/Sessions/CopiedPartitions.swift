@@ -69,7 +69,7 @@ final class CopiedPartitions {
         for target in named {
             let id = PartitionID(topic: target.topic, partition: target.partition)
             let copied = Copied(target: target, replica: loop.replica(of: target))
-            let change = copied.replica?.news ?? ChangeCount()
+            let change = copied.replica?.changeCount ?? ChangeCount()
             if !outside.isEmpty { outside.remove(id) }
             if let place = places[id] {
                 partitions[place] = copied

@@ -43,7 +43,7 @@ struct SegmentRewrite: ~Copyable {
     /// Uploads the batches; the parameters are those of ``SegmentSummaryBuilder/copy(of:as:endingAt:modified:aborted:)``.
     mutating func store(
         endingAt end: Offset, modified: Timestamp, aborted: [AbortedTransaction] = [],
-        _ pace: @escaping @Sendable (Int) -> Bool
+        _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) -> TieredSegment {
         if survey.byteCount == 0 {
             // An object has at least one batch.
@@ -57,7 +57,7 @@ struct SegmentRewrite: ~Copyable {
         let copy = survey.copy(
             of: FileSlice(file: file, offset: 0, count: survey.byteCount), as: id, endingAt: end,
             modified: modified, aborted: aborted)
-        do throws(ObjectStoreError) { try log.store(copy, pace) } catch { throw .store(error) }
+        do throws(ObjectStoreError) { try log.store(copy, throttle) } catch { throw .store(error) }
         return copy.segment
     }
 }
@@ -66,7 +66,7 @@ extension TieredLog {
     /// Stores the batches of a segment that lie before `end` as a new one.
     func storePart(
         of segment: TieredSegment, before end: Offset, now: Timestamp,
-        _ pace: @escaping @Sendable (Int) -> Bool
+        _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) -> TieredSegment {
         let details = try TierFailure.ofStore { () throws(ObjectStoreError) in
             try objects.details(of: segment)
@@ -79,6 +79,6 @@ extension TieredLog {
         }
         return try part.store(
             endingAt: end, modified: segment.latestTime,
-            aborted: details.aborted.filter { $0.firstOffset < end }, pace)
+            aborted: details.aborted.filter { $0.firstOffset < end }, throttle)
     }
 }

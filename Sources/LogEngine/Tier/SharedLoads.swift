@@ -23,7 +23,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private let discard: @Sendable (Value) -> Void
 
     /// Who asks during that time after a failure gets the same error.
-    private static var restMs: Int64 { 1000 }
+    private static var backoffMs: Int64 { 1000 }
 
     /// Keeps at most `limit` bytes, and the two values that were used last.
     init(
@@ -105,7 +105,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
             let (value, byteCount) = try load()
             keep(value, byteCount, as: key)
         } catch {
-            let until = clock().advanced(byMilliseconds: Self.restMs)
+            let until = clock().advanced(byMilliseconds: Self.backoffMs)
             let readers = state.withLock { state in
                 defer { state.fail(key, with: error, until: until) }
                 return state.readers(of: key)

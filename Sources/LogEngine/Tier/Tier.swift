@@ -22,7 +22,7 @@ package final class Tier: Sendable {
         /// Runs loads, which may wait for the object store.
         package var run: Execution.Scheduler
         /// Is called before batches are loaded for readers; it may wait, and returns false to give up.
-        package var pace: @Sendable (Int) -> Bool
+        package var throttle: @Sendable (Int) -> Bool
         /// Gives new objects their names.
         package var random: any RandomNumberGenerator & Sendable
         package var report: TierObjects.Report
@@ -33,7 +33,7 @@ package final class Tier: Sendable {
             store: any ObjectStore, files: OpenFiles,
             clock: @escaping @Sendable () -> Instant, cacheBytes: Int, memoryBytes: Int,
             run: @escaping Execution.Scheduler,
-            pace: @escaping @Sendable (Int) -> Bool = { _ in true },
+            throttle: @escaping @Sendable (Int) -> Bool = { _ in true },
             random: any RandomNumberGenerator & Sendable,
             segmentsInPage: Int = ManifestPage.usualCount,
             report: @escaping TierObjects.Report
@@ -44,7 +44,7 @@ package final class Tier: Sendable {
             self.cacheBytes = cacheBytes
             self.memoryBytes = memoryBytes
             self.run = run
-            self.pace = pace
+            self.throttle = throttle
             self.random = random
             self.report = report
             self.segmentsInPage = segmentsInPage
@@ -83,7 +83,7 @@ package final class Tier: Sendable {
     let diskShare = Lock(Int.max)
     let clock: @Sendable () -> Instant
     private let random: Lock<any RandomNumberGenerator & Sendable>
-    let pace: @Sendable (Int) -> Bool
+    let throttle: @Sendable (Int) -> Bool
     let report: TierObjects.Report
 
     /// Begins with an empty cache.
@@ -92,7 +92,7 @@ package final class Tier: Sendable {
         self.clock = clock
         store = dependencies.store
         random = Lock(dependencies.random)
-        pace = dependencies.pace
+        throttle = dependencies.throttle
         report = dependencies.report
         segmentsInPage = dependencies.segmentsInPage
         let cache = try ChunkFiles(in: Self.directory, dependencies.files)

@@ -39,12 +39,12 @@ package struct TierCompaction: Sendable {
 
     /// Does the work; it needs room for one segment on the disk, and waits for the object store.
     ///
-    /// `pace` is told of bytes that are read or uploaded. It may wait, and returns false to end the work.
+    /// `throttle` is told of bytes that are read or uploaded. It may wait, and returns false to end the work.
     ///
     /// - Returns: nil if the partition need not be compacted yet.
     package func run(
         within limits: CompactionLimits = CompactionLimits(),
-        pace: @escaping @Sendable (Int) -> Bool = { _ in true }
+        throttle: @escaping @Sendable (Int) -> Bool = { _ in true }
     ) throws(TierFailure) -> CompactedPart? {
         guard try dueTime() <= now else { return nil }
         let manifest = try TierFailure.ofStore { () throws(ObjectStoreError) in
@@ -53,7 +53,7 @@ package struct TierCompaction: Sendable {
             return manifest
         }
         let old = Array(manifest.segments.prefix { mayCompact($0.span) })
-        let sieve = try sieve(for: old.filter { isDirty($0.span) }, within: limits, pace)
+        let sieve = try sieve(for: old.filter { isDirty($0.span) }, within: limits, throttle)
         let sources = old.filter { $0.baseOffset < sieve.end }
         let groups = SegmentGroups.groups(
             of: sources, bytes: min(configuration.segmentBytes, log.tier.cache.largestFile)
@@ -64,7 +64,7 @@ package struct TierCompaction: Sendable {
         var segments: [TieredSegment] = []
         for group in groups {
             let left = Array(group.drop(while: hasExpired))
-            if !left.isEmpty { segments.append(try rewrite(left, through: sieve, &fate, pace)) }
+            if !left.isEmpty { segments.append(try rewrite(left, through: sieve, &fate, throttle)) }
         }
         return CompactedPart(sources: sources, segments: segments, cleanedTo: sieve.end)
     }
@@ -119,14 +119,14 @@ package struct TierCompaction: Sendable {
     // MARK: The work
 
     private func sieve(
-        for dirty: [TieredSegment], within limits: CompactionLimits, _ pace: (Int) -> Bool
+        for dirty: [TieredSegment], within limits: CompactionLimits, _ throttle: (Int) -> Bool
     ) throws(TierFailure) -> BatchSieve {
         var random = SystemRandomNumberGenerator()
         var sieve = BatchSieve(
             from: max(pointer.cleanedTo, dirty[0].baseOffset), to: dirty[dirty.count - 1].endOffset,
             within: limits, random: &random)
         for segment in dirty where !sieve.isFull && !hasExpired(segment) {
-            try read(segment, pace) { batch, isAborted, _ throws(LogError) in
+            try read(segment, throttle) { batch, isAborted, _ throws(LogError) in
                 if !isAborted { try sieve.note(batch) }
                 return !sieve.isFull
             }
@@ -139,7 +139,7 @@ package struct TierCompaction: Sendable {
     /// No aborted record is left, and the details tell of the producers, so no batch stays for their sake.
     private func rewrite(
         _ group: [TieredSegment], through sieve: BatchSieve, _ fate: inout BatchFate,
-        _ pace: @escaping @Sendable (Int) -> Bool
+        _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) -> TieredSegment {
         let last = group[group.count - 1]
         var output = try SegmentRewrite(in: log, from: group[0].baseOffset, now: now)
@@ -147,7 +147,7 @@ package struct TierCompaction: Sendable {
         var hasChanged = group.count > 1
         var details = SegmentDetails()
         for segment in group {
-            details = try read(segment, pace) { batch, isAborted, isLast throws(LogError) in
+            details = try read(segment, throttle) { batch, isAborted, isLast throws(LogError) in
                 let sifted = try sieve.sift(
                     batch, fate.judge(batch.header, isAborted: isAborted),
                     stays: isLast && segment.id == last.id, into: &rewritten)
@@ -165,13 +165,13 @@ package struct TierCompaction: Sendable {
         if let known = ProducerStates(snapshot: details.producers, end: last.endOffset) {
             output.survey.producers = known
         }
-        return try output.store(endingAt: last.endOffset, modified: last.latestTime, pace)
+        return try output.store(endingAt: last.endOffset, modified: last.latestTime, throttle)
     }
 
     /// Shows the batches of a segment until `body` returns false.
     @discardableResult
     private func read(
-        _ segment: TieredSegment, _ pace: (Int) -> Bool,
+        _ segment: TieredSegment, _ throttle: (Int) -> Bool,
         _ body: (borrowing RecordBatch, _ isAborted: Bool, _ isLast: Bool) throws(LogError) -> Bool
     ) throws(TierFailure) -> SegmentDetails {
         let details = try TierFailure.ofStore { () throws(ObjectStoreError) in
@@ -179,7 +179,7 @@ package struct TierCompaction: Sendable {
         }
         let aborted = AbortedBatches(details.aborted)
         try log.objects.forEachBatch(of: segment, details) { batch, isLast throws(LogError) in
-            guard pace(batch.header.byteCount) else { throw .outOfService }
+            guard throttle(batch.header.byteCount) else { throw .outOfService }
             return try body(batch, aborted.contains(batch.header), isLast)
         }
         return details

@@ -64,7 +64,7 @@ package struct TierRound: Sendable {
             ])
     }
 
-    /// Whether ``run(now:inPages:producerExpirationMs:pace:)`` may have something to do.
+    /// Whether ``run(now:inPages:producerExpirationMs:throttle:)`` may have something to do.
     ///
     /// Nobody is asked for it. `settled` is the basis of the last round that found nothing to do.
     package func isDue(now: Timestamp, after settled: Basis? = nil) -> Bool {
@@ -88,18 +88,18 @@ package struct TierRound: Sendable {
     ///
     /// The caller may wait for the disk and the object store.
     ///
-    /// `inPages` needs nodes that all read the pages of manifests. `pace` is called before bytes are uploaded. It may wait, and returns false to end the round.
+    /// `inPages` needs nodes that all read the pages of manifests. `throttle` is called before bytes are uploaded. It may wait, and returns false to end the round.
     ///
     /// - Returns: what the object store holds now; nil if nothing has changed.
     package func run(
         now: Timestamp, inPages: Bool = true, producerExpirationMs: Int64 = .max,
-        pace: @escaping @Sendable (Int) -> Bool = { _ in true }
+        throttle: @escaping @Sendable (Int) -> Bool = { _ in true }
     ) throws(TierFailure) -> TierPointer? {
         let before = try pointer.map { pointer throws(TierFailure) in
             try TierFailure.ofStore { () throws(ObjectStoreError) in try log.manifest(pointer) }
         }
         var manifest = before ?? TierManifest()
-        try leaveOutDiverged(of: &manifest, now: now, pace)
+        try leaveOutDiverged(of: &manifest, now: now, throttle)
         try TierFailure.ofStore { () throws(ObjectStoreError) in
             if let compacted, configuration.cleanupPolicy.contains(.compact) {
                 try manifest.replace(with: compacted, log.contents(of:))
@@ -113,7 +113,7 @@ package struct TierRound: Sendable {
             try checkStore(has: pointer, orElse: before?.segments.last)
         }
         do throws(TierFailure) {
-            try upload(to: &manifest, now: now, producerExpirationMs, pace)
+            try upload(to: &manifest, now: now, producerExpirationMs, throttle)
         } catch {
             // What was done before counts; the next round meets the failure again.
             guard manifest != before ?? TierManifest() else { throw error }
@@ -149,7 +149,8 @@ package struct TierRound: Sendable {
     /// Leaves out segments whose epochs differ from those of the leader's log, so that they are uploaded again, and all
     /// if a gap is behind them.
     private func leaveOutDiverged(
-        of manifest: inout TierManifest, now: Timestamp, _ pace: @escaping @Sendable (Int) -> Bool
+        of manifest: inout TierManifest, now: Timestamp,
+        _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) {
         while let epoch = manifest.epochs.latest?.epoch, let last = manifest.segments.last,
             !epochs.agree(with: epoch, upTo: last.endOffset, logEnd: view.endOffset)
@@ -163,7 +164,7 @@ package struct TierRound: Sendable {
             }
             guard view.startOffset < last.endOffset else { break }
             manifest.shortenLast(
-                to: try log.storePart(of: last, before: view.startOffset, now: now, pace))
+                to: try log.storePart(of: last, before: view.startOffset, now: now, throttle))
         }
         if configuration.copiesToTier, manifest.endOffset ?? view.startOffset < view.startOffset {
             manifest.removeAll()
@@ -186,7 +187,7 @@ package struct TierRound: Sendable {
 
     private func upload(
         to manifest: inout TierManifest, now: Timestamp, _ producerExpirationMs: Int64,
-        _ pace: @escaping @Sendable (Int) -> Bool
+        _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) {
         guard hasUpload(after: manifest.endOffset) else { return }
         var producers: ProducerStates?
@@ -200,7 +201,7 @@ package struct TierRound: Sendable {
         while byteCount < Self.mostBytes,
             let copy = try nextCopy(after: continued(manifest.endOffset), producers, now: now)
         {
-            try TierFailure.ofStore { () throws(ObjectStoreError) in try log.store(copy, pace) }
+            try TierFailure.ofStore { () throws(ObjectStoreError) in try log.store(copy, throttle) }
             manifest.append(copy)
             producers = copy.producers
             byteCount += copy.count

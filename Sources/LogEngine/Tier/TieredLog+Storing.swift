@@ -8,9 +8,10 @@ import Syscalls
 extension TieredLog {
     /// Uploads a segment.
     func store(
-        _ copy: SegmentCopy, _ pace: @escaping @Sendable (Int) -> Bool
+        _ copy: SegmentCopy, _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(ObjectStoreError) {
-        try tier.store.putAndCheck(folder.key(of: copy.segment), PacedCopy(copy: copy, pace: pace))
+        try tier.store.putAndCheck(
+            folder.key(of: copy.segment), ThrottledCopy(copy: copy, throttle: throttle))
     }
 
     /// Uploads a manifest under a new name, and before it the pages that it fills.
@@ -55,14 +56,14 @@ extension TieredLog {
 }
 
 /// A segment that is uploaded no faster than allowed.
-private struct PacedCopy: ObjectBody {
+private struct ThrottledCopy: ObjectBody {
     let copy: SegmentCopy
-    let pace: @Sendable (Int) -> Bool
+    let throttle: @Sendable (Int) -> Bool
 
     var count: Int { copy.count }
 
     func bytes(in range: Range<Int>) throws(Errno) -> [UInt8] {
-        guard pace(range.count) else { throw .wouldBlock }
+        guard throttle(range.count) else { throw .wouldBlock }
         return try copy.bytes(in: range)
     }
 }

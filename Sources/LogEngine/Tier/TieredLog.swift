@@ -202,7 +202,7 @@ package struct TieredLog: Sendable {
     private func download(_ place: Place) throws(ObjectStoreError) -> ClosedSegment {
         let key = folder.key(of: place.segment)
         let range = place.details.range(of: place.chunk, in: place.segment)
-        guard tier.pace(range.count) else { throw .unavailable("the broker stops") }
+        guard tier.throttle(range.count) else { throw .unavailable("the broker stops") }
         let bytes = try objects.read(key, in: range)
         tier.makeRoom()
         let stored: ClosedSegment?

@@ -9,8 +9,8 @@ import Syscalls
 
 /// The requests to the other cluster.
 extension MirrorCopier {
-    /// How long a partition rests that has no new records, and one that has failed.
-    private static let restMs: (idle: Int64, failed: Int64) = (500, 1000)
+    /// How long a partition is paused that has no new records, and one that has failed.
+    private static let backoffMs: (idle: Int64, failed: Int64) = (500, 1000)
 
     /// Fetches the next batches of the partitions, and appends them.
     func fetch(_ copies: [Copy], maxBytes: Int, _ settings: MirrorSource) {
@@ -82,7 +82,7 @@ extension MirrorCopier {
             try append(part, in: &fetched.frame, to: copy)
             // Without batches it waits only if no other partition has filled the response.
             if part.batches.isEmpty, part.end <= copy.position.offset || fetched.isEmpty {
-                rest(copy, forMs: Self.restMs.idle)
+                pause(copy, forMs: Self.backoffMs.idle)
             }
             note(part, of: copy)
         } catch {
@@ -137,12 +137,13 @@ extension MirrorCopier {
             originals[copy.key]?.leader = nil
             originals[copy.key]?.end = nil
             originals[copy.key]?.trouble = error.message
-            rest(copy, forMs: Self.restMs.failed)
+            pause(copy, forMs: Self.backoffMs.failed)
         }
     }
 
-    private func rest(_ copy: Copy, forMs milliseconds: Int64) {
-        originals[copy.key]?.restsUntil = broker.core.clock().advanced(byMilliseconds: milliseconds)
+    private func pause(_ copy: Copy, forMs milliseconds: Int64) {
+        originals[copy.key]?.pausedUntil = broker.core.clock().advanced(
+            byMilliseconds: milliseconds)
     }
 }
 

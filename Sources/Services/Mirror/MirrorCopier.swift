@@ -32,7 +32,7 @@ final class MirrorCopier {
         var end: Offset?
         var trouble: String?
         /// It is not fetched before this time.
-        var restsUntil: Instant?
+        var pausedUntil: Instant?
         /// It is not fetched before the copy has committed this offset: followers are at most two fetches behind.
         var awaited = Offset.zero
     }
@@ -57,17 +57,17 @@ final class MirrorCopier {
 
     /// Copies until the job ends.
     func run() {
-        var restMs = 0
+        var backoffMs = 0
         while let order = job.order(at: broker.core.clock()) {
             let (due, awaitsCommit) = look(at: order.topics)
             let rate = order.bytesPerSecond > 0 ? order.bytesPerSecond : .max
             if !due.isEmpty, job.throttle.allows(rate: rate, at: broker.core.clock()) {
                 fetch(inTurn(due), maxBytes: Int(min(Self.fetchBytes, rate / 4 + 1)), order.source)
-                restMs = 0
+                backoffMs = 0
             } else {
                 let longest = due.isEmpty ? Self.sleepMs.idle : Self.sleepMs.rate
-                restMs = awaitsCommit ? min(restMs + Self.sleepMs.commit, longest) : longest
-                Thread.sleep(milliseconds: restMs)
+                backoffMs = awaitsCommit ? min(backoffMs + Self.sleepMs.commit, longest) : longest
+                Thread.sleep(milliseconds: backoffMs)
             }
         }
     }
@@ -93,7 +93,7 @@ final class MirrorCopier {
             original.awaited = min(original.awaited, status.endOffset)
             led[key] = original
             awaitsCommit = awaitsCommit || status.highWatermark < status.endOffset
-            guard status.highWatermark >= original.awaited, original.restsUntil ?? now <= now
+            guard status.highWatermark >= original.awaited, original.pausedUntil ?? now <= now
             else { continue }
             let position = FetchedBatches.Position(
                 PartitionName(topic.name, key.partition), topicID: topic.originalId,

@@ -73,7 +73,7 @@ final class SegmentUploader: Sendable {
                     if round.isFirst { try checkIsStore(of: image) }
                     return try round.run(
                         now: times.trustedTime, inPages: image.tierVersion >= 2,
-                        producerExpirationMs: expirationMs, pace: jobs.throttleUpload)
+                        producerExpirationMs: expirationMs, throttle: jobs.throttleUpload)
                 }
                 guard let broker else { return }
                 end(result, of: partition, in: epoch, on: broker, now: times.wallTime)

@@ -32,9 +32,9 @@ extension WatchedStore {
 final class MissingStore: Service {
     private static let subject = "strom.tier"
 
-    var tasks: [PeriodicTask] {
+    func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 2000, first: 0) { broker, _ in
+            PeriodicTask(everyMs: 2000, first: 0) { _ in
                 guard broker.image.hasTieredPartitions else {
                     broker.alerts.clear(.failingStore, subject: Self.subject)
                     return

@@ -29,11 +29,11 @@ struct TierCopying {
     private var stage = Stage.idle
     private var begunAt = Instant(nanoseconds: 0)
     private var failures = 0
-    private var restsUntil: Instant?
+    private var retryAt: Instant?
     /// What a compaction has stored, until a round has dealt with it.
     private var compacted: (part: CompactedPart, begunAt: Instant, isTaken: Bool)?
     /// The pause after a compaction that has failed.
-    private var compactionRest: (milliseconds: Int64, until: Instant)?
+    private var compactionBackoff: (milliseconds: Int64, until: Instant)?
 
     /// An answer of the controller that takes longer is not waited for.
     private static let answerMs: Int64 = 2000
@@ -42,9 +42,9 @@ struct TierCopying {
     /// The same for a compaction, which a round follows.
     static let longestCompactionMs = OrphanSweep.grace / 3
 
-    /// Begins a round, unless the last one has not ended, or it `rests` after a failure.
-    mutating func begin(at now: Instant, rests: Bool = true) -> Bool {
-        guard case .idle = stage, !rests || restsUntil ?? now <= now else { return false }
+    /// Begins a round, unless the last one has not ended, or it `backsOff` after a failure.
+    mutating func begin(at now: Instant, backsOff: Bool = true) -> Bool {
+        guard case .idle = stage, !backsOff || retryAt ?? now <= now else { return false }
         stage = .atWork
         begunAt = now
         return true
@@ -52,20 +52,20 @@ struct TierCopying {
 
     /// Whether the last compaction was dealt with, or has failed long enough ago.
     func mayCompact(at now: Instant) -> Bool {
-        compacted == nil && compactionRest?.until ?? now <= now
+        compacted == nil && compactionBackoff?.until ?? now <= now
     }
 
-    /// Rests longer after each failure, and at least as long as the attempt took: it leaves orphans for a day.
+    /// Waits longer after each failure, and at least as long as the attempt took: it leaves orphans for a day.
     mutating func failCompaction(begunAt: Instant, at now: Instant) {
-        let doubled = min(2 * (compactionRest?.milliseconds ?? 5000), Self.longestCompactionMs)
-        let rest = max(doubled, now.milliseconds(since: begunAt))
-        compactionRest = (rest, now.advanced(byMilliseconds: rest))
+        let doubled = min(2 * (compactionBackoff?.milliseconds ?? 5000), Self.longestCompactionMs)
+        let delayMs = max(doubled, now.milliseconds(since: begunAt))
+        compactionBackoff = (delayMs, now.advanced(byMilliseconds: delayMs))
     }
 
     /// Keeps the result of a compaction for the next round.
     mutating func offer(_ part: CompactedPart, begunAt: Instant) {
         compacted = (part, begunAt, false)
-        compactionRest = nil
+        compactionBackoff = nil
     }
 
     /// The result of a compaction for the round that begins; the next one gets it again if this one fails.
@@ -87,21 +87,21 @@ struct TierCopying {
     mutating func end() {
         stage = .idle
         failures = 0
-        restsUntil = nil
+        retryAt = nil
     }
 
     /// Ends a round that has failed.
     mutating func fail(at now: Instant, backoff: Backoff) {
         stage = .idle
         failures += 1
-        restsUntil = now.advanced(byMilliseconds: backoff.delayMs(afterFailures: failures))
+        retryAt = now.advanced(byMilliseconds: backoff.delayMs(afterFailures: failures))
     }
 
     /// Ends a round whose result is to be valid.
     mutating func propose(_ proposal: Proposal) {
         stage = .proposing(proposal)
         failures = 0
-        restsUntil = nil
+        retryAt = nil
     }
 
     /// Takes what the metadata log says now.

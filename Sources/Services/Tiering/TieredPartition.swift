@@ -174,7 +174,8 @@ private final class Work: TierObserver {
         let isOff = !configuration.remoteStorageEnable && configuration.remoteLogDeleteOnDisable
         // That needs no object store, so it does not wait after a failure there.
         let givesUp = isOff && view.isLeading && view.pointer != nil
-        guard view.isLeading || unconfirmed != nil, copying.begin(at: now, rests: !givesUp) else {
+        guard view.isLeading || unconfirmed != nil, copying.begin(at: now, backsOff: !givesUp)
+        else {
             return nil
         }
         if givesUp { return .ask(propose(nil, &view, at: now)) }

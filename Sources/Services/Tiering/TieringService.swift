@@ -56,7 +56,7 @@ package final class TieringService: Service {
             Tier.Dependencies(
                 store: store, files: context.files, clock: clock,
                 cacheBytes: jobs.configuration.cacheBytes, memoryBytes: memoryBytes,
-                run: jobs.runLoad, pace: jobs.throttleDownload, random: context.random,
+                run: jobs.runLoad, throttle: jobs.throttleDownload, random: context.random,
                 segmentsInPage: segmentsInPage
             ) { key, error in
                 if error.isLoss { lostObjects.suspect(key, at: clock()) }
@@ -76,28 +76,28 @@ package final class TieringService: Service {
         catalog = CatalogWriter(tier, history, jobs, log)
     }
 
-    package var tasks: [PeriodicTask] {
+    package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         let configuration = jobs.configuration
         return [
-            PeriodicTask(everyMs: configuration.intervalMs) { [self] broker, round in
+            PeriodicTask(everyMs: configuration.intervalMs) { [self] round in
                 configure(from: broker)
                 for replica in broker.replicas.inUse {
                     uploader.proceed(with: TieredPartition(replica), on: broker, round)
                 }
                 compactor.compact(on: broker, now: round.trustedTime)
             },
-            PeriodicTask(everyMs: OrphanSweep.intervalMs) { [self] _, round in
+            PeriodicTask(everyMs: OrphanSweep.intervalMs) { [self] round in
                 history.sweep(at: round.trustedTime)
             },
-            PeriodicTask { [self] broker, round in
+            PeriodicTask { [self] round in
                 // The other history's catalog will be deleted, so all pages are due again.
                 if TierHistory.isBehind(broker.image) { catalog.forgetPages() }
                 history.proceed(on: broker, now: round.wallTime)
             },
-            PeriodicTask(everyMs: configuration.catalogIntervalMs) { [self] broker, round in
+            PeriodicTask(everyMs: configuration.catalogIntervalMs) { [self] round in
                 catalog.write(for: broker, now: round.wallTime)
             },
-            PeriodicTask { [self] broker, round in
+            PeriodicTask { [self] round in
                 store.report(to: broker.alerts)
                 tidyCache(at: round.now)
                 reviewLostObjects(against: broker.image, at: round.now)

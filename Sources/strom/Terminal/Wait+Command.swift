@@ -7,7 +7,7 @@ extension Wait {
     ///
     /// - Throws: a failure with the advice when the time is up.
     func check(for subject: @autoclosure () -> String, advice: String) throws(Failure) {
-        guard restMs > 0 else {
+        guard remainingMs > 0 else {
             throw Failure("--timeout has passed while waiting for \(subject())", advice: advice)
         }
         note("waiting for \(subject())")
@@ -16,7 +16,7 @@ extension Wait {
     /// The same, and then a pause before the command looks again.
     func pause(for subject: @autoclosure () -> String, advice: String) throws(Failure) {
         try check(for: subject(), advice: advice)
-        Thread.sleep(milliseconds: Int(min(restMs, 500)))
+        Thread.sleep(milliseconds: Int(min(remainingMs, 500)))
     }
 
     /// Says that a partition gives no record although it has one, as while the object store is away.

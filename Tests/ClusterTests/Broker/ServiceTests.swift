@@ -21,8 +21,8 @@ import Testing
 
         private func note(_ event: String) { events.withLock { $0.append("\(name) \(event)") } }
 
-        var tasks: [PeriodicTask] {
-            [PeriodicTask { [self] broker, _ in note("sees \(broker.image.topics.count) topics") }]
+        func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+            [PeriodicTask { [self] _ in note("sees \(broker.image.topics.count) topics") }]
         }
 
         func follow(

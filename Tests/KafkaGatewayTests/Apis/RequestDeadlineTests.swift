@@ -11,18 +11,18 @@ import Testing
     ) throws {
         let world = try ApiWorld { $0.requests.timeoutMs = 30_000 }
         let start = world.context.now
-        var patience = RequestDeadline(timeoutMs: timeoutMs, in: world.context)
-        #expect(patience.deadline == start.advanced(byMilliseconds: first))
+        var timeout = RequestDeadline(timeoutMs: timeoutMs, in: world.context)
+        #expect(timeout.deadline == start.advanced(byMilliseconds: first))
         guard first < 30_000 else {
             world.pass(milliseconds: first)
-            #expect(patience.end(in: world.context) == .everything)
+            #expect(timeout.end(in: world.context) == .everything)
             return
         }
         world.pass(milliseconds: first)
-        #expect(patience.end(in: world.context) == .otherBrokers)
-        #expect(patience.deadline == start.advanced(byMilliseconds: 30_000))
-        #expect(patience.end(in: world.context) == .nothing)
+        #expect(timeout.end(in: world.context) == .otherBrokers)
+        #expect(timeout.deadline == start.advanced(byMilliseconds: 30_000))
+        #expect(timeout.end(in: world.context) == .nothing)
         world.pass(milliseconds: 30_000 - first)
-        #expect(patience.end(in: world.context) == .everything)
+        #expect(timeout.end(in: world.context) == .everything)
     }
 }

@@ -58,11 +58,10 @@ package final class AutoTopicCreator: Sendable {
             core.brokerLog.cannotCreate(topic.name, because: error, answer.errorMessage)
         }
     }
-
 }
 
 extension NewTopic {
-    /// A topic of the brokers' own, as their options say; nil for other names.
+    /// A topic of the brokers' own, as the settings say; nil for other names.
     ///
     /// It gets as many replicas as asked for, or as there are brokers, so that one broker alone
     /// has coordinators too. If writes would need all of too few brokers (``InternalReplication``), it stays on
@@ -71,44 +70,29 @@ extension NewTopic {
         _ name: String, _ configuration: BrokerConfiguration, _ image: MetadataImage,
         onlyVoter: Int32? = nil
     ) -> NewTopic? {
-        func topic(
-            _ partitions: Int, _ factor: Int, leastInSync: Int, _ configs: [(String, Int)]
-        ) -> NewTopic {
-            var topic = NewTopic(
-                name: name, partitionCount: Int32(partitions),
-                replicationFactor: Int16(max(1, min(factor, image.brokers.count))),
-                configs: [(name: "cleanup.policy", value: "compact")]
-                    + configs.map { (name: $0.0, value: String($0.1)) })
-            topic.isOwn = true
-            let replication = InternalReplication(wanted: factor, leastInSync: leastInSync)
-            if let onlyVoter, image.brokers[onlyVoter] != nil, image.brokers.count > 1,
-                replication.factor(brokers: image.brokers.count) == nil
-            {
-                topic.assignments = (0..<topic.partitionCount).map { ($0, [onlyVoter]) }
-                (topic.partitionCount, topic.replicationFactor) = (-1, -1)
-            }
-            return topic
+        guard let wanted = InternalTopic.all(configuration).first(where: { $0.name == name }) else {
+            return nil
         }
-        switch name {
-        case TopicName.consumerOffsets:
-            let settings = TopicConfigurations(
-                image, on: configuration.nodeID, given: configuration)
-            return topic(
-                configuration.offsets.partitionCount,
-                configuration.offsets.replicationFactor,
-                leastInSync: settings.common.minInsyncReplicas,
-                [("segment.bytes", configuration.offsets.segmentBytes)])
-        case TopicName.transactionState:
-            return topic(
-                configuration.transactions.partitionCount,
-                configuration.transactions.replicationFactor,
-                leastInSync: configuration.transactions.minInsyncReplicas,
-                [
-                    ("segment.bytes", configuration.transactions.segmentBytes),
-                    ("min.insync.replicas", configuration.transactions.minInsyncReplicas),
-                ])
-        default: return nil
+        let brokers = image.brokers.count
+        var topic = NewTopic(
+            name: name, partitionCount: Int32(wanted.partitionCount.value),
+            replicationFactor: Int16(max(1, min(wanted.replicationFactor, brokers))),
+            configs: [(name: "cleanup.policy", value: "compact")]
+                + wanted.configs.map { (name: $0.name, value: String($0.setting.value)) })
+        topic.isOwn = true
+        let leastInSync =
+            wanted.configs.first { $0.name == LeastInSync.name }?.setting.value
+            ?? TopicConfigurations(image, on: configuration.nodeID, given: configuration)
+            .common.minInsyncReplicas
+        let replication = InternalReplication(
+            wanted: wanted.replicationFactor, leastInSync: leastInSync)
+        if let onlyVoter, image.brokers[onlyVoter] != nil, brokers > 1,
+            replication.factor(brokers: brokers) == nil
+        {
+            topic.assignments = (0..<topic.partitionCount).map { ($0, [onlyVoter]) }
+            (topic.partitionCount, topic.replicationFactor) = (-1, -1)
         }
+        return topic
     }
 }
 

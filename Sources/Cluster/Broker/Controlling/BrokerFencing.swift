@@ -26,8 +26,8 @@ package final class BrokerFencing: Sendable {
     var tasks: [PeriodicTask] {
         let interval = max(1, core.configuration.membership.sessionTimeoutMs / 8)
         return [
-            PeriodicTask { [self] _, _ in probeBrokers(in: core.image) },
-            PeriodicTask(everyMs: interval) { [self] _, round in
+            PeriodicTask { [self] _ in probeBrokers(in: core.image) },
+            PeriodicTask(everyMs: interval) { [self] round in
                 guard core.image.brokers.keys.contains(where: { $0 != core.nodeID }) else {
                     return
                 }

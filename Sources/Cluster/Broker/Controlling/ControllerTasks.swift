@@ -8,19 +8,18 @@ import Telemetry
 /// What the active controller does from time to time.
 enum ControllerTasks {
     /// Elects leaders, and gives internal topics their replicas.
-    static func forLeaders(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
-        let replication = configuration.replication
-        let unclean = PeriodicTask(everyMs: replication.uncleanElectionIntervalMs) {
-            broker, round in
+    static func forLeaders(_ broker: BrokerCore) -> [PeriodicTask] {
+        let replication = broker.configuration.replication
+        let unclean = PeriodicTask(everyMs: replication.uncleanElectionIntervalMs) { round in
             guard broker.controller.isActive else { return }
             // What cannot be written now is tried again the next time; so it is below.
             try? broker.controller.electMissingLeaders(now: round.wallTime)
         }
-        let preferred = PeriodicTask(everyMs: replication.leaderCheckIntervalMs) { broker, round in
+        let preferred = PeriodicTask(everyMs: replication.leaderCheckIntervalMs) { round in
             guard broker.controller.isActive else { return }
             try? broker.controller.returnLeaders(now: round.wallTime)
         }
-        let growth = PeriodicTask(everyMs: 1000) { broker, round in
+        let growth = PeriodicTask(everyMs: 1000) { round in
             guard broker.controller.isActive, broker.image.brokers.count > 1 else { return }
             let decision = try? broker.controller.replicateInternalTopics(now: round.wallTime)
             for topic in decision?.value ?? [] {
@@ -31,10 +30,11 @@ enum ControllerTasks {
     }
 
     /// Deletes delegation tokens that count no more.
-    static func forTokens(_ configuration: BrokerConfiguration) -> [PeriodicTask] {
-        guard configuration.tokens.secret != nil else { return [] }
+    static func forTokens(_ broker: BrokerCore) -> [PeriodicTask] {
+        let tokens = broker.configuration.tokens
+        guard tokens.secret != nil else { return [] }
         return [
-            PeriodicTask(everyMs: configuration.tokens.checkIntervalMs) { broker, round in
+            PeriodicTask(everyMs: tokens.checkIntervalMs) { round in
                 guard broker.controller.isActive else { return }
                 // What cannot be written now is tried again in the next round.
                 try? broker.controller.deleteTokens(now: round.wallTime)

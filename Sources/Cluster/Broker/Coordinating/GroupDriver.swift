@@ -39,14 +39,14 @@ package final class GroupDriver: Sendable {
 
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask { [self] _, round in
-                for news in core.groups.load(now: round.now) { core.brokerLog.tell(news) }
+            PeriodicTask(loading: core.groups, core.brokerLog),
+            PeriodicTask { [self] round in
                 // After a pause the loops read their sockets first: a heartbeat may lie there that keeps a
                 // session.
                 if !round.hasPaused { tickGroups(now: round.now, wallTime: round.wallTime) }
             },
             PeriodicTask(everyMs: core.configuration.offsets.retentionCheckIntervalMs) {
-                [self] _, round in
+                [self] round in
                 guard round.trustsStamps else { return }
                 for partition in core.groups.all {
                     partition.expireOffsets(now: round.trustedTime)

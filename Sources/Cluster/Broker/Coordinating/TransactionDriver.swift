@@ -54,13 +54,14 @@ package final class TransactionDriver: Sendable {
 
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask { [self] _, round in tickTransactions(now: round.now) },
+            PeriodicTask(loading: core.transactions, core.brokerLog),
+            PeriodicTask { [self] _ in retryEnding() },
             PeriodicTask(everyMs: core.configuration.transactions.abortCheckIntervalMs) {
-                [self] _, round in
+                [self] round in
                 abortOverdueTransactions(now: round.now, wallTime: round.wallTime)
             },
             PeriodicTask(everyMs: core.configuration.transactions.idExpirationCheckIntervalMs) {
-                [self] _, round in
+                [self] round in
                 guard round.trustsStamps else { return }
                 for partition in core.transactions.all {
                     partition.forgetExpired(now: round.trustedTime)
@@ -69,9 +70,8 @@ package final class TransactionDriver: Sendable {
         ]
     }
 
-    /// Loads what is to be loaded, and sees to what waits for no log.
-    private func tickTransactions(now: Instant) {
-        for news in core.transactions.load(now: now) { core.brokerLog.tell(news) }
+    /// Wakes the driver for the transactions that have not ended yet.
+    private func retryEnding() {
         for partition in core.transactions.all where partition.isEnding { partition.callDriver() }
     }
 
@@ -103,7 +103,7 @@ package final class TransactionDriver: Sendable {
                 remote.note(fate, of: order, now: now)
             }
         }
-        // What failed is tried again with a later round of upkeep.
+        // What failed is tried again with a later round of periodic tasks.
         core.transactions.driver.post(.advanced(ObjectIdentifier(remoteMarkers)))
     }
 }

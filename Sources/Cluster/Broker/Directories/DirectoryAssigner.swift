@@ -124,7 +124,7 @@ final class DirectoryAssigner {
         let usable = directories.indices.filter {
             directories[$0].takesPartitions && directories[$0].isOnline
         }
-        let sound = usable.filter { reconciler.disks.health(of: directories[$0]).trouble == nil }
+        let sound = usable.filter { reconciler.disks.health(of: directories[$0]).fault == nil }
         return (sound.isEmpty ? usable : sound)
             .min { directories[$0].replicaCount < directories[$1].replicaCount } ?? 0
     }

@@ -83,7 +83,7 @@ package final class DirectoryMover: Sendable {
                 if let failure = move.target.failure { throw .disk(failure.error) }
                 let count = try move.replica.copyNext(now: now)
                 progress(count)
-                if count > Self.shortRest { hasMore = true } else { try announce(move) }
+                if count > Self.shortRemainder { hasMore = true } else { try announce(move) }
             } catch {
                 end(move, because: error, now: now)
             }
@@ -92,7 +92,7 @@ package final class DirectoryMover: Sendable {
     }
 
     /// A copy that lacks only so many bytes is completed at once.
-    private static let shortRest = 256 << 10
+    private static let shortRemainder = 256 << 10
 
     private func begin(_ move: ReplicaMoves.Move, now: Timestamp) {
         let partition = move.replica.partition
@@ -111,7 +111,7 @@ package final class DirectoryMover: Sendable {
         }
     }
 
-    /// Syncs a copy, tells the controller where the replica will be, and has the copy take its place after that.
+    /// Syncs a copy, and tells the controller where the replica will be; after that the copy is ready.
     private func announce(_ move: ReplicaMoves.Move) throws(LogError) {
         try move.replica.syncCopy(on: move.target.files.disk)
         let key = PartitionKey(move.replica)
@@ -129,7 +129,7 @@ package final class DirectoryMover: Sendable {
     /// Lets complete copies take the places of their logs; between checkpoints, which are written by the same thread.
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask { [self] _, round in
+            PeriodicTask { [self] round in
                 resumeMoves()
                 for move in moving.withLock({ $0.all(in: .ready) }) {
                     complete(move, now: round.wallTime)

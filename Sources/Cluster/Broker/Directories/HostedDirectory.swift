@@ -98,7 +98,7 @@ final class HostedDirectory: Sendable {
 
     /// Notes that it cannot be used any more.
     ///
-    /// - Returns: whether this is news.
+    /// - Returns: whether this is new.
     func fail(_ error: Errno, at now: Instant) -> Bool {
         state.withLock { state in
             guard state.failure == nil else { return false }

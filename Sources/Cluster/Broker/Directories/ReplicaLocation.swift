@@ -29,8 +29,6 @@ enum ReplicaLocation: Equatable {
         var known: Int?
         /// Whether the settings name a directory that cannot be used.
         var hasUnusable = false
-        /// Whether the broker gets the replica while it runs.
-        var isNew = false
     }
 
     init(_ clues: Clues) {
@@ -38,7 +36,7 @@ enum ReplicaLocation: Equatable {
         case (1, _): self = .directory(clues.found[0])
         case (0, let known?): self = .directory(known)
         case (0, nil) where clues.assigned == .lostDirectory: self = .anywhere
-        case (0, nil) where clues.hasUnusable && !clues.isNew: self = .nowhere(.unusableDirectory)
+        case (0, nil) where clues.hasUnusable: self = .nowhere(.unusableDirectory)
         case (0, nil):
             self = clues.assigned.isReservedForDirectories ? .anywhere : .nowhere(.lostRecords)
         case (_, let known?) where clues.found.contains(known): self = .directory(known)

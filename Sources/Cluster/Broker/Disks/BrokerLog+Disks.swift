@@ -3,30 +3,30 @@ import LogEngine
 import Telemetry
 
 extension BrokerLog {
-    /// Reports that the trouble of a data directory has changed; nil for none.
+    /// Reports that the fault of a data directory has changed; nil for none.
     ///
     /// Logs that find no room or fail have their own lines in the log.
     func tell(
-        _ trouble: DiskFault?, after before: DiskFault?, of directory: HostedDirectory
+        _ fault: DiskFault?, after before: DiskFault?, of directory: HostedDirectory
     ) {
         let fields: KeyValuePairs = ["directory": directory.path]
-        if trouble == .hanging {
+        if fault == .hanging {
             log.error(
                 "the disk does not answer; other nodes take over from this one where they can",
                 fields)
         } else if before == .hanging {
             log.info("the disk answers again", fields)
         }
-        if trouble == nil { alerts.clear(.disk, subject: directory.path) }
+        if fault == nil { alerts.clear(.disk, subject: directory.path) }
     }
 
     /// Raises the alert of a data directory, or brings it up to date.
     func alert(
-        _ trouble: DiskFault, of directory: HostedDirectory, failedLog: TopicPartition?,
+        _ fault: DiskFault, of directory: HostedDirectory, failedLog: TopicPartition?,
         stopsWrites: Bool
     ) {
         let (problem, advice) = Self.words(
-            for: trouble, failedLog: directory.isOnline ? failedLog : nil)
+            for: fault, failedLog: directory.isOnline ? failedLog : nil)
         alerts.raise(
             NodeAlert(
                 .disk, subject: directory.path,
@@ -35,9 +35,9 @@ extension BrokerLog {
     }
 
     private static func words(
-        for trouble: DiskFault, failedLog: TopicPartition?
+        for fault: DiskFault, failedLog: TopicPartition?
     ) -> (problem: String, advice: String) {
-        switch (trouble, failedLog) {
+        switch (fault, failedLog) {
         case (.full, _):
             (
                 "is full",

@@ -18,7 +18,7 @@ struct DirectoryHealth: Sendable {
     private var pendingMs: Int64 = 0
     private var overdueMs: Int64 = 0
     private var observedAt: Instant?
-    /// When the last trouble has ended.
+    /// When the last fault has ended.
     private var recoveredAt: Instant?
     /// For how long after that its replicas stay out of in-sync sets.
     private var probationMs = shortestProbationMs
@@ -29,16 +29,16 @@ struct DirectoryHealth: Sendable {
     private static let longestStepMs: Int64 = 2500
     private static let shortestProbationMs: Int64 = 2000
     private static let longestProbationMs: Int64 = 30_000
-    /// Trouble that returns within this time doubles the probation.
+    /// A fault that returns within this time doubles the probation.
     private static let relapseMs: Int64 = 120_000
 
     /// Why it cannot store records; nil if it can.
-    var trouble: DiskFault? {
+    var fault: DiskFault? {
         if overdueMs >= PendingCalls.longestMs { return .hanging }
         return isFull ? .full : nil
     }
 
-    /// Whether it should not take over from another one: it is slow, or had trouble a moment ago.
+    /// Whether it should not take over from another one: it is slow, or had a fault a moment ago.
     ///
     /// Disks that stall together neither reach the limit nor return at the same moment.
     func isDoubtful(at now: Instant) -> Bool {
@@ -68,10 +68,10 @@ struct DirectoryHealth: Sendable {
     mutating func note(isFull: Bool, at now: Instant) { change(at: now) { $0.isFull = isFull } }
 
     private mutating func change(at now: Instant, _ body: (inout Self) -> Void) {
-        let hadTrouble = trouble != nil
+        let hadFault = fault != nil
         body(&self)
-        guard hadTrouble != (trouble != nil) else { return }
-        if hadTrouble {
+        guard hadFault != (fault != nil) else { return }
+        if hadFault {
             recoveredAt = now
         } else if !hasRecovered(within: Self.relapseMs, of: now) {
             probationMs = Self.shortestProbationMs

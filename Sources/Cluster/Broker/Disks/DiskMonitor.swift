@@ -21,23 +21,23 @@ package final class DiskMonitor: Sendable {
     /// For the lane of the scheduler that does not wait for disks.
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 1000) { [self] _, round in surveyDisks(now: round.now) },
-            PeriodicTask { [self] _, round in followDisks(now: round.now) },
-            PeriodicTask(everyMs: 1000) { [self] _, _ in handOverQuorum() },
+            PeriodicTask(everyMs: 1000) { [self] round in surveyDisks(now: round.now) },
+            PeriodicTask { [self] round in followDisks(now: round.now) },
+            PeriodicTask(everyMs: 1000) { [self] _ in handOverQuorum() },
         ]
     }
 
     /// For the lane that does.
     var probeTasks: [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 500) { [self] _, round in
+            PeriodicTask(everyMs: 500) { [self] round in
                 core.reconciler.disks.probe(at: round.now)
             }
         ]
     }
 
     /// The path of each data directory that the start could use, and what keeps it from storing records.
-    package var diskFaults: [(path: String, trouble: DiskFault?)] { core.reconciler.disks.troubles }
+    package var diskFaults: [(path: String, fault: DiskFault?)] { core.reconciler.disks.faults }
 
     private func surveyDisks(now: Instant) {
         // A broker with one disk and no other nodes has nothing better to do than to wait.
@@ -58,13 +58,13 @@ package final class DiskMonitor: Sendable {
         core.reconciler.fetchers.withhold(withheldReplicas(now: now))
     }
 
-    /// Whether the trouble of a directory concerns the last member of an in-sync set.
-    private func stopsWrites(_ trouble: DiskFault, in directory: HostedDirectory) -> Bool {
+    /// Whether the fault of a directory concerns the last member of an in-sync set.
+    private func stopsWrites(_ fault: DiskFault, in directory: HostedDirectory) -> Bool {
         let topics = core.image.topics
         return core.reconciler.share(of: directory, in: core.replicas.all).contains { replica in
             let key = PartitionKey(replica)
             return topics[key.topic]?.partition(key.partition)?.isr == [core.nodeID]
-                && (trouble != .failed || replica.failure != nil)
+                && (fault != .failed || replica.failure != nil)
         }
     }
 
@@ -73,14 +73,14 @@ package final class DiskMonitor: Sendable {
     /// A member of a set goes on unless its disk hangs, since producers wait for it.
     private func withheldReplicas(now: Instant) -> Set<PartitionKey> {
         let isCutOff =
-            core.pauseDetector.isWithdrawn || core.reconciler.disks.metadataTrouble == .hanging
+            core.pauseDetector.isWithdrawn || core.reconciler.disks.metadataFault == .hanging
         var withheld: Set<PartitionKey> = []
         for directory in core.reconciler.directories {
             let health = core.reconciler.disks.health(of: directory)
-            guard isCutOff || health.trouble != nil || health.isOnProbation(at: now) else {
+            guard isCutOff || health.fault != nil || health.isOnProbation(at: now) else {
                 continue
             }
-            let (topics, isStuck) = (core.image.topics, isCutOff || health.trouble == .hanging)
+            let (topics, isStuck) = (core.image.topics, isCutOff || health.fault == .hanging)
             for replica in core.reconciler.share(of: directory, in: core.replicas.all) {
                 let key = PartitionKey(replica)
                 let members = topics[key.topic]?.partition(key.partition)?.isr ?? []
@@ -92,7 +92,7 @@ package final class DiskMonitor: Sendable {
 
     /// Gives up the lead of the quorum, if a majority of the voters has better disks.
     private func handOverQuorum() {
-        guard let trouble = core.reconciler.disks.metadataTrouble, core.controller.isActive else {
+        guard let fault = core.reconciler.disks.metadataFault, core.controller.isActive else {
             return
         }
         let voters = core.quorum.state.withLock { $0.node.voters.ids.map(\.rawValue) }
@@ -101,6 +101,6 @@ package final class DiskMonitor: Sendable {
         guard 2 * able > voters.count else { return }
         core.quorum.step(.appendRefused, mayWait: false)
         guard core.quorum.state.withLock({ $0.node.epochStart == nil }) else { return }
-        core.brokerLog.handsOverQuorum(because: "the disk is \(trouble.rawValue)")
+        core.brokerLog.handsOverQuorum(because: "the disk is \(fault.rawValue)")
     }
 }

@@ -46,13 +46,13 @@ final class DiskWatch: Sendable {
     }
 
     /// Why the directory with the metadata log cannot store records; nil if it can.
-    var metadataTrouble: DiskFault? { state.withLock { $0[0].health.trouble } }
+    var metadataFault: DiskFault? { state.withLock { $0[0].health.fault } }
 
-    /// The path of each directory, and its trouble.
-    var troubles: [(path: String, trouble: DiskFault?)] {
+    /// The path of each directory, and its fault.
+    var faults: [(path: String, fault: DiskFault?)] {
         zip(directories, state.withLock { $0 }).map { directory, watched in
             let hasFailed = !directory.isOnline || watched.failedLog != nil
-            return (directory.path, watched.health.trouble ?? (hasFailed ? .failed : nil))
+            return (directory.path, watched.health.fault ?? (hasFailed ? .failed : nil))
         }
     }
 
@@ -67,9 +67,9 @@ final class DiskWatch: Sendable {
             return watched.map(\.health)
         }
         var report = DiskReport(failedReplicas: failedReplicas.withLock { $0 })
-        report.isMetadataDoubtful = healths[0].trouble != nil || healths[0].isDoubtful(at: now)
+        report.isMetadataDoubtful = healths[0].fault != nil || healths[0].isDoubtful(at: now)
         for (directory, health) in zip(directories, healths) where directory.takesPartitions {
-            if health.trouble != nil || healths[0].trouble == .hanging || isCutOff {
+            if health.fault != nil || healths[0].fault == .hanging || isCutOff {
                 report.troubled.insert(directory.id)
             } else if health.isDoubtful(at: now) || healths[0].isDoubtful(at: now) {
                 report.doubtful.insert(directory.id)
@@ -85,7 +85,7 @@ final class DiskWatch: Sendable {
         var failed: Set<PartitionKey> = []
         var failedLogs = [TopicPartition?](repeating: nil, count: directories.count)
         for replica in replicas {
-            let (wasRefused, failure) = replica.takeDiskNews()
+            let (wasRefused, failure) = replica.takeDiskEvents()
             guard wasRefused || failure != nil, failure != .disk(.inProgress) else { continue }
             let directory = reconciler.directory(of: replica)
             // The controller knows of directories that are missing or offline.
@@ -129,7 +129,7 @@ final class DiskWatch: Sendable {
     /// Finds out whether full directories have room again; the caller waits for their disks.
     func probe(at now: Instant) {
         for (number, watched) in state.withLock({ $0 }).enumerated() {
-            guard watched.health.trouble == .full,
+            guard watched.health.fault == .full,
                 watched.probe?.passes(on: directories[number].files.disk) == true
             else { continue }
             state.withLock { watched in
@@ -143,24 +143,24 @@ final class DiskWatch: Sendable {
 
     /// Raises and clears the alerts, and logs what has changed.
     func tellOperator(stopsWrites: (DiskFault, HostedDirectory) -> Bool) {
-        for (number, (_, trouble)) in troubles.enumerated() {
+        for (number, (_, fault)) in faults.enumerated() {
             let (before, failedLog) = state.withLock { watched in
-                defer { watched[number].told = trouble }
+                defer { watched[number].told = fault }
                 return (watched[number].told, watched[number].failedLog)
             }
             let directory = directories[number]
-            if trouble != before { brokerLog.tell(trouble, after: before, of: directory) }
-            guard let trouble else { continue }
+            if fault != before { brokerLog.tell(fault, after: before, of: directory) }
+            guard let fault else { continue }
             brokerLog.alert(
-                trouble, of: directory, failedLog: failedLog,
-                stopsWrites: stopsWrites(trouble, directory))
+                fault, of: directory, failedLog: failedLog,
+                stopsWrites: stopsWrites(fault, directory))
         }
     }
 }
 
 extension Replica {
     /// Whether a write has found no room since the last call, and why the log is out of service.
-    fileprivate func takeDiskNews() -> (wasRefused: Bool, failure: LogError?) {
+    fileprivate func takeDiskEvents() -> (wasRefused: Bool, failure: LogError?) {
         state.withLock { state in
             defer { state.wasRefused = false }
             return (state.wasRefused, state.service.failure)

@@ -8,21 +8,28 @@ import Syscalls
 ///
 /// They do not fetch, and would otherwise never get the room that DeleteRecords is meant to make.
 final class FullFollowers: Sendable {
+    private let core: BrokerCore
+    private let retention: Retention
     /// How many answers are outstanding.
     private let awaited = Lock(0)
     private let starts = Lock<[(LeaderStarts.Question, Offset)]>([])
 
+    init(_ core: BrokerCore, retention: Retention) {
+        self.core = core
+        self.retention = retention
+    }
+
     /// It runs on a thread that may wait for disks.
-    static func tasks(_ retention: Retention) -> [PeriodicTask] {
+    var tasks: [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 1000) { broker, round in
-                broker.reconciler.fullFollowers.raiseStarts(for: retention, now: round.wallTime)
-                broker.reconciler.fullFollowers.ask(from: broker)
+            PeriodicTask(everyMs: 1000) { [self] round in
+                raiseStarts(now: round.wallTime)
+                askLeaders()
             }
         ]
     }
 
-    private func raiseStarts(for retention: Retention, now: Timestamp) {
+    private func raiseStarts(now: Timestamp) {
         let known = starts.withLock { starts in
             defer { starts = [] }
             return starts
@@ -38,24 +45,24 @@ final class FullFollowers: Sendable {
         }
     }
 
-    private func ask(from broker: BrokerCore) {
-        let reconciler = broker.reconciler
+    private func askLeaders() {
+        let reconciler = core.reconciler
         let full = reconciler.directories.filter {
-            reconciler.disks.health(of: $0).trouble == .full
+            reconciler.disks.health(of: $0).fault == .full
         }
         guard !full.isEmpty, awaited.withLock({ $0 == 0 }) else { return }
-        let topics = broker.image.topics
+        let topics = core.image.topics
         var questions = LeaderStarts()
-        for replica in full.flatMap({ reconciler.share(of: $0, in: broker.replicas.inUse) }) {
+        for replica in full.flatMap({ reconciler.share(of: $0, in: core.replicas.inUse) }) {
             guard
                 let partition = topics[replica.topicID]?
                     .partition(replica.partition.partition.rawValue),
-                partition.hasLeader, !partition.isr.contains(broker.nodeID)
+                partition.hasLeader, !partition.isr.contains(core.nodeID)
             else { continue }
             questions.add(replica, partition)
             awaited.withLock { $0 += 1 }
         }
-        questions.ask(from: broker) { [self] question, start in
+        questions.ask(from: core) { [self] question, start in
             if let start { starts.withLock { $0.append((question, start)) } }
             awaited.withLock { $0 -= 1 }
         }

@@ -52,13 +52,14 @@ final class DirectoryEpochs: Sendable {
     }
 }
 
-extension BrokerCore {
+extension DirectoryEpochs {
     /// Stores the epoch of a broker that started alone, once others have joined it.
-    static var directoryEpochTasks: [PeriodicTask] {
-        [PeriodicTask { broker, _ in if broker.isServing { broker.storeEpochOnce() } }]
+    static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        [PeriodicTask { _ in if broker.isServing { storeOnce(of: broker) } }]
     }
 
-    func storeEpochOnce() {
-        member.directoryEpochs.storeOnce(epoch, hasOthers: image.brokers.count > 1)
+    static func storeOnce(of broker: BrokerCore) {
+        broker.member.directoryEpochs.storeOnce(
+            broker.epoch, hasOthers: broker.image.brokers.count > 1)
     }
 }

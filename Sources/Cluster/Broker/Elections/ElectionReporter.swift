@@ -22,13 +22,13 @@ final class ElectionReporter: Sendable {
 
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask { [self] _, round in
+            PeriodicTask { [self] round in
                 answerController(again: true)
                 guard core.controller.isActive else { return }
                 // What cannot be written now is tried again in the next round.
                 try? core.controller.electOverdueLeaders(at: round.now, now: round.wallTime)
             },
-            PeriodicTask(everyMs: 1000) { [self] _, _ in tellOfElections() },
+            PeriodicTask(everyMs: 1000) { [self] _ in tellOfElections() },
         ]
     }
 

@@ -58,7 +58,7 @@ struct UndecidedPartitions: Sendable {
 
     /// Notes that a replica refuses a truncation.
     ///
-    /// - Returns: whether this is news.
+    /// - Returns: whether this is new.
     mutating func note(refusal: LogReport, of leader: Int32) -> Bool {
         guard refusals[refusal.partition]?.report != refusal else { return false }
         refusals[refusal.partition] = (leader, refusal)

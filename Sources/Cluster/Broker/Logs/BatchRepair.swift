@@ -27,12 +27,12 @@ package final class BatchRepair: Sendable {
 
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 10_000) { [self] _, _ in
+            PeriodicTask(everyMs: 10_000) { [self] _ in
                 for replica in core.replicas.inUse {
                     if let offset = replica.damagedOffset { askForCopy(replica, at: offset) }
                 }
             },
-            PeriodicTask { [self] _, _ in repair() },
+            PeriodicTask { [self] _ in repair() },
         ]
     }
 

@@ -13,7 +13,7 @@ struct StartsCheckpoint {
     var hasRows: Bool?
 }
 
-/// What the checkpoints of recovery points and high watermarks hold: a broker at rest lets its disk rest.
+/// What the checkpoints of recovery points and high watermarks hold: an idle broker does not write them again.
 struct StoredCheckpoints: Equatable {
     fileprivate var recoveryPoints = OffsetCheckpoint()
     fileprivate var highWatermarks = OffsetCheckpoint()
@@ -38,9 +38,9 @@ package final class Checkpoints: Sendable {
     /// `meanwhile` is called after each log, for work that must not wait for all of them.
     func tasks(meanwhile: @escaping @Sendable () -> Void) -> [PeriodicTask] {
         [
-            PeriodicTask { [self] _, _ in storeStartsIfDue() },
+            PeriodicTask { [self] _ in storeStartsIfDue() },
             PeriodicTask(everyMs: core.configuration.logs.checkpointIntervalMs) {
-                [self] _, round in
+                [self] round in
                 let used = core.replicas.inUse
                 checkpoint(used, meanwhile: meanwhile)
                 removeExpiredFiles(of: used, now: round.trustedTime)
@@ -50,7 +50,7 @@ package final class Checkpoints: Sendable {
         ]
     }
 
-    /// Moves the start of a partition's log up, and has it put on the disk.
+    /// Moves the start of a partition's log up, and schedules its checkpoint.
     ///
     /// The answer waits with ``Replica/watch(durableStartBefore:tell:)`` for what this returns.
     package func deleteRecords(

@@ -23,18 +23,18 @@ final class Retention: Sendable {
         let interval = core.configuration.logs.retentionCheckIntervalMs
         let first = min(core.configuration.logs.initialTaskDelayMs, interval)
         return [
-            PeriodicTask(everyMs: interval, first: first) { [self] _, round in
+            PeriodicTask(everyMs: interval, first: first) { [self] round in
                 applyRetention(now: round.trustedTime)
             },
-            PeriodicTask(everyMs: interval, first: first) { [self] _, round in
+            PeriodicTask(everyMs: interval, first: first) { [self] round in
                 reportFutureTimestamps(now: round.wallTime)
             },
-            PeriodicTask { [self] _, round in
+            PeriodicTask { [self] round in
                 if isDue.take() { applyRetention(now: round.trustedTime) }
             },
             PeriodicTask(everyMs: core.configuration.transactions.producerExpirationCheckIntervalMs)
             {
-                [self] _, round in
+                [self] round in
                 if round.trustsStamps { expireProducers(now: round.trustedTime) }
             },
         ]
@@ -43,7 +43,7 @@ final class Retention: Sendable {
     /// The directories of deleted topics go in every round.
     var removalTasks: [PeriodicTask] {
         [
-            PeriodicTask { [self] _, _ in
+            PeriodicTask { [self] _ in
                 // The checkpoints forget a log before its directory goes: see KnownLogs.
                 for directory in core.reconciler.directories where directory.isOnline {
                     directory.retired.removeDeleted(unless: { core.isStopping }) {

@@ -10,7 +10,7 @@ import Syscalls
 /// The directories of partitions that no topic uses any more.
 ///
 /// The directory of a deleted topic gets another name at once, so that the topic can be created again, and
-/// is removed with a later round of upkeep. A directory of no topic is kept under another name: it may
+/// is removed with a later round of periodic tasks. A directory of no topic is kept under another name: it may
 /// belong to a cluster whose metadata is elsewhere.
 final class RetiredDirectories: Sendable {
     private let disk: any Disk

@@ -19,10 +19,10 @@ final class TrustedClock: Sendable {
     /// the difference for a jump.
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask(everyMs: RetentionClock.tolerance / 6, first: 0) { [self] _, _ in
+            PeriodicTask(everyMs: RetentionClock.tolerance / 6, first: 0) { [self] _ in
                 store()
             },
-            PeriodicTask { [self] _, _ in
+            PeriodicTask { [self] _ in
                 if isStoreDue.take() { store() }
             },
         ]

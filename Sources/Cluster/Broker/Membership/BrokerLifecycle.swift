@@ -113,7 +113,7 @@ struct BrokerLifecycle: Sendable, Equatable {
 
     /// Notes that the request failed; nil if the controller did not answer.
     ///
-    /// - Returns: whether this is news.
+    /// - Returns: whether this is new.
     mutating func failed(_ error: ErrorCode?, at now: Instant) -> Bool {
         defer { lastError = error }
         deadline = stage == .ended ? nil : now.advanced(byMilliseconds: Self.retryMs)

@@ -115,7 +115,7 @@ final class ClusterMember: Sendable {
         peers.wake(at: state.withLock { $0.times.next })
     }
 
-    // MARK: Life
+    // MARK: The life cycle
 
     /// Notes how far the broker has applied the metadata.
     func note(metadataOffset: Offset) {
@@ -124,13 +124,13 @@ final class ClusterMember: Sendable {
 
     /// The pause detector follows under the same lock, so that the last change counts.
     private func changeLag(_ body: (inout MetadataLag) -> Void) {
-        let isNews = state.withLock { state in
+        let isNew = state.withLock { state in
             let wasWithdrawn = state.metadata.isWithdrawn
             body(&state.metadata)
             pauseDetector.withdraw(state.metadata.isWithdrawn)
             return state.metadata.isWithdrawn && !wasWithdrawn
         }
-        if isNews { brokerLog.cannotFollowMetadata() }
+        if isNew { brokerLog.cannotFollowMetadata() }
     }
 
     /// Notes an ``AbandonedHistory``, which the registration reports.
@@ -139,7 +139,7 @@ final class ClusterMember: Sendable {
     /// Sets the disks on which heartbeats report.
     func watch(_ disks: DiskWatch) { state.withLock { $0.disks = disks } }
 
-    /// Looks at the disks, and has the controller told at once of a change.
+    /// Looks at the disks, and reports a change to the controller at once.
     ///
     /// Trouble is told twice a second: the controller may wait to hear that another broker can take over.
     func reportDisks(at now: Instant) {
@@ -266,7 +266,7 @@ final class ClusterMember: Sendable {
         }
         guard isFirst, let controller else { return }
         ask(ControllerRegistrationRequest(controller), of: quorum) { [weak self] _ in
-            // If it has failed, the next round of upkeep finds that the image lacks it.
+            // If it has failed, the next round of periodic tasks finds that the image lacks it.
             self?.state.withLock { $0.isRegisteringController = false }
         }
     }
@@ -280,7 +280,7 @@ final class ClusterMember: Sendable {
             }
             pauseDetector.confirm(heartbeatSentAt: sentAt)
             noteOfflineTold(heartbeat.offlineLogDirs.count)
-            let isHanging = state.withLock { $0.disks }?.metadataTrouble == .hanging
+            let isHanging = state.withLock { $0.disks }?.metadataFault == .hanging
             if isHanging || quorum.isRefused(forMs: 0) {
                 changeLag { $0.note(committed: Offset(rawValue: response.metadataOffset)) }
             }
@@ -294,10 +294,10 @@ final class ClusterMember: Sendable {
     private func fail(_ code: Int16?) {
         let error = code.map { ErrorCode(rawValue: $0) }
         let now = clock()
-        let isNews = state.withLock { $0.lifecycle.failed(error, at: now) }
+        let isNew = state.withLock { $0.lifecycle.failed(error, at: now) }
         state.wakeAll()
         // These two pass: another node is about to lead, or a majority is away for a while.
-        if isNews, let error, error != .notController, error != .requestTimedOut {
+        if isNew, let error, error != .notController, error != .requestTimedOut {
             brokerLog.refusedByController(error)
         }
         proceed()

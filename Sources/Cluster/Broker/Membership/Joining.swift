@@ -58,8 +58,8 @@ package struct Joining {
         return stage == .done
     }
 
-    /// Rests until it is worth calling ``advance(now:isElsewhere:)`` again.
-    package func rest() {
+    /// Waits until it is worth calling ``advance(now:isElsewhere:)`` again.
+    package func wait() {
         if stage == .seeking {
             _ = broker.quorum.isCaughtUp(within: 100)
         } else if !core.member.wait(for: .active, milliseconds: 100), core.member.isDuplicate {

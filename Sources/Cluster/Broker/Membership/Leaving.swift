@@ -53,6 +53,6 @@ package struct Leaving {
         return stage == .done
     }
 
-    /// Rests until it is worth calling ``advance()`` again.
-    package func rest() { Thread.sleep(milliseconds: 2) }
+    /// Waits until it is worth calling ``advance()`` again.
+    package func wait() { Thread.sleep(milliseconds: 2) }
 }

@@ -6,8 +6,8 @@ import Telemetry
 ///
 /// A broker that is alone needs no login, so its settings pass at the start.
 enum MissingLogin {
-    static var tasks: [PeriodicTask] {
-        [PeriodicTask(everyMs: 1000, first: 0) { broker, _ in report(broker) }]
+    static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        [PeriodicTask(everyMs: 1000, first: 0) { _ in report(broker) }]
     }
 
     static func report(_ broker: BrokerCore) {

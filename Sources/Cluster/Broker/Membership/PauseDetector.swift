@@ -23,7 +23,7 @@ package final class PauseDetector: Sendable {
         self.limitMs = limitMs
     }
 
-    /// Notes that the process runs; every loop does so in each turn, and upkeep several times a second.
+    /// Notes that the process runs; every loop does so in each turn, and a periodic task several times a second.
     ///
     /// - Returns: whether the broker may answer for its partitions.
     package func check(at now: Instant) -> Bool {
@@ -56,7 +56,7 @@ package final class PauseDetector: Sendable {
 
 extension PauseDetector {
     /// Checks in every round, so that a broker without requests does not take silence for a pause.
-    static var tasks: [PeriodicTask] {
-        [PeriodicTask { broker, round in _ = broker.pauseDetector.check(at: round.now) }]
+    static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        [PeriodicTask { round in _ = broker.pauseDetector.check(at: round.now) }]
     }
 }

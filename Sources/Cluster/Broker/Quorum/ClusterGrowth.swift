@@ -19,7 +19,7 @@ package final class ClusterGrowth: Sendable {
 
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask { [self] _, round in
+            PeriodicTask { [self] round in
                 guard core.isServing, core.isClustered else { return }
                 meetOthers(now: round.wallTime)
                 registerController()
@@ -47,7 +47,7 @@ package final class ClusterGrowth: Sendable {
         _ = try core.controller.register(core.member.registration, now: now)
     }
 
-    /// Tells the others where this broker is reached, and that it lives.
+    /// Tells the others where this broker is reached, and that it is alive.
     private func meetOthers(now: Timestamp) {
         guard core.member.isIdle, core.image.brokers[core.nodeID] != nil,
             (try? registerHosts(now: now)) != nil

@@ -20,7 +20,7 @@ final class ClusterNodesWriter: Sendable {
 
     /// Writes the file again when other nodes have come, gone or moved.
     var tasks: [PeriodicTask] {
-        [PeriodicTask { [self] _, _ in storeClusterNodes() }]
+        [PeriodicTask { [self] _ in storeClusterNodes() }]
     }
 
     /// Writes the file if it is out of date, and the cluster's mark once it is known.

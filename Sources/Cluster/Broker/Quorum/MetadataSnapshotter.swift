@@ -27,12 +27,12 @@ final class MetadataSnapshotter: Sendable {
         let limit = core.configuration.metadataLog.maxBytesBetweenSnapshots
         let interval = core.configuration.metadataLog.maxSnapshotIntervalMs
         return [
-            PeriodicTask { [self] _, round in
+            PeriodicTask { [self] round in
                 let last = lastSnapshot.withLock { $0 }
                 guard core.quorum.log.byteCount - last.byteCount >= limit else { return }
                 snapshotMetadata(now: round.wallTime)
             },
-            PeriodicTask { [self] _, round in
+            PeriodicTask { [self] round in
                 guard let damage = lastSnapshot.withLock({ $0.damage }),
                     core.image.offset >= damage
                 else { return }
@@ -40,7 +40,7 @@ final class MetadataSnapshotter: Sendable {
                 guard lastSnapshot.withLock({ $0.damage == nil }) else { return }
                 core.brokerLog.replacedMetadata(from: damage)
             },
-            PeriodicTask(everyMs: interval == 0 ? .max : interval) { [self] _, round in
+            PeriodicTask(everyMs: interval == 0 ? .max : interval) { [self] round in
                 let last = lastSnapshot.withLock { $0 }
                 guard core.image.offset > last.offset else { return }
                 snapshotMetadata(now: round.wallTime)

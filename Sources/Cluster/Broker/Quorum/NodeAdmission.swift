@@ -23,7 +23,7 @@ final class NodeAdmission: Sendable {
     private var admission: Admission { core.quorum.admission }
 
     var tasks: [PeriodicTask] {
-        [PeriodicTask { [self] _, round in reviewRefusals(at: round.now) }]
+        [PeriodicTask { [self] round in reviewRefusals(at: round.now) }]
     }
 
     // MARK: This node's history

@@ -8,7 +8,7 @@ import Telemetry
 /// The logs of a node that has given up its metadata for that of a cluster with another history.
 ///
 /// Both histories have used the same leader epochs and producer ids for different records, so an epoch and an offset
-/// prove nothing. Such a log does not fetch: it leads if it is elected, or is copied anew (``DamagedLogs``). The file
+/// prove nothing. Such a log does not fetch: it leads if it is elected, or is copied anew (``ReplicaRebuilder``). The file
 /// `abandoned-history` exists until that has happened to all of them.
 final class AbandonedHistory: Sendable {
     private let disk: any Disk
@@ -38,9 +38,9 @@ final class AbandonedHistory: Sendable {
                 + "unless it is elected to lead")
     }
 
-    static var tasks: [PeriodicTask] {
+    static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 1000) { broker, _ in
+            PeriodicTask(everyMs: 1000) { _ in
                 guard broker.isServing else { return }
                 broker.reconciler.abandonedHistory.end(unlessAmong: broker.replicas)
             }

@@ -28,8 +28,8 @@ final class FollowerTruncation: Sendable {
 
     var tasks: [PeriodicTask] {
         [
-            PeriodicTask { [self] _, _ in truncateFollowers() },
-            PeriodicTask(everyMs: 1000) { [self] _, round in
+            PeriodicTask { [self] _ in truncateFollowers() },
+            PeriodicTask(everyMs: 1000) { [self] round in
                 for directory in core.reconciler.directories where directory.isOnline {
                     directory.cutRecords.expire(
                         now: round.trustedTime, areNeeded: core.replicasOutOfSync > 0)
@@ -53,7 +53,7 @@ final class FollowerTruncation: Sendable {
         let used = core.replicas.inUse
         let stored = core.reconciler.directories.filter { directory in
             // The thread that syncs a log on a disk that hangs would never let go of it.
-            directory.isOnline && core.reconciler.disks.health(of: directory).trouble != .hanging
+            directory.isOnline && core.reconciler.disks.health(of: directory).fault != .hanging
                 && (!owesCleanedOffsets || cleaner.storeCleanedOffsets(in: directory))
                 && checkpoints.store(
                     of: core.reconciler.share(of: directory, in: used), in: directory)
@@ -70,7 +70,7 @@ final class FollowerTruncation: Sendable {
         }
     }
 
-    /// Refuses a truncation of committed records, and has the controller depose the leader.
+    /// Refuses a truncation of committed records, and asks the controller to depose the leader.
     ///
     /// Below `strom.cluster.version` 1 nothing tells whether an unclean election has allowed it.
     ///

@@ -5,9 +5,9 @@ import Syscalls
 
 /// Warns of a throttle that has outlived its move, and now keeps a replica of this broker from catching up.
 enum ForgottenThrottles {
-    static var tasks: [PeriodicTask] {
+    static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 5000) { broker, _ in
+            PeriodicTask(everyMs: 5000) { _ in
                 guard broker.isServing, broker.isClustered else { return }
                 broker.brokerLog.keepAlerts(
                     find(in: broker.image, on: broker.nodeID), of: .forgottenThrottle)

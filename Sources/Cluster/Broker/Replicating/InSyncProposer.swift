@@ -71,7 +71,7 @@ package final class InSyncProposer: Sendable {
     var tasks: [PeriodicTask] {
         [
             PeriodicTask(everyMs: max(1, core.configuration.replication.longestLagMs / 2)) {
-                [self] _, round in
+                [self] round in
                 guard !round.hasPaused, core.image.brokers.count > 1 else { return }
                 requestInSync(core.replicas.all.filter(\.mayChangeInSync))
             }

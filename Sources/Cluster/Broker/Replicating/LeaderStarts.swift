@@ -23,19 +23,11 @@ struct LeaderStarts {
     /// `answered` is called once for each replica, on any thread, and must not wait. The start is nil unless the
     /// leader has answered from a log that works.
     func ask(from broker: BrokerCore, answered: @escaping @Sendable (Question, Offset?) -> Void) {
-        let brokers = broker.image.brokers
         for (leader, asked) in questions.sorted(by: { $0.key < $1.key }) {
-            guard let endpoint = brokers[leader].flatMap(broker.nodeEndpoint) else {
-                for question in asked { answered(question, nil) }
-                continue
-            }
-            broker.member.peers.send(
-                ListOffsetsRequest(startsOf: asked),
-                over: ConnectionKey(to: .node(leader), for: .copies),
-                to: [PeerAddress(host: endpoint.host, port: endpoint.port)],
-                timeoutMs: broker.configuration.requests.timeoutMs, minimumVersion: 4
-            ) { result in
-                let starts = (try? result.get())?.response.offsets ?? [:]
+            broker.askBroker(
+                leader, ListOffsetsRequest(startsOf: asked), over: .copies, minimumVersion: 4
+            ) { response in
+                let starts = response?.offsets ?? [:]
                 for question in asked { answered(question, starts[question.replica.partition]) }
             }
         }

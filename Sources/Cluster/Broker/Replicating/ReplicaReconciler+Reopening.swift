@@ -34,12 +34,12 @@ extension ReplicaReconciler {
         let replica = Replica(
             unopened: partition, of: topic.id, configuration: configuration,
             files: directory.files, syncs: syncs, because: .disk(.inProgress))
-        reusedNames.waitingLogs.add(1)
+        waitingLogs.add(1)
         replicas.add(replica)
         directory.retirements.whenFree(partition) { [weak self, weak directory] in
             guard let self, let directory else { return }
             reopen(replica, in: directory, of: topic, now: fetchers.context.wallTime)
-            reusedNames.waitingLogs.add(-1)
+            waitingLogs.add(-1)
         }
         return replica
     }

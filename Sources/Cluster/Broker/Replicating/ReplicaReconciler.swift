@@ -1,10 +1,8 @@
 import Bytes
 import ClusterAlerts
-import ClusterGroups
 import ClusterMetadata
 import ClusterRaft
 import ClusterReplication
-import ClusterTransactions
 import Configuration
 import KafkaProtocol
 import LogEngine
@@ -27,17 +25,17 @@ final class ReplicaReconciler: Sendable {
     let memory: MemoryLedger
     let replicas = Replicas()
     let fetchers: ReplicaFetchers
-    let groups: GroupCoordinator
-    let transactions: TransactionCoordinator
+    let coordinators: Coordinators
     let assignments = Lock(DirectoryAssignments())
     let undecided = Lock(UndecidedPartitions())
     private let interruptedMoves = Lock<[(TopicPartition, HostedDirectory)]>([])
     /// The replicas whose logs are to be opened again.
     let interrupted = Lock<[Replica]>([])
-    let damagedLogs = DamagedLogs()
-    let fullFollowers = FullFollowers()
+    let rebuilder = ReplicaRebuilder()
     let abandonedHistory: AbandonedHistory
-    let reusedNames = ReusedNames()
+    let deletedNames = DeletedNames()
+    /// The number of logs that wait until the log before them has left its place.
+    let waitingLogs = Tally()
     /// Why the broker cannot go on with the directories that are left.
     let failure = Lock<ClusterError?>(nil)
     let brokerLog: BrokerLog
@@ -69,10 +67,7 @@ final class ReplicaReconciler: Sendable {
         self.memory = memory
         self.fetchers = fetchers
         faults = fetchers.context.faults
-        groups = GroupCoordinator(
-            settings: GroupConfiguration(given), memory: memory, log: brokerLog.log.part("groups"))
-        transactions = try TransactionCoordinator(
-            settings: TransactionSettings(given), memory: memory)
+        coordinators = try Coordinators(given, memory: memory, log: brokerLog.log)
         self.brokerLog = brokerLog
         time = Lock(now)
         messages = MessageMemory(given, memory, brokerLog.log)
@@ -141,14 +136,14 @@ final class ReplicaReconciler: Sendable {
         topic.partitions.changed(since: followed.withLock { $0?[topic.id]?.partitions })
     }
 
-    /// Brings the replicas, and the groups and transactions that go with them, to what a new image says.
+    /// Brings the replicas, and the coordinators that go with them, to what a new image says.
     func follow(_ changes: ImageChanges, to image: MetadataImage) {
         if let own = image.brokers[node], !own.isFenced {
             awaitedIncarnation.withLock { if $0 == own.incarnation { $0 = nil } }
         }
         fetchers.follow(image)
         assignments.withLock { $0.imageOffset = image.offset }
-        for topic in changes.removed { reusedNames.noteDeletion(of: topic.name) }
+        for topic in changes.removed { deletedNames.insert(topic.name) }
         for replica in departing(with: changes, to: image) { retire(replica) }
         let configurations = TopicConfigurations(image, on: node, given: given)
         messages.makeRoom(forMessagesOf: configurations.common.maxMessageBytes)
@@ -164,10 +159,9 @@ final class ReplicaReconciler: Sendable {
         fetchers.begin()
         guard mayLead else { return }
         followed.withLock { $0 = image.topics }
-        groups.follow(image, on: node, replicas)
-        transactions.follow(image, on: node, replicas)
-        groups.forget(
-            topics: Set(changes.removed.map(\.name)), wallTime: time.withLock { $0 })
+        coordinators.follow(
+            image, on: node, replicas, removedTopics: Set(changes.removed.map(\.name)),
+            wallTime: time.withLock { $0 })
     }
 
     /// The topics to look at, in ascending order: all where a broker's configs have changed.
@@ -257,12 +251,12 @@ final class ReplicaReconciler: Sendable {
     private func retireIfLost(_ replica: Replica, _ partition: PartitionImage) -> Bool {
         guard partition.directory(on: node) == .lostDirectory else { return false }
         if let directory = directory(of: replica) {
-            guard damagedLogs.isGivenUp(replica) else {
+            guard rebuilder.isGivenUp(replica) else {
                 // It has begun anew, but the controller may have heard of the loss once more.
                 assignments.withLock { $0.note(directory.id, of: PartitionKey(replica)) }
                 return false
             }
-            guard damagedLogs.setAside(replica, in: directory, brokerLog.log) else { return false }
+            guard rebuilder.setAside(replica, in: directory, brokerLog.log) else { return false }
         }
         retire(replica)
         return true
@@ -306,7 +300,7 @@ final class ReplicaReconciler: Sendable {
     func openAll(of image: MetadataImage, threads: Int) {
         let configurations = TopicConfigurations(image, on: node, given: given)
         var work: [OpeningWork] = []
-        let places = DirectoryAssigner(in: self)
+        let assigner = DirectoryAssigner(in: self)
         messages.makeRoom(forMessagesOf: configurations.common.maxMessageBytes)
         for topic in image.topics.all.sorted(by: { $0.id < $1.id }) {
             let configuration = configurations[topic]
@@ -318,10 +312,11 @@ final class ReplicaReconciler: Sendable {
                 work.append(
                     OpeningWork(
                         topic: topic, partition: name, configuration: configuration,
-                        directory: places.directory(for: name, of: topic.id, partition, on: node)))
+                        directory: assigner.directory(for: name, of: topic.id, partition, on: node))
+                )
             }
         }
-        places.report()
+        assigner.report()
         ThreadGroup.forEach(work.count, threads: threads, name: "strom-load") {
             [self, work] index in
             open(work[index], in: image)

@@ -1,6 +1,6 @@
 package import Syscalls
 
-/// A piece of upkeep, and how often it runs.
+/// A piece of background work, and how often it runs.
 ///
 /// Each part of the broker lists its own; ``LocalBroker`` joins the lists of each ``SchedulerLane``.
 package struct PeriodicTask: Sendable {
@@ -8,10 +8,10 @@ package struct PeriodicTask: Sendable {
     fileprivate let intervalMs: Int64?
     /// Milliseconds until the first run.
     fileprivate let firstMs: Int64
-    let run: @Sendable (BrokerCore, SchedulerRound) -> Void
+    let run: @Sendable (SchedulerRound) -> Void
 
     /// Work for every round.
-    package init(_ run: @escaping @Sendable (BrokerCore, SchedulerRound) -> Void) {
+    package init(_ run: @escaping @Sendable (SchedulerRound) -> Void) {
         intervalMs = nil
         firstMs = 0
         self.run = run
@@ -20,7 +20,7 @@ package struct PeriodicTask: Sendable {
     /// Work that runs at an interval, for the first time after `first` milliseconds where that is given.
     package init(
         everyMs interval: Int64, first: Int64? = nil,
-        _ run: @escaping @Sendable (BrokerCore, SchedulerRound) -> Void
+        _ run: @escaping @Sendable (SchedulerRound) -> Void
     ) {
         intervalMs = interval
         firstMs = first ?? interval
@@ -28,7 +28,7 @@ package struct PeriodicTask: Sendable {
     }
 }
 
-/// What a round of upkeep knows about the time.
+/// What a round of periodic tasks knows about the time.
 package struct SchedulerRound: Sendable {
     package let now: Instant
     package let wallTime: Timestamp

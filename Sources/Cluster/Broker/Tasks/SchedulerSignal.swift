@@ -10,7 +10,6 @@ final class SchedulerSignal: Sendable {
     private let state = Monitor(State())
 
     var isStopping: Bool { state.withLock { $0.isStopping } }
-    var isRoundWanted: Bool { state.withLock { $0.isRoundWanted } }
 
     /// Asks for a round of the lane for files now.
     func wake() {

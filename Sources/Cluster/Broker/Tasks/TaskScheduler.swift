@@ -53,17 +53,17 @@ package final class TaskScheduler: Sendable {
         case .files: return core.signal.sleep(milliseconds: Self.longestSleepMs, in: lane)
         case .coordination:
             state.withLock { $0.sleepsSince = now }
-            guard !core.groups.mustLoad, !core.transactions.mustLoad else { return true }
+            guard !core.coordinators.mustLoad else { return true }
             return core.signal.sleep(milliseconds: sleepMs(at: now), in: lane)
         }
     }
 
-    /// How long the lane for coordination may sleep: until the next deadline of a group.
+    /// How long the lane for coordination may sleep: until the next deadline of a coordinator.
     ///
     /// At least 10 ms, so that what is due almost together is done together. At most 200 ms, because a new
     /// deadline may be earlier. What is overdue was just tried, and the disk refused it.
     func sleepMs(at now: Instant) -> Int64 {
-        let due = core.groups.nextDeadline
+        let due = core.coordinators.nextDeadline
         guard due > now, due < now.advanced(byMilliseconds: Self.longestSleepMs) else {
             return Self.longestSleepMs
         }
@@ -97,6 +97,6 @@ package final class TaskScheduler: Sendable {
         let round = SchedulerRound(
             now: now, wallTime: wallTime, trustedTime: trustedTime,
             trustsStamps: trustedClock.trustsStamps, hasPaused: hasPaused)
-        for task in due { task.run(core, round) }
+        for task in due { task.run(round) }
     }
 }

@@ -18,16 +18,16 @@ extension ConsumerGroup {
 
     /// Takes over what new patterns match; their topics are assigned from the next heartbeat on.
     mutating func takeNewMatches(_ found: PatternMatches, _ topics: TopicDirectory) {
-        var isNews = false
+        var isNew = false
         for pattern in subscriptions.patterns.keys.sorted() where matches[pattern] == nil {
             guard let topics = found[pattern] else { continue }
             match(pattern, topics)
-            isNews = isNews || !topics.isEmpty
+            isNew = isNew || !topics.isEmpty
         }
         if subscriptions.patterns.keys.allSatisfy({ found[$0] != nil }) {
             matchesVersion = found.version
         }
-        guard isNews else { return }
+        guard isNew else { return }
         _ = refreshSubscriptions(topics)
         moveEpoch()
     }

@@ -6,7 +6,7 @@ package import Syscalls
 package import Telemetry
 
 /// The groups that this broker coordinates: those of the partitions of `__consumer_offsets` that it leads.
-package final class GroupCoordinator: Sendable {
+package final class GroupCoordinator: Coordinator {
     package let settings: GroupConfiguration
     private let memory: MemoryLedger
     private let log: Log
@@ -46,7 +46,6 @@ package final class GroupCoordinator: Sendable {
         all.reduce(.distantFuture) { min($0, $1.nextDeadline) }
     }
 
-    /// Takes on the partitions that a new image has this broker lead, and drops those that it does not.
     package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
         let (settings, memory, log) = (settings, memory, log)
         partitions.follow(image, on: node, replicas) { replica, _ in
@@ -54,12 +53,8 @@ package final class GroupCoordinator: Sendable {
         }
     }
 
-    /// Whether there is something to load that was not tried yet.
     package var mustLoad: Bool { partitions.mustLoad }
 
-    /// Loads what was taken on.
-    ///
-    /// - Returns: what is new of those that could not be.
     package func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
 
     /// Forgets the offsets of topics that are gone.

@@ -88,7 +88,7 @@ extension OffsetsPartition {
         _ groupID: String, _ wallTime: Timestamp,
         _ body: (inout State, inout GroupChange) throws(GroupError) -> GroupChange.Reply<Value>
     ) throws(GroupError) -> GroupReply<Value> {
-        let (reply, watches, news) = try state.withLock { state throws(GroupError) in
+        let (reply, watches, event) = try state.withLock { state throws(GroupError) in
             try state.checkService()
             var draft = GroupChange(id: groupID, group: state.groups[groupID])
             var result: Result<GroupChange.Reply<Value>, GroupError>
@@ -117,7 +117,7 @@ extension OffsetsPartition {
             )
         }
         tell(watches)
-        news?.write(to: log)
+        event?.write(to: log)
         return try reply.get()
     }
 }

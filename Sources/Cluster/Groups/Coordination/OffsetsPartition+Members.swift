@@ -49,10 +49,10 @@ extension OffsetsPartition {
 
     /// Ends the first rebalance of a group if its time is up.
     ///
-    /// Upkeep would do it too, but some 100 ms late.
+    /// A periodic task would do it too, but some 100 ms late.
     package func endInitialRebalance(of groupID: String, now: Instant, wallTime: Timestamp) {
         guard initialRebalanceDeadline(of: groupID) <= now else { return }
-        // What cannot be written now is tried again by upkeep.
+        // What cannot be written now is tried again by a periodic task.
         _ = try? change(groupID, wallTime) {
             _, draft throws(GroupError) -> GroupChange.Reply<Void> in
             guard case .classic(var group)? = draft.group else { return .now(()) }

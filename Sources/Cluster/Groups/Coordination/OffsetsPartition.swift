@@ -20,7 +20,7 @@ import Telemetry
 /// - `OffsetsPartition+Offsets`: commits
 /// - `OffsetsPartition+Transactions`: commits that wait for the end of a transaction
 /// - `OffsetsPartition+Administration`: lists, descriptions, deletions
-/// - `OffsetsPartition+Upkeep`: what time brings
+/// - `OffsetsPartition+Timeouts`: timeouts and expiry
 /// - `OffsetsPartition+Memory`: what groups take, and that it stays within bounds
 package final class OffsetsPartition: Sendable {
     package let replica: Replica

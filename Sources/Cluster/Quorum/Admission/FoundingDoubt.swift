@@ -21,11 +21,11 @@ package struct FoundingDoubt: Sendable {
     ///
     /// - Returns: whether the broker must stop serving clients now.
     package mutating func noteCall(hasTopics: Bool, at now: Instant) -> Bool {
-        let isNews = lastCall == nil
+        let isNew = lastCall == nil
         let isYoung = foundedAt.map { now.milliseconds(since: $0) <= Self.youthMs } ?? false
-        guard !isNews || isYoung || !hasTopics else { return false }
+        guard !isNew || isYoung || !hasTopics else { return false }
         lastCall = now
-        return isNews
+        return isNew
     }
 
     /// Ends the doubt if the calls have ended.

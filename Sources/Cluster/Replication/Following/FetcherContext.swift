@@ -96,7 +96,7 @@ package final class FetcherContext: Sendable {
         state.withLock { $0.whenTruncating }()
     }
 
-    /// Leaves a truncation to the next round of upkeep, unless one of a later epoch waits.
+    /// Leaves a truncation to the next round of periodic tasks, unless one of a later epoch waits.
     package func postpone(_ truncation: Truncation) {
         let (key, epoch) = (PartitionKey(truncation.replica), truncation.position.leaderEpoch)
         state.withLock { state in

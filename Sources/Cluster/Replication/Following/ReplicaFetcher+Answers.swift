@@ -27,7 +27,7 @@ extension ReplicaFetcher {
         proceed()
     }
 
-    /// Rests a while, longer after each failure; then all partitions are named again.
+    /// Backs off, longer after each failure; then all partitions are named again.
     private func fail() {
         let now = context.clock()
         let end = state.withLock { state in
@@ -111,7 +111,7 @@ extension ReplicaFetcher {
         case .offsetMovedToTieredStorage:
             // What it must know of the end of the tier may have to be loaded first. It asks again at once
             // then, or the tier may have another end each time.
-            rest(key, followed)
+            backOff(key, followed)
             let start = followed.replica.startBehindTier { [weak self, epoch = followed.epoch] in
                 self?.resume(key, in: epoch)
             }
@@ -134,7 +134,7 @@ extension ReplicaFetcher {
             end: Offset(rawValue: partition.purge.endOffset), digest: partition.purge.digest)
         guard !followed.replica.hasMissed(purge, at: position.offset) else {
             if followed.replica.isInSync(context.node) {
-                rest(key, followed)
+                backOff(key, followed)
             } else {
                 truncate(key, followed, from: position, at: .purged(leaderStart: start))
             }
@@ -154,7 +154,7 @@ extension ReplicaFetcher {
         } catch {
             context.faults.logFault(of: followed.replica)
             if case .log(.full) = error {
-                let end = context.clock().advanced(byMilliseconds: Self.longRestMs)
+                let end = context.clock().advanced(byMilliseconds: Self.longPauseMs)
                 pause(key, in: followed.epoch, until: end)
             } else {
                 fail(key, followed, because: "\(error)")
@@ -163,14 +163,14 @@ extension ReplicaFetcher {
         }
     }
 
-    /// Rests a partition that was not copied; a failure that lasts is logged once, and tried more rarely.
+    /// Pauses a partition that was not copied; a failure that lasts is logged once, and tried more rarely.
     private func fail(
         _ key: PartitionKey, _ followed: Followed, because reason: @autoclosure () -> String
     ) {
         let now = context.clock()
         let verdict = state.withLock { $0.partitionFailures.note(key, at: now) }
-        guard verdict != .recent else { return rest(key, followed) }
-        pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: Self.longRestMs))
+        guard verdict != .recent else { return backOff(key, followed) }
+        pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: Self.longPauseMs))
         guard verdict == .beginsToLast else { return }
         context.faults.log.warning(
             "cannot copy a partition from its leader; it is tried again every second",
@@ -213,16 +213,16 @@ extension ReplicaFetcher {
     /// Leaves a partition out for a moment.
     ///
     /// The moment is short while its epoch is new: the leader is about to learn of it, and producers wait.
-    private func rest(_ key: PartitionKey, _ followed: Followed) {
+    private func backOff(_ key: PartitionKey, _ followed: Followed) {
         let now = context.clock()
-        let restMs = min(1 + now.milliseconds(since: followed.since) / 4, Self.longestRestMs)
-        pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: restMs))
+        let backoffMs = min(1 + now.milliseconds(since: followed.since) / 4, Self.longestBackoffMs)
+        pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: backoffMs))
     }
 
     private static let longestTruncationMs: Int64 = 60_000
-    private static let longestRestMs: Int64 = 50
+    private static let longestBackoffMs: Int64 = 50
     /// The leader would send the same records again and again.
-    private static let longRestMs: Int64 = 1000
+    private static let longPauseMs: Int64 = 1000
 }
 
 /// Records that a follower has to remove, on a thread that may wait for the disk.

@@ -8,7 +8,7 @@ package import Telemetry
 
 /// The transactions that this broker coordinates: those of the partitions of `__transaction_state` that
 /// it leads.
-package final class TransactionCoordinator: Sendable {
+package final class TransactionCoordinator: Coordinator {
     let settings: TransactionSettings
     private let memory: MemoryLedger
     /// What wakes whoever drives the markers.
@@ -41,7 +41,6 @@ package final class TransactionCoordinator: Sendable {
     /// All partitions that are coordinated here.
     package var all: [TransactionsPartition] { partitions.all }
 
-    /// Takes on the partitions that a new image has this broker lead, and drops those that it does not.
     package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
         let version = image.features[SupportedFeature.transactionVersion, default: 0]
         let (settings, memory, driver) = (settings, memory, driver)
@@ -53,12 +52,8 @@ package final class TransactionCoordinator: Sendable {
         for partition in all { partition.use(version) }
     }
 
-    /// Whether there is something to load that was not tried yet.
     package var mustLoad: Bool { partitions.mustLoad }
 
-    /// Loads what was taken on.
-    ///
-    /// - Returns: what is new of those that could not be.
     package func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
 
     /// Ends what is decided, as far as it can now; one caller at a time.

@@ -146,7 +146,7 @@ extension TransactionsPartition {
             state.ending.values.lazy.map(\.decidedAt).filter { $0 > committed }.min()
         }
         guard let next, !replica.watch(before: next, tell: driver) else { return }
-        // It is committed by now, or the replica is out of service, which upkeep looks after.
+        // It is committed by now, or the replica is out of service, which a periodic task looks after.
         if replica.hasCommitted(next, inEpoch: epoch) { callDriver() }
     }
 }

@@ -18,7 +18,7 @@ import Telemetry
 /// - `TransactionsPartition+Producers`: what producers ask
 /// - `TransactionsPartition+Ending`: markers, and what follows them
 /// - `TransactionsPartition+Administration`: lists and descriptions
-/// - `TransactionsPartition+Upkeep`: what time brings
+/// - `TransactionsPartition+Timeouts`: timeouts and expiry
 /// - `TransactionsPartition+Memory`: what transactional ids take, and that it stays within bounds
 package final class TransactionsPartition: Sendable {
     package let replica: Replica

@@ -1,8 +1,7 @@
 import ClusterBroker
 import ClusterController
-import ClusterGroups
+import ClusterCoordination
 import ClusterMetadata
-import ClusterTransactions
 package import KafkaMessages
 package import KafkaProtocol
 import Syscalls
@@ -100,33 +99,24 @@ package enum FindCoordinator: Api {
     private static func place(
         of key: String, _ keyType: Int8, _ context: RequestContext
     ) -> Place {
-        let isNotAvailable = Place.nowhere(
-            .coordinatorNotAvailable, "The coordinator is not available.")
-        switch KeyType(rawValue: keyType) {
-        case .group:
-            let leader = leader(of: TopicName.consumerOffsets, context) {
-                GroupCoordinator.partition(of: key, count: $0)
-            }
-            return leader.map(Place.broker) ?? isNotAvailable
-        case .transaction:
-            let leader = leader(of: TopicName.transactionState, context) {
-                TransactionCoordinator.partition(of: key, count: $0)
-            }
-            return leader.map(Place.broker) ?? isNotAvailable
-        case .share where context.version >= 6:
-            return .nowhere(.invalidRequest, "The share coordinator is not available.")
-        case .share, nil:
-            return .nowhere(.invalidRequest, "Unknown coordinator type: \(keyType)")
+        let type = KeyType(rawValue: keyType)
+        guard let topic = type?.topic else {
+            return .nowhere(
+                .invalidRequest,
+                type == .share && context.version >= 6
+                    ? "The share coordinator is not available."
+                    : "Unknown coordinator type: \(keyType)")
         }
+        return leader(of: key, in: topic, context).map(Place.broker)
+            ?? .nowhere(.coordinatorNotAvailable, "The coordinator is not available.")
     }
 
-    /// Who leads the partition of a topic that `partition` tells from their number; nil if the topic could not be
-    /// created yet, or its partition has no leader.
+    /// Who leads the partition of a key; nil if the topic could not be created yet, or the partition has no leader.
     private static func leader(
-        of name: String, _ context: RequestContext, partition: (_ count: Int32) -> Int32
+        of key: String, in name: String, _ context: RequestContext
     ) -> NodeAddress? {
         guard let topic = context.image.topics[name] else { return nil }
-        let index = partition(Int32(topic.partitions.count))
+        let index = JavaHash.partition(of: key, count: Int32(topic.partitions.count))
         guard let leader = topic.partition(index)?.leader else { return nil }
         return context.addresses.first { $0.id == leader }
     }

@@ -57,7 +57,7 @@ struct DelayedJoin<Answer: Sendable>: Waiting {
             partition.endInitialRebalance(of: groupID, now: loop.now, wallTime: loop.wallTime)
             if let answer = takeAnswer(in: loop) { return reply(answer) }
         }
-        // What is overdue could not be written; upkeep tries it again.
+        // What is overdue could not be written; a periodic task tries it again.
         let next = partition.initialRebalanceDeadline(of: groupID)
         deadline = next > loop.now ? next : .distantFuture
         return nil

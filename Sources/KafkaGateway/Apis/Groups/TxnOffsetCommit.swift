@@ -36,7 +36,7 @@ package enum TxnOffsetCommit: Api {
             guard commit.producer.mustAskCoordinator(in: context.loop) else {
                 return commit.write(to: partition, append, in: context.loop)
             }
-            return enroll(commit, in: partition, append, keeping: frame.byteCount, context.loop)
+            return verify(commit, in: partition, append, keeping: frame.byteCount, context.loop)
         } catch {
             return .reply(commit.reply(commit.code(of: error)))
         }
@@ -44,7 +44,7 @@ package enum TxnOffsetCommit: Api {
 
     /// Asks the coordinator to add the group's partition to the transaction, or to confirm that it
     /// was, before anything is written.
-    private static func enroll(
+    private static func verify(
         _ commit: Commit, in partition: OffsetsPartition, _ append: TransactionalAppend,
         keeping byteCount: Int, _ loop: LoopContext
     ) -> Outcome {

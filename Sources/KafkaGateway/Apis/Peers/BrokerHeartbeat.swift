@@ -4,7 +4,7 @@ import ClusterMetadata
 package import KafkaMessages
 package import KafkaProtocol
 
-/// BrokerHeartbeat (key 63): a broker says that it lives, and learns how it takes part (KIP-631).
+/// BrokerHeartbeat (key 63): a broker says that it is alive, and learns how it takes part (KIP-631).
 ///
 /// - v1: data directories that have failed (KIP-858); in tags of Strom's own, those that are full, hang or are slow
 package enum BrokerHeartbeat: Api {

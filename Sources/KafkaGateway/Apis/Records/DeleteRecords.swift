@@ -21,7 +21,7 @@ package enum DeleteRecords: Api {
 
     /// Deletions that are under way, each partition on its own.
     struct Pending: Waiting {
-        private var patience: RequestDeadline
+        private var timeout: RequestDeadline
         private let header: ReplyHeader
         private var response = DeleteRecordsResponse()
         private var deletions: [Deletion] = []
@@ -44,7 +44,7 @@ package enum DeleteRecords: Api {
         }
 
         init(_ request: DeleteRecordsRequest, in context: RequestContext) {
-            patience = RequestDeadline(timeoutMs: request.timeoutMs, in: context.loop)
+            timeout = RequestDeadline(timeoutMs: request.timeoutMs, in: context.loop)
             header = context.replyHeader
             for asked in request.topics {
                 let image = context.image.topics[asked.name]
@@ -79,14 +79,14 @@ package enum DeleteRecords: Api {
             response.topics[topic].partitions.append(entry)
         }
 
-        var deadline: Instant { patience.deadline }
+        var deadline: Instant { timeout.deadline }
 
         var watched: [ObjectIdentifier] { deletions.map { ObjectIdentifier($0.replica) } }
 
         var isAwaitedAtStop: Bool { true }
 
         mutating func finish(in loop: LoopContext) -> Reply? {
-            let end = patience.end(in: loop)
+            let end = timeout.end(in: loop)
             var open: [Deletion] = []
             for deletion in deletions {
                 guard let step = proceed(with: deletion, in: loop) else { continue }

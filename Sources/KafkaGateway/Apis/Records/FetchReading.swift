@@ -58,7 +58,7 @@ struct FetchReading {
         var seesCommittedOnly: Bool { replicaID == -1 && isolation == .readCommitted }
 
         /// Whether ``catchUpBytes`` applies to a partition.
-        fileprivate func paces(_ topic: TopicImage, _ partition: Int32) -> Bool {
+        fileprivate func throttles(_ topic: TopicImage, _ partition: Int32) -> Bool {
             catchUpBytes < .max && topic.partition(partition)?.isr.contains(replicaID) == false
         }
     }
@@ -95,7 +95,7 @@ struct FetchReading {
         case .refused(let error): part.error = error
         case .here(let replica):
             var request = request(for: target, limits)
-            part.isCatchingUp = limits.paces(topic, target.partition)
+            part.isCatchingUp = limits.throttles(topic, target.partition)
             if part.isCatchingUp {
                 let left = max(limits.catchUpBytes - catchUpCount, 0)
                 request.wholeFirstBatch = left > 0 && (byteCount == 0 || request.maxBytes > 0)

@@ -30,7 +30,7 @@ package enum Produce: Api {
     ) -> Outcome {
         let count = request.topicData.reduce(0) { $0 + $1.partitionData.count }
         guard context.hasRoom(for: count, each: 800) else { return .close }
-        guard context.loop.broker.reusedNames.hasWaitingLogs, request.acks != 0,
+        guard context.loop.broker.hasWaitingLogs, request.acks != 0,
             let logs = UnopenedLogs(of: request, in: context)
         else { return write(request, frame: &frame, in: context) }
         return .wait(
@@ -103,7 +103,7 @@ extension Produce {
     /// A Produce whose answer is put together; with acks -1 it waits until its records are on every
     /// disk that counts.
     struct Pending: Waiting {
-        private var patience: RequestDeadline
+        private var timeout: RequestDeadline
         /// Whether a partition did not take its records.
         private(set) var hasRefused = false
         fileprivate(set) var context: RequestContext
@@ -126,13 +126,13 @@ extension Produce {
 
         init(_ request: ProduceRequest, on terms: Produce.Terms, in context: RequestContext) {
             self.terms = terms
-            patience = RequestDeadline(timeoutMs: request.timeoutMs, in: context.loop)
+            timeout = RequestDeadline(timeoutMs: request.timeoutMs, in: context.loop)
             self.context = context
             acks = request.acks
             response.responses.reserveCapacity(request.topicData.count)
         }
 
-        var deadline: Instant { patience.deadline }
+        var deadline: Instant { timeout.deadline }
 
         var watched: [ObjectIdentifier] { goals.map { ObjectIdentifier($0.replica) } }
 
@@ -149,7 +149,7 @@ extension Produce {
         func reply() -> Reply { context.reply(response) }
 
         mutating func finish(in loop: LoopContext) -> Reply? {
-            let end = patience.end(in: loop)
+            let end = timeout.end(in: loop)
             var left = 0
             for index in goals.indices where isOpen(goals[index], after: end, in: loop) {
                 goals[left] = goals[index]

@@ -53,7 +53,7 @@ struct SequencedBatch {
     func judge(in loop: LoopContext) -> RefusedBatches.Verdict {
         // The replica learns of a new epoch before the loop does.
         let epoch = topic.flatMap { loop.broker.replica(of: $0.id, partition) }?.leaderEpoch
-        let isNameReused = topic.map { loop.broker.reusedNames.wasDeleted($0.name) } ?? false
+        let isNameReused = topic.map { loop.broker.deletedNames.contains($0.name) } ?? false
         let hadOtherLeader = loop.image.brokers.count > 1 && (epoch?.rawValue != 0 || isNameReused)
         return loop.broker.refusedBatches.withLock { refused in
             refused.judge(

@@ -20,7 +20,7 @@ struct TransactionVerification: Prerequisite {
     private let renewGuards: (Timestamp) -> Bool
     private let producer: TransactionalProducer
     /// Until when a transaction that is being ended is waited for (`add.partitions.to.txn.retry.backoff.max.ms`).
-    private let patience: Instant
+    private let retryDeadline: Instant
     /// When the coordinator counts as gone.
     private let limit: Instant
     private var step: Step
@@ -47,7 +47,7 @@ struct TransactionVerification: Prerequisite {
         self.renewGuards = renewGuards
         self.producer = producer
         let waitMs = loop.configuration.transactions.verificationBackoffMaxMs
-        patience = loop.now.advanced(byMilliseconds: producer.client == .implicit ? waitMs : 0)
+        retryDeadline = loop.now.advanced(byMilliseconds: producer.client == .implicit ? waitMs : 0)
         limit = loop.now.advanced(byMilliseconds: loop.configuration.requests.timeoutMs)
         step = .asking(loop.now)
     }
@@ -108,12 +108,12 @@ struct TransactionVerification: Prerequisite {
             // An answer counts for guards that are older than it.
             if renewGuards(loop.wallTime) { step = try asked(transactions, in: loop) }
         } catch {
-            guard error == .concurrent, !loop.isDue(patience) else { throw error }
+            guard error == .concurrent, !loop.isDue(retryDeadline) else { throw error }
             let backoffMs = loop.configuration.transactions.verificationBackoffMs
             let hasMoved = !transactions.replica.watch(
                 before: seen.advanced(by: 1), tell: loop.mailbox)
             let next = hasMoved ? loop.now : loop.now.advanced(byMilliseconds: backoffMs)
-            step = .asking(min(next, patience))
+            step = .asking(min(next, retryDeadline))
         }
     }
 
@@ -151,9 +151,9 @@ extension TransactionVerification {
         guard let told = answer.current else {
             return loop.isDue(limit) ? refused(.notAvailable) : nil
         }
-        if told.contains(.concurrent), !loop.isDue(patience) {
+        if told.contains(.concurrent), !loop.isDue(retryDeadline) {
             let backoffMs = loop.configuration.transactions.verificationBackoffMs
-            step = .asking(min(loop.now.advanced(byMilliseconds: backoffMs), patience))
+            step = .asking(min(loop.now.advanced(byMilliseconds: backoffMs), retryDeadline))
             return nil
         }
         guard renewGuards(loop.wallTime) else { return told }

@@ -69,8 +69,8 @@ extension ClientConnection {
         let isOver = isCutOff || loop.events.now >= end
         answerNow { $0.canEndEarly || isOver && !$0.isAwaitedAtStop }
         takeReplies()
-        guard !isOver, !waits.isEmpty, patience == nil else { return }
-        patience = loop.events.schedule(at: end) { [weak self] in
+        guard !isOver, !waits.isEmpty, closeTimer == nil else { return }
+        closeTimer = loop.events.schedule(at: end) { [weak self] in
             guard let self, !self.isClosed else { return }
             self.endWaits()
             self.proceed()
@@ -121,7 +121,7 @@ extension ClientConnection {
             wait.waiting.abandon()
         }
         waits = []
-        for timer in [muteTimer, patience, handshakeTimer, loginTimer] {
+        for timer in [muteTimer, closeTimer, handshakeTimer, loginTimer] {
             if let timer { loop.events.cancel(timer) }
         }
         endLargeFrame()

@@ -87,7 +87,7 @@ final class ClientConnection: Channel {
     /// Whether nothing can be sent any more, since the client has gone.
     var isCutOff = false
     /// Runs while requests wait for a client that sends no more.
-    var patience: Timers<() -> Void>.Token?
+    var closeTimer: Timers<() -> Void>.Token?
     /// Why no further request is begun; nil while requests are.
     var end: ConnectionEnd?
 

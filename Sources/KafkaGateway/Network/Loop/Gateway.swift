@@ -82,7 +82,7 @@ package final class Gateway: Sendable {
         if let failure = failures.first { throw failure }
     }
 
-    /// A loop's life, on its thread.
+    /// Runs a loop on its thread, from its start to its end.
     private static func serve(_ plan: LoopPlan, _ beginnings: Monitor<[Errno?]>) {
         do throws(Errno) {
             let loop = try GatewayLoop(plan)

@@ -8,13 +8,11 @@ import Testing
     private let id = Uuid(high: 1, low: 1)
 
     private func place(
-        found: [Int] = [], known: Int? = nil, _ assigned: Uuid? = nil, hasUnusable: Bool = false,
-        isNew: Bool = false
+        found: [Int] = [], known: Int? = nil, _ assigned: Uuid? = nil, hasUnusable: Bool = false
     ) -> ReplicaLocation {
         ReplicaLocation(
             ReplicaLocation.Clues(
-                found: found, assigned: assigned ?? id, known: known, hasUnusable: hasUnusable,
-                isNew: isNew))
+                found: found, assigned: assigned ?? id, known: known, hasUnusable: hasUnusable))
     }
 
     @Test func `a replica is where its log is`() {
@@ -26,7 +24,6 @@ import Testing
         #expect(place(known: 1) == .directory(1))
         #expect(place(.unassignedDirectory) == .anywhere)
         #expect(place(.lostDirectory, hasUnusable: true) == .anywhere)
-        #expect(place(.unassignedDirectory, hasUnusable: true, isNew: true) == .anywhere)
     }
 
     @Test func `records in a missing directory are lost only if all directories can be used`() {

@@ -25,12 +25,12 @@ import Testing
         world.pass(1800)
         #expect(!world.health.isDoubtful(at: world.now))
         world.pass(3000)
-        #expect(world.health.isDoubtful(at: world.now) && world.health.trouble == nil)
+        #expect(world.health.isDoubtful(at: world.now) && world.health.fault == nil)
         world.pass(600)
-        #expect(world.health.trouble == .hanging)
+        #expect(world.health.fault == .hanging)
         world.calls.end(call)
         world.pass(200)
-        #expect(world.health.trouble == nil && world.health.isDoubtful(at: world.now))
+        #expect(world.health.fault == nil && world.health.isDoubtful(at: world.now))
         world.pass(2000)
         #expect(
             !world.health.isDoubtful(at: world.now) && !world.health.isOnProbation(at: world.now))
@@ -42,7 +42,7 @@ import Testing
         for _ in 0..<30 {
             let newer = world.calls.begin()
             world.pass(2000)
-            #expect(world.health.trouble == nil)
+            #expect(world.health.fault == nil)
             world.calls.end(older)
             older = newer
         }
@@ -52,9 +52,9 @@ import Testing
         let world = World()
         _ = world.calls.begin(writing: 1 << 30)
         world.pass(30_000)
-        #expect(world.health.trouble == nil)
+        #expect(world.health.fault == nil)
         world.pass(8000)
-        #expect(world.health.trouble == .hanging)
+        #expect(world.health.fault == .hanging)
     }
 
     @Test func `a pause of the process is not held against the disk`() {
@@ -63,7 +63,7 @@ import Testing
         world.pass(400)
         world.now = world.now.advanced(byMilliseconds: 60_000)
         world.pass(200)
-        #expect(world.health.trouble == nil)
+        #expect(world.health.fault == nil)
     }
 
     @Test func `trouble that returns doubles the probation, up to half a minute`() {

@@ -25,8 +25,8 @@ import Testing
         return world
     }
 
-    private func troubles(_ world: World) -> [DiskFault?] {
-        world.broker.broker.disks.diskFaults.map(\.trouble)
+    private func faults(_ world: World) -> [DiskFault?] {
+        world.broker.broker.disks.diskFaults.map(\.fault)
     }
 
     @Test func `a directory that hangs is reported alone, and returns by itself`() throws {
@@ -35,14 +35,14 @@ import Testing
         world.second.hang()
         for replica in [sound, stuck] { try world.broker.append(["b"], to: replica) }
         world.tick(12)
-        #expect(troubles(world) == [nil, .hanging])
+        #expect(faults(world) == [nil, .hanging])
         #expect(world.broker.broker.alerts.all(of: .disk).map(\.subject) == ["/second"])
         #expect(world.broker.broker.alerts.all(of: .disk).first?.stopsWrites == true)
         #expect(
             try [sound, stuck].map { try world.broker.values(in: $0) } == [["a", "b"], ["a"]])
         world.second.resume()
         world.tick(2)
-        #expect(troubles(world) == [nil, nil] && world.broker.broker.alerts.all(of: .disk).isEmpty)
+        #expect(faults(world) == [nil, nil] && world.broker.broker.alerts.all(of: .disk).isEmpty)
         #expect(try world.broker.values(in: stuck) == ["a", "b"])
     }
 
@@ -62,13 +62,13 @@ import Testing
         let replica = try world.broker.replica("t", 1)
         for _ in 0..<20 { _ = try? world.broker.append([large], to: replica) }
         world.tick(2)
-        #expect(troubles(world) == [nil, .full])
+        #expect(faults(world) == [nil, .full])
         world.second.limit(to: world.second.used + 1 << 20)
         world.tick(2)
-        #expect(troubles(world) == [nil, .full])
+        #expect(faults(world) == [nil, .full])
         world.second.heal()
         world.tick(2)
-        #expect(troubles(world) == [nil, nil])
+        #expect(faults(world) == [nil, nil])
         #expect(!world.second.files.keys.contains { $0.contains("probe") })
     }
 
@@ -82,6 +82,6 @@ import Testing
         let report = world.broker.broker.core.reconciler.disks.report(
             at: .init(nanoseconds: 0), isCutOff: false)
         #expect(report == DiskReport(failedReplicas: [PartitionKey(replica)]))
-        #expect(troubles(world) == [.failed, nil])
+        #expect(faults(world) == [.failed, nil])
     }
 }

@@ -52,11 +52,16 @@ import Testing
         let world = try BrokerWorld()
         try world.create("t")
         let done = Lock<[Int32]>([])
+        let wantsRound = Lock(false)
+        world.broker.core.reconciler.fetchers.context.whenTruncating {
+            wantsRound.withLock { $0 = true }
+        }
         world.disk.refuse(Refusal(of: [.makeDirectory], with: .noSpace))
         for epoch in [5, 6] as [Int32] {
             try restart(world, at: 100, in: epoch) { done.withLock { $0.append(epoch) } }
+            #expect(wantsRound.take())
             world.broker.scheduler.tick(.files, now: Instant(nanoseconds: 0), wallTime: world.now)
-            #expect(!world.broker.core.signal.isRoundWanted)
+            #expect(!wantsRound.take())
         }
         #expect(done.withLock { $0 } == [])
         world.disk.heal()

@@ -11,9 +11,9 @@ import Testing
     @Test
     func `a task without an interval runs in every round, any other one when its time has come`() {
         var schedule = TaskSchedule([
-            PeriodicTask { _, _ in }, PeriodicTask(everyMs: 100) { _, _ in },
-            PeriodicTask(everyMs: 100, first: 10) { _, _ in },
-            PeriodicTask(everyMs: .max) { _, _ in },
+            PeriodicTask { _ in }, PeriodicTask(everyMs: 100) { _ in },
+            PeriodicTask(everyMs: 100, first: 10) { _ in },
+            PeriodicTask(everyMs: .max) { _ in },
         ])
         let counts = [1, 9, 11, 100, 101, 110, 111, 250].map { schedule.takeDue(at: at($0)).count }
         #expect(counts == [1, 1, 2, 1, 2, 1, 2, 3])

@@ -14,12 +14,12 @@ import Testing
         let world = try CoordinatedWorld(initialDelayMs: -1)
         try world.commit(5)
         let groups = try world.restartUnread { $0[$0.count - 1] ^= 1 }
-        let news = groups.load(now: world.clock)
-        guard case .damaged(at: .zero, .wrongChecksum)? = news.first?.failure else {
-            Issue.record("told \(news.map { "\($0.failure as Any)" })")
+        let results = groups.load(now: world.clock)
+        guard case .damaged(at: .zero, .wrongChecksum)? = results.first?.failure else {
+            Issue.record("told \(results.map { "\($0.failure as Any)" })")
             return
         }
-        #expect(news.count == 1)
+        #expect(results.count == 1)
         #expect(throws: GroupError.notCoordinator) { try world.fetched() }
         #expect(throws: GroupError.notCoordinator) { try world.commit(6) }
         #expect(groups.load(now: world.clock.advanced(byMilliseconds: 10_000)).isEmpty)
@@ -36,8 +36,8 @@ import Testing
         try world.corrupt { $0[$0.count - 1] ^= 1 }
         #expect(groups.load(now: world.clock.advanced(byMilliseconds: 2999)).isEmpty)
         #expect(throws: GroupError.notCoordinator) { try world.fetched() }
-        let news = groups.load(now: world.clock.advanced(byMilliseconds: 3000))
-        #expect(news.map(\.failure) == [nil])
+        let results = groups.load(now: world.clock.advanced(byMilliseconds: 3000))
+        #expect(results.map(\.failure) == [nil])
         #expect(try world.fetched().number == 5)
     }
 

@@ -17,7 +17,7 @@ import Testing
         _ = try controller.deleteTopics([.init(name: "t")], now: now)
         let topic = NewTopic(name: "t", assignments: [(partition: 0, brokers: [1])])
         _ = try controller.createTopics([topic], now: now).value[0].result.get()
-        while !world.broker.reusedNames.hasWaitingLogs {
+        while !world.broker.hasWaitingLogs {
             try #require(world.broker.syncs.runRound())
         }
         world.readEvents()
@@ -38,7 +38,7 @@ import Testing
         try world.proceed(held)
         let answer = try #require(held.answer).responses[0].partitionResponses[0]
         #expect(answer.errorCode == 0 && answer.baseOffset == 0)
-        #expect(!world.broker.reusedNames.hasWaitingLogs)
+        #expect(!world.broker.hasWaitingLogs)
     }
 
     @Test func `it is refused if the disk does not answer in time`() throws {

@@ -90,7 +90,7 @@ import Testing
         try client?.send(.offsetCommit, group: "never")
         try client?.send(.leaveGroup, group: "behind never")
         client = nil
-        #expect(world.turn { world.loop.connections.values.contains { $0.patience != nil } })
+        #expect(world.turn { world.loop.connections.values.contains { $0.closeTimer != nil } })
         let connection = try #require(world.loop.connections.values.first)
         connection.endWaits()
         #expect(connection.waits.count == 1)

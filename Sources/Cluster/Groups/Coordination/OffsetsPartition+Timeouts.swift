@@ -10,20 +10,20 @@ extension OffsetsPartition {
 
     /// Takes out who fell silent, and ends rebalances that took too long.
     package func tick(topics: TopicDirectory, now: Instant, wallTime: Timestamp) {
-        var news: [RebalanceEvent] = []
+        var events: [RebalanceEvent] = []
         let watches = state.withLock { state -> [TurnWatch] in
             guard state.phase == .serving, state.nextDeadline <= now else { return [] }
             var watches: [TurnWatch] = []
             for (id, group) in state.groups.all where group.nextDeadline <= now {
                 watches += tick(id, group, &state, topics, now, wallTime)
-                RebalanceEvent(of: id, from: group, to: state.groups[id]).map { news.append($0) }
+                RebalanceEvent(of: id, from: group, to: state.groups[id]).map { events.append($0) }
             }
             state.lookForDeadlines()
             updateLedger(&state)
             return watches
         }
         tell(watches)
-        for item in news { item.write(to: log) }
+        for event in events { event.write(to: log) }
     }
 
     /// One group; where the log refuses what must be written it is as it was, and tried again.

@@ -108,13 +108,13 @@ extension Replica.State {
     }
 }
 
-// MARK: - Rounds of upkeep
+// MARK: - Rounds of periodic tasks
 
 extension Replica {
-    /// Whether a round of upkeep may find something to do here, or to tell the operator.
+    /// Whether a round of periodic tasks may find something to do here, or to tell the operator.
     package var isInUse: Bool {
         state.withLock { state in
-            state.hasPast || state.trouble != state.reportedFault
+            state.hasPast || state.fault != state.reportedFault
         }
     }
 
@@ -239,16 +239,16 @@ extension Replica {
     /// What has gone wrong, or right again, since this was asked last.
     package func takeFault() -> Fault? {
         state.withLock { state in
-            let trouble = state.trouble
-            guard trouble != state.reportedFault else { return nil }
-            defer { state.reportedFault = trouble }
-            return trouble ?? .recovered
+            let fault = state.fault
+            guard fault != state.reportedFault else { return nil }
+            defer { state.reportedFault = fault }
+            return fault ?? .recovered
         }
     }
 }
 
 extension Replica.State {
-    fileprivate var trouble: Replica.Fault? {
+    fileprivate var fault: Replica.Fault? {
         if let error = service.failure { return .outOfService(error) }
         if isFull { return .full }
         if let unreadable { return .unreadable(unreadable) }

@@ -31,7 +31,7 @@ extension TransactionsPartition {
         }
     }
 
-    /// Forgets transactional ids that have rested for long (T-18).
+    /// Forgets transactional ids that were idle for long (T-18).
     ///
     /// There may be very many: producers are served between one batch of tombstones and the next.
     package func forgetExpired(now: Timestamp) {
@@ -45,7 +45,7 @@ extension TransactionsPartition {
     /// As many as a batch takes for sure, whatever the names.
     private static var tombstonesPerBatch: Int { 16 }
 
-    /// The transactional ids that have rested for long, sorted.
+    /// The transactional ids that were idle for long, sorted.
     func expiredIDs(_ now: Timestamp) -> [String] {
         state.withLock { state -> [String] in
             guard state.phase == .serving else { return [] }

@@ -6,17 +6,16 @@ import LogEngine
 import Syscalls
 import Telemetry
 
-/// Makes followers whose logs are damaged, or have failed on a disk that works again, copy their
-/// partitions anew.
+/// Makes followers whose logs are of no use copy their partitions anew.
 ///
-/// So do those of an ``AbandonedHistory``.
+/// Such a log is damaged, has failed on a disk that works again, or belongs to an ``AbandonedHistory``.
 ///
 /// 1. The leader shows with an answer that its own log works.
 /// 2. The broker tells the controller that the replica is lost, so it is neither in sync nor eligible.
 /// 3. With that image the old directory is set aside, and an empty replica follows the leader.
 ///
 /// A partition is copied so once after each start: a disk that damages it again would fill with old directories.
-final class DamagedLogs: Sendable {
+final class ReplicaRebuilder: Sendable {
     private let stages = Lock<[PartitionKey: Stage]>([:])
 
     private enum Stage {
@@ -28,10 +27,10 @@ final class DamagedLogs: Sendable {
     }
 
     /// It runs on the thread that writes checkpoints and opens logs again.
-    static var tasks: [PeriodicTask] {
+    static func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
-            PeriodicTask(everyMs: 1000) { broker, _ in
-                broker.reconciler.damagedLogs.check(in: broker)
+            PeriodicTask(everyMs: 1000) { _ in
+                broker.reconciler.rebuilder.check(in: broker)
             }
         ]
     }

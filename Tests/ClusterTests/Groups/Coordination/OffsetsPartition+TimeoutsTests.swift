@@ -2,7 +2,7 @@ import ClusterGroups
 import Configuration
 import Testing
 
-@Suite struct `OffsetsPartition+UpkeepTests` {
+@Suite struct `OffsetsPartition+TimeoutsTests` {
     /// Also where a member of the classic protocol asks for an id, and never comes.
     @Test(arguments: [false, true])
     func `a group of KIP-848 keeps its offsets from when its last member left`(

@@ -8,7 +8,7 @@ import Testing
 @testable import ClusterReplication
 @testable import ClusterTransactions
 
-@Suite struct TransactionsPartitionUpkeepTests {
+@Suite struct TransactionsPartitionTimeoutsTests {
     @Test func `what is open for too long is aborted, and its producer is fenced`() throws {
         let world = try TransactedWorld()
         let producer = try world.begin(timeoutMs: 500)

@@ -1,0 +1,51 @@
+import ClusterAlerts
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
+import ClusterReplication
+import ClusterTransactions
+import Configuration
+import Syscalls
+import Telemetry
+
+/// The coordinators of a broker; replication and the scheduler know them only through this list.
+///
+/// What one does periodically is a part of the broker, such as ``GroupDriver``. Its first task is
+/// ``PeriodicTask/init(loading:_:)``.
+final class Coordinators: Sendable {
+    let groups: GroupCoordinator
+    let transactions: TransactionCoordinator
+    private let all: [any Coordinator]
+
+    init(_ configuration: BrokerConfiguration, memory: MemoryLedger, log: Log) throws(Errno) {
+        groups = GroupCoordinator(
+            settings: GroupConfiguration(configuration), memory: memory, log: log.part("groups"))
+        transactions = try TransactionCoordinator(
+            settings: TransactionSettings(configuration), memory: memory)
+        all = [groups, transactions]
+    }
+
+    /// Brings all of them to a new image, in which `removedTopics` are gone.
+    func follow(
+        _ image: MetadataImage, on node: Int32, _ replicas: Replicas, removedTopics: Set<String>,
+        wallTime: Timestamp
+    ) {
+        for each in all { each.follow(image, on: node, replicas) }
+        for each in all { each.forget(topics: removedTopics, wallTime: wallTime) }
+    }
+
+    /// Whether one of them has something to load that was not tried yet.
+    var mustLoad: Bool { all.contains { $0.mustLoad } }
+
+    /// The earliest of their deadlines.
+    var nextDeadline: Instant { all.reduce(.distantFuture) { min($0, $1.nextDeadline) } }
+}
+
+extension PeriodicTask {
+    /// Loads the partitions that a coordinator has taken on, in every round.
+    init(loading coordinator: any Coordinator, _ brokerLog: BrokerLog) {
+        self.init { round in
+            for result in coordinator.load(now: round.now) { brokerLog.tell(result) }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package import Configuration
+
+/// The topic of a coordinator, as the settings of a node want it.
+package struct InternalTopic: Sendable {
+    /// A setting of brokers, and its value.
+    package typealias Setting = (name: String, value: Int)
+
+    package let name: String
+    package let partitionCount: Setting
+    package let replicationFactor: Int
+    /// The topic's configs besides `cleanup.policy=compact`; they are copied from settings when it is created.
+    package let configs: [(name: String, setting: Setting)]
+
+    /// One row for each coordinator.
+    package static func all(_ configuration: BrokerConfiguration) -> [InternalTopic] {
+        let (offsets, transactions) = (configuration.offsets, configuration.transactions)
+        return [
+            InternalTopic(
+                name: TopicName.consumerOffsets,
+                partitionCount: ("offsets.topic.num.partitions", offsets.partitionCount),
+                replicationFactor: offsets.replicationFactor,
+                configs: [("segment.bytes", ("offsets.topic.segment.bytes", offsets.segmentBytes))]),
+            InternalTopic(
+                name: TopicName.transactionState,
+                partitionCount: (
+                    "transaction.state.log.num.partitions", transactions.partitionCount
+                ),
+                replicationFactor: transactions.replicationFactor,
+                configs: [
+                    (
+                        "segment.bytes",
+                        ("transaction.state.log.segment.bytes", transactions.segmentBytes)
+                    ),
+                    (
+                        LeastInSync.name,
+                        ("transaction.state.log.min.isr", transactions.minInsyncReplicas)
+                    ),
+                ]),
+        ]
+    }
+}
