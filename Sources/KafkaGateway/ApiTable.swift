@@ -148,23 +148,6 @@ extension ApiTable {
     }
 }
 
-/// Begins what the client may do of a request.
-private func beginAuthorized<Served: Api>(
-    _: Served.Type, _ request: Served.Request, _ access: Access, _ frame: inout MutableRawSpan,
-    _ context: RequestContext
-) -> Outcome {
-    var (request, context) = (request, context)
-    switch Served.authorize(&request, access) {
-    case nil: return Served.begin(request, frame: &frame, in: context)
-    case .whole(let response): return .reply(context.reply(response))
-    case .partial(let amend): context.amendment = Amendment(amend)
-    }
-    let outcome = Served.begin(request, frame: &frame, in: context)
-    // A producer that wants no answers learns by the end of its connection.
-    if case .silence = outcome { return .close }
-    return outcome
-}
-
 /// What it takes to answer an element of a request, while the answer is put together and encoded; an API
 /// that takes more asks for it itself.
 private let partByteCount = 400

@@ -8,6 +8,64 @@ import LogEngine
 import Scheduling
 import Syscalls
 
+// A broker ends in three steps, which `Node` takes: ``Leaving``, `endBackgroundWork` and `stop`.
+
+/// The controlled shutdown: a broker hands over what it does for the cluster, as far as others can take it.
+///
+/// First its partitions get other leaders, and then the quorum does. It takes some seconds at most. No step waits.
+package struct Leaving {
+    private enum Stage: Equatable {
+        case partitions(until: Instant)
+        /// The successor may need this node's vote: the other voters refuse theirs until they have heard of the
+        /// resignation.
+        case quorum(until: Instant)
+        case done
+    }
+
+    private let broker: BrokerCore
+    private var stage = Stage.done
+    private var waits: WaitLog
+
+    private static let longestLeaveMs: Int64 = 3_000
+    private static let longestHandoverMs: Int64 = 500
+
+    /// Asks the controller for other leaders; the broker counts as serving no more.
+    package init(_ broker: BrokerCore) {
+        self.broker = broker
+        waits = WaitLog(of: broker, firstMs: 1_000)
+        broker.hasJoined = false
+        guard broker.isClustered else { return }
+        broker.member.change { lifecycle, now in lifecycle.leave(at: now) }
+        stage = .partitions(until: broker.clock().advanced(byMilliseconds: Self.longestLeaveMs))
+    }
+
+    /// Takes the steps that are possible now.
+    ///
+    /// - Returns: whether the broker may stop.
+    package mutating func advance() -> Bool {
+        let (now, quorum) = (broker.clock(), broker.quorum)
+        // Without a majority nobody can take over, as when all nodes are stopped at the same time.
+        if case .partitions(let end) = stage,
+            now >= end || !quorum.canHaveMajority
+                || broker.member.wait(for: .ended, milliseconds: 0)
+        {
+            if now >= end { waits.giveUp(.handover) }
+            let needsSuccessor = quorum.retire()
+            let end = broker.clock().advanced(byMilliseconds: Self.longestHandoverMs)
+            stage = needsSuccessor ? .quorum(until: end) : .done
+        }
+        if case .quorum(let end) = stage, now >= end || quorum.hasHandedOver {
+            if now >= end { waits.giveUp(.successor) }
+            stage = .done
+        }
+        if case .partitions = stage { waits.note(.handover) }
+        return stage == .done
+    }
+
+    /// Waits until it is worth calling ``advance()`` again.
+    package func wait() { Thread.sleep(milliseconds: 2) }
+}
+
 extension LocalBroker {
     /// Makes the waits of ``scheduler``, ``cleaner``, ``mover`` and ``transactionDriver`` return false.
     package func endBackgroundWork() {

@@ -17,7 +17,7 @@ package import Telemetry
 
 /// This broker: one per process, and as many as one likes in a simulation.
 ///
-/// It is a list of parts and services, and their life cycle: `LocalBroker+Start`, ``Joining``, ``Leaving`` and
+/// It is a list of parts and services, and their life cycle: `LocalBroker+Start`, ``Joining`` and
 /// `LocalBroker+Stopping`. Each part owns its state. Whoever runs the broker gives threads to ``scheduler``, ``cleaner``,
 /// ``mover`` and ``transactionDriver``.
 package final class LocalBroker: Sendable {

@@ -86,20 +86,6 @@ extension Controller {
         return Decision(value: (), offset: max(check.offset, offset))
     }
 
-    /// Lets a broker take part no more: others lead its partitions, or nobody does.
-    ///
-    /// The broker counts as fenced when all of it is done, so that a crash in the middle leaves the
-    /// rest to the next controller. A broker that has registered anew meanwhile is left alone.
-    func fence(_ id: Int32, epoch: Int64, now: Timestamp) throws(ClusterError) -> Offset {
-        try decideInPieces(now: now) { draft in
-            guard let broker = draft.image.brokers[id], broker.epoch == epoch, !broker.isFenced
-            else { return false }
-            guard !draft.withdraw(id, reserving: 1) else { return true }
-            draft.change(broker) { $0.fenced = 1 }
-            return false
-        }
-    }
-
     /// Forgets a broker that takes no part any more, and will not come back.
     ///
     /// Where others are in sync with what it held, it is in sync no more.

@@ -5,7 +5,7 @@ package import Syscalls
 /// Keeps state, such as groups or transactions, in the partitions of an internal topic that this broker leads.
 ///
 /// ``CoordinatedPartitions`` does most of what is required here, and `CoordinatorLog.swift` reads a partition's log.
-/// A new coordinator needs three lines elsewhere:
+/// A new coordinator needs three entries elsewhere:
 ///
 /// 1. A row in ``InternalTopic``, by which its topic is created and gets more replicas as the cluster grows.
 /// 2. A property in `Coordinators`, by which it gets images and its APIs reach it.

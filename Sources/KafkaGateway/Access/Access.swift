@@ -5,7 +5,9 @@ import Security
 
 /// The rights of the client of one request.
 ///
-/// It exists only if there is an authorizer.
+/// It exists only if there is an authorizer. ``ApiTable`` then passes each decoded request to `beginAuthorized`, which
+/// calls the API's ``Api/authorize(_:_:)``; those stand in this folder, and ask this type. Fetch alone checks its topics
+/// later, in each read, since a session does not name them again.
 package struct Access {
     let loop: LoopContext
     let client: ConnectionInfo
@@ -99,4 +101,21 @@ extension ResourceType {
         case .delegationToken, .user: .delegationTokenAuthorizationFailed
         }
     }
+}
+
+/// Begins what the client may do of a request.
+func beginAuthorized<Served: Api>(
+    _: Served.Type, _ request: Served.Request, _ access: Access, _ frame: inout MutableRawSpan,
+    _ context: RequestContext
+) -> Outcome {
+    var (request, context) = (request, context)
+    switch Served.authorize(&request, access) {
+    case nil: return Served.begin(request, frame: &frame, in: context)
+    case .whole(let response): return .reply(context.reply(response))
+    case .partial(let amend): context.amendment = Amendment(amend)
+    }
+    let outcome = Served.begin(request, frame: &frame, in: context)
+    // A producer that wants no answers learns by the end of its connection.
+    if case .silence = outcome { return .close }
+    return outcome
 }

@@ -62,7 +62,7 @@ final class FullFollowers: Sendable {
             questions.add(replica, partition)
             awaited.withLock { $0 += 1 }
         }
-        questions.ask(from: core) { [self] question, start in
+        questions.ask(from: core) { [starts, awaited] question, start in
             if let start { starts.withLock { $0.append((question, start)) } }
             awaited.withLock { $0 -= 1 }
         }

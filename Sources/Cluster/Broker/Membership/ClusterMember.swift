@@ -141,7 +141,7 @@ final class ClusterMember: Sendable {
 
     /// Looks at the disks, and reports a change to the controller at once.
     ///
-    /// Trouble is told twice a second: the controller may wait to hear that another broker can take over.
+    /// A fault is reported twice a second: the controller may wait to hear that another broker can take over.
     func reportDisks(at now: Instant) {
         let report = diskReport(at: now)
         guard let told = state.withLock({ $0.toldDisks }),
