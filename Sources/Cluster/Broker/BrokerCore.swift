@@ -9,7 +9,6 @@ package import ClusterReplication
 package import ClusterTransactions
 package import Configuration
 package import KafkaMessages
-import KafkaProtocol
 package import LogEngine
 package import Syscalls
 package import Telemetry

@@ -1,4 +1,3 @@
-import ClusterAlerts
 package import ClusterMetadata
 package import Configuration
 import Syscalls

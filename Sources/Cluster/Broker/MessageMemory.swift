@@ -1,4 +1,3 @@
-import ClusterController
 import ClusterMetadata
 import Configuration
 import Syscalls

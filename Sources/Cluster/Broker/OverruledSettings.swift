@@ -1,8 +1,6 @@
 import ClusterAlerts
 import ClusterMetadata
 import Configuration
-import KafkaProtocol
-import Syscalls
 
 /// Warns of settings that have no effect, because the metadata keeps the value of an earlier start.
 enum OverruledSettings {

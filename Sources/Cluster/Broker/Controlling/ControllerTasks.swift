@@ -2,7 +2,6 @@ import ClusterAlerts
 import ClusterController
 import ClusterMetadata
 import Configuration
-import KafkaProtocol
 import Telemetry
 
 /// What the active controller does from time to time.

@@ -1,8 +1,6 @@
 import ClusterCoordination
 import ClusterMetadata
-import ClusterPeers
 import ClusterTransactions
-import EventLoop
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

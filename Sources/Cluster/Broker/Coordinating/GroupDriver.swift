@@ -1,7 +1,6 @@
 package import ClusterGroups
 package import ClusterMetadata
 import Configuration
-import KafkaProtocol
 import Syscalls
 
 /// Tells the groups of this broker about time, topics and settings.

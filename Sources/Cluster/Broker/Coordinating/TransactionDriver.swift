@@ -5,8 +5,6 @@ package import ClusterTransactions
 import Configuration
 import EventLoop
 import KafkaMessages
-import KafkaProtocol
-import LogEngine
 package import Syscalls
 
 /// Ends the transactions that are decided or overdue, and forgets old ones.

@@ -1,7 +1,4 @@
 import ClusterController
-import ClusterMetadata
-import KafkaMessages
-import KafkaProtocol
 import Syscalls
 
 /// Tells the controller in which data directories replicas are, where it does not know that (KIP-858).

@@ -1,12 +1,9 @@
-import Bytes
 import ClusterAlerts
 import ClusterController
 import ClusterMetadata
 import ClusterRaft
 import ClusterReplication
 import Configuration
-import KafkaMessages
-import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry

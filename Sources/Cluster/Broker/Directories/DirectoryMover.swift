@@ -1,4 +1,3 @@
-import Bytes
 import ClusterAlerts
 import ClusterMetadata
 package import ClusterReplication

@@ -1,15 +1,7 @@
-import Bytes
-import ClusterAlerts
-import ClusterController
-import ClusterMetadata
-import ClusterRaft
 package import ClusterReplication
 import Configuration
-import KafkaMessages
-import KafkaProtocol
 import LogEngine
 package import Syscalls
-import Telemetry
 
 /// What the data directories of a broker hold, and how much room they have.
 package final class LogDirectories: Sendable {

@@ -1,11 +1,9 @@
-import Bytes
 import ClusterAlerts
 import ClusterController
 import ClusterMetadata
 import ClusterRaft
 import ClusterReplication
 import KafkaMessages
-import KafkaProtocol
 import Scheduling
 import Syscalls
 

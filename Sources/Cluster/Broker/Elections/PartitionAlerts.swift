@@ -1,6 +1,5 @@
 import ClusterAlerts
 import ClusterController
-import KafkaProtocol
 import LogEngine
 import Telemetry
 

@@ -1,6 +1,4 @@
-import Bytes
 import ClusterMetadata
-import KafkaProtocol
 import Syscalls
 
 /// The partitions about which the controller waits for a word of this broker.

@@ -1,7 +1,6 @@
 import ClusterMetadata
 import ClusterReplication
 import Configuration
-import KafkaProtocol
 import LogEngine
 package import Syscalls
 import Telemetry

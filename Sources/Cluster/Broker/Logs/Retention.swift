@@ -1,7 +1,5 @@
-import ClusterRaft
 import ClusterReplication
 import Configuration
-import KafkaProtocol
 import LogEngine
 import Syscalls
 

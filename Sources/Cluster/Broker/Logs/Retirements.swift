@@ -1,4 +1,3 @@
-import Bytes
 import ClusterReplication
 import KafkaProtocol
 import LogEngine

@@ -1,5 +1,3 @@
-import Configuration
-import KafkaProtocol
 import LogEngine
 import Syscalls
 

@@ -2,7 +2,6 @@ import ClusterController
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
-import Configuration
 import KafkaProtocol
 import Raft
 import Syscalls

@@ -1,9 +1,7 @@
-import Bytes
 package import ClusterController
 package import ClusterMetadata
 import ClusterRaft
 import Configuration
-import KafkaProtocol
 import Raft
 package import Syscalls
 

@@ -1,5 +1,3 @@
-import Bytes
-import ClusterAlerts
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft

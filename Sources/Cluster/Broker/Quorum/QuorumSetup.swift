@@ -4,14 +4,9 @@ import ClusterController
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
-import ClusterReplication
 import Configuration
-import KafkaProtocol
-import LogEngine
 import Raft
 import Scheduling
-import Syscalls
-import Telemetry
 
 extension ClusterMember {
     convenience init(

@@ -1,7 +1,6 @@
 import ClusterAlerts
 import ClusterMetadata
 import ClusterReplication
-import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry

@@ -1,7 +1,6 @@
 import ClusterAlerts
 import ClusterMetadata
 import Configuration
-import Syscalls
 
 /// Warns of a throttle that has outlived its move, and now keeps a replica of this broker from catching up.
 enum ForgottenThrottles {

@@ -1,7 +1,6 @@
 import ClusterMetadata
 import ClusterPeers
 import ClusterReplication
-import Configuration
 import KafkaMessages
 import KafkaProtocol
 import LogEngine

@@ -1,6 +1,3 @@
-import ClusterGroups
-import ClusterTransactions
-import KafkaProtocol
 import LogEngine
 package import Syscalls
 
