@@ -60,7 +60,7 @@ let layers = [
     Row("KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security TLS KafkaProtocol KafkaMessages"),
     Row("ClusterAlerts", in: "Cluster/Alerts", [unchecked], imports: "Syscalls Telemetry"),
     Row("ClusterMetadata", in: "Cluster/Metadata", [unchecked], imports: "Encoding Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine CRE2"),
-    Row("ClusterPeers", in: "Cluster/Peers", [unchecked], imports: "Bytes Syscalls Security TLS KafkaProtocol KafkaMessages EventLoop"),
+    Row("ClusterPeers", in: "Cluster/Peers", [unchecked], imports: "Bytes Syscalls Scheduling Security TLS KafkaProtocol KafkaMessages EventLoop"),
     Row("ClusterController", in: "Cluster/Controller", [unchecked, small], imports: "Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine ClusterMetadata"),
     Row("ClusterReplication", in: "Cluster/Replication", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterAlerts ClusterMetadata ClusterPeers"),
     Row("ClusterRaft", in: "Cluster/Quorum", [unchecked, small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration Raft KafkaProtocol KafkaMessages LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterReplication"),
@@ -73,7 +73,7 @@ let layers = [
     Row("Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
     Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring Authorization"),
     Row("GatewayNetwork", in: "KafkaGateway/Network", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterBroker KafkaGateway"),
-    Row("Admin", [small], imports: "Text Syscalls Telemetry Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
+    Row("Admin", [small], imports: "Text Syscalls Telemetry Security Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
     Row("Server", [small], imports: "Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin"),
 ]
 
@@ -107,7 +107,7 @@ let testTargets = [
     Row("LogEngineTests", imports: "LogEngine/* ObjectStorage Simulation Configuration KafkaProtocol Syscalls Bytes"),
     Row("EventLoopTests", imports: "EventLoop Syscalls"),
     Row("KafkaGatewayTests", imports: "Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration EventLoop KafkaClient KafkaMessages KafkaProtocol Scheduling Security TLS Telemetry Syscalls Bytes Encoding"),
-    Row("AdminTests", imports: "Admin Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Bytes"),
+    Row("AdminTests", imports: "Admin Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration KafkaMessages KafkaProtocol EventLoop Security Telemetry Syscalls Bytes"),
     Row("SimulationTests", imports: "Simulation Raft LogEngine/* Configuration KafkaProtocol Syscalls Bytes"),
 ]
 
@@ -194,7 +194,7 @@ let programs: [Target] = [
             """
             Admin GatewayNetwork KafkaGateway Services/* Cluster/* LogEngine/* ObjectStorage
             KafkaClient KafkaMessages KafkaProtocol EventLoop TLS OAuth Configuration Security
-            Telemetry Server Syscalls Text Bytes Encoding ArgumentParser
+            Telemetry Server Scheduling Syscalls Text Bytes Encoding ArgumentParser
             """),
         swiftSettings: strict + [small, withoutRegex],
         linkerSettings: [

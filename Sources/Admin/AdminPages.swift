@@ -9,40 +9,46 @@ package import LogEngine
 package import Syscalls
 import Telemetry
 
-/// What a broker tells over HTTP: its metrics and its health.
+/// What a broker tells over HTTP: its metrics, its health, and the routes of its services.
 package struct AdminPages: Sendable {
     private let broker: LocalBroker
     private let gateway: Gateway
     private let disks: [PosixDisk]
     private let version: String
+    private let wallTime: @Sendable () -> Timestamp
     private let started = Timestamp.now()
 
     /// The pages of a broker whose gateway is metered.
-    package init(_ broker: LocalBroker, _ gateway: Gateway, _ disks: [PosixDisk], version: String) {
+    package init(
+        _ broker: LocalBroker, _ gateway: Gateway, _ disks: [PosixDisk], version: String,
+        wallTime: @escaping @Sendable () -> Timestamp = { .now() }
+    ) {
         self.broker = broker
         self.gateway = gateway
         self.disks = disks
         self.version = version
+        self.wallTime = wallTime
     }
 
-    /// Answers a request.
-    package func answer(_ method: String, _ path: String, now: Timestamp) -> HttpAnswer {
-        guard method == "GET" || method == "HEAD" else {
-            return HttpAnswer(405, "only GET and HEAD are supported")
-        }
-        switch path {
-        case "/metrics": return metrics(now)
-        case "/healthz":
-            return gateway.report() == nil
-                ? HttpAnswer(503, "an event loop does not respond") : HttpAnswer(200, "ok")
-        case "/readyz": return Self.probe(failingFor: whyNotReady)
-        case "/insyncz": return Self.probe(failingFor: whyNotReady ?? whyNotInSync)
-        default: return HttpAnswer(404, "not found; try /metrics, /healthz, /readyz or /insyncz")
-        }
+    /// The table of the admin listener; probes are open, since those of containers and load balancers have no login.
+    package var routes: [HttpRoute] {
+        [
+            HttpRoute("GET", "/metrics") { _ in metrics(wallTime()) },
+            HttpRoute("GET", "/healthz", isOpen: true) { _ in Self.probe(failingFor: whyNotHealthy)
+            },
+            HttpRoute("GET", "/readyz", isOpen: true) { _ in Self.probe(failingFor: whyNotReady) },
+            HttpRoute("GET", "/insyncz", isOpen: true) { _ in
+                Self.probe(failingFor: whyNotReady ?? whyNotInSync)
+            },
+        ] + broker.services.flatMap { $0.routes(of: broker.core) }
     }
 
     private static func probe(failingFor reason: String?) -> HttpAnswer {
         reason.map { HttpAnswer(503, $0) } ?? HttpAnswer(200, "ok")
+    }
+
+    private var whyNotHealthy: String? {
+        gateway.report() == nil ? "an event loop does not respond" : nil
     }
 
     private var whyNotReady: String? {
@@ -193,6 +199,9 @@ extension MetricsPage {
         for account in MemoryAccount.allCases {
             // Loops enter small changes together, and may take out before they enter.
             sample("\(account)", value: Int64(max(memory[account], 0)))
+        }
+        for account in memory.serviceAccounts {
+            sample(account.name, value: Int64(max(account.byteCount, 0)))
         }
         begin(Metrics.memoryCeiling)
         sample(value: Int64(memory.ceiling))

@@ -8,14 +8,9 @@ package struct AdminServer: Sendable {
     package let address: SocketAddress
     private let servers: [HttpServer]
 
-    /// The pages that need no login: probes of containers and load balancers have none.
-    private static let openPaths = ["/healthz", "/readyz", "/insyncz"]
-
-    /// Begins to answer on a bound listener; `accepts` judges the `Authorization` header, which may be empty.
+    /// Begins to answer on a bound listener.
     package init(
-        on listener: BoundListener, as identity: HttpServer.Identity? = nil,
-        accepts: @escaping @Sendable (_ authorization: String) -> Bool,
-        answer: @escaping @Sendable (_ method: String, _ path: String) -> HttpAnswer
+        on listener: BoundListener, as identity: HttpServer.Identity? = nil, routes: RouteTable
     ) throws(HttpServer.Failure) {
         address = listener.address
         servers = try listener.sockets.map { socket throws(HttpServer.Failure) in
@@ -25,9 +20,7 @@ package struct AdminServer: Sendable {
             } catch {
                 throw HttpServer.Failure(reason: "\(error)")
             }
-            return try HttpServer(
-                on: descriptor, as: identity,
-                admits: { Self.openPaths.contains($0) || accepts($1) }, answer: answer)
+            return try HttpServer(on: descriptor, as: identity, routes: routes)
         }
     }
 

@@ -1,32 +1,11 @@
 import CHttp
+import ClusterBroker
 package import Syscalls
-
-/// An answer over HTTP.
-package struct HttpAnswer: Sendable {
-    package let status: Int
-    package let type: String
-    package let body: [UInt8]
-
-    package init(_ status: Int, type: String = "text/plain; charset=utf-8", _ body: [UInt8]) {
-        self.status = status
-        self.type = type
-        self.body = body
-    }
-
-    /// A line of text.
-    package init(_ status: Int, _ line: String) {
-        self.init(status, Array((line + "\n").utf8))
-    }
-}
 
 /// Serves HTTP on a socket, with a thread of its own: libmicrohttpd, loaded when this is made.
 @safe package final class HttpServer: Sendable {
-    private let answer: @Sendable (_ method: String, _ path: String) -> HttpAnswer
-    private let admits: Admission
+    private let routes: RouteTable
     private let running = Lock<Running?>(nil)
-
-    /// Whether a request is answered, by its path and its `Authorization` header, which may be empty.
-    package typealias Admission = @Sendable (_ path: String, _ authorization: String) -> Bool
 
     /// The library's server; it locks by itself.
     @safe private struct Running: @unchecked Sendable {
@@ -61,19 +40,17 @@ package struct HttpAnswer: Sendable {
         }
     }
 
-    /// Begins to serve the connections of a listening socket, with an identity over TLS; `answer` is asked on the server's thread, one request at a time.
+    /// Begins to serve the connections of a listening socket, with an identity over TLS; the routes are asked on the server's thread, one request at a time.
     package init(
         on socket: consuming FileDescriptor, as identity: Identity? = nil,
-        admits: @escaping Admission = { _, _ in true },
-        answer: @escaping @Sendable (_ method: String, _ path: String) -> HttpAnswer
+        routes: RouteTable
     ) throws(Failure) {
-        self.answer = answer
-        self.admits = admits
+        self.routes = routes
         var problem: UnsafePointer<CChar>? = nil
         // The server is stopped before this object goes.
         let context = unsafe Unmanaged.passUnretained(self).toOpaque()
         let started = unsafe http_start(
-            socket.release(), Self.connections, Self.handle, context, identity?.key,
+            socket.release(), Self.connections, Self.handler, context, identity?.key,
             identity?.certificates, identity?.priorities.description, &problem)
         guard let started = unsafe started else {
             throw Failure(reason: unsafe problem.map { unsafe String(cString: $0) } ?? "")
@@ -93,21 +70,44 @@ package struct HttpAnswer: Sendable {
         if let ended { unsafe http_stop(ended.server) }
     }
 
-    private static let handle: http_answer = { context, method, path, authorization, reply in
-        guard let context = unsafe context, let method = unsafe method, let path = unsafe path,
-            let authorization = unsafe authorization
-        else { return }
-        let server = unsafe Unmanaged<HttpServer>.fromOpaque(context).takeUnretainedValue()
-        let (verb, page, login) = unsafe (
-            String(cString: method), String(cString: path), String(cString: authorization)
-        )
-        let answer =
-            server.admits(page, login)
-            ? server.answer(verb, page)
-            : HttpAnswer(401, "the user or the password is missing or wrong")
-        unsafe answer.body.withUnsafeBytes { body in
-            unsafe http_fill(
-                reply, UInt32(answer.status), answer.type, body.baseAddress, body.count)
-        }
+    /// The library holds each exchange from `begin` to `end`.
+    private static var handler: http_handler {
+        unsafe http_handler(
+            begin: { context, head in
+                guard let context = unsafe context else { return nil }
+                let server = unsafe Unmanaged<HttpServer>.fromOpaque(context).takeUnretainedValue()
+                let exchange = unsafe server.routes.begin(
+                    String(cString: head.method), String(cString: head.path),
+                    query: fields(head.query), headers: fields(head.headers))
+                return unsafe Unmanaged.passRetained(exchange).toOpaque()
+            },
+            receive: { held, bytes, count in
+                unsafe exchange(held)?.receive(UnsafeRawBufferPointer(start: bytes, count: count))
+            },
+            answer: { held, reply in
+                guard let answer = unsafe exchange(held)?.answer() else { return }
+                unsafe answer.body.withUnsafeBytes { body in
+                    unsafe http_fill(
+                        reply, UInt32(answer.status), answer.type, body.baseAddress, body.count)
+                }
+            },
+            end: { held in
+                guard let held = unsafe held else { return }
+                unsafe Unmanaged<HttpExchange>.fromOpaque(held).release()
+            })
     }
+}
+
+private func exchange(_ held: UnsafeMutableRawPointer?) -> HttpExchange? {
+    guard let held = unsafe held else { return nil }
+    return unsafe Unmanaged<HttpExchange>.fromOpaque(held).takeUnretainedValue()
+}
+
+private func fields(_ list: http_fields) -> [(name: String, value: String)] {
+    var fields: [(name: String, value: String)] = []
+    for index in unsafe 0..<list.count {
+        guard let field = unsafe list.items?[index] else { break }
+        unsafe fields.append((String(cString: field.name), String(cString: field.value)))
+    }
+    return fields
 }

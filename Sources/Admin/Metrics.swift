@@ -224,7 +224,8 @@ package enum Metrics {
                 ## Memory accounts
 
                 These are the values of the label `account`, from `Sources/Telemetry/MemoryAccount.swift`. They are
-                accurate to a few KiB. [The memory ledger](../internals/memory-ledger.md) lists their limits.
+                accurate to a few KiB. [The memory ledger](../internals/memory-ledger.md) lists their limits, and the
+                accounts that services add: `tiering` and `mirror`.
 
                 | account | in flight | use |
                 |---|---|---|

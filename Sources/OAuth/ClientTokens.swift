@@ -1,5 +1,6 @@
 package import Configuration
 import Encoding
+import Scheduling
 import Security
 package import Syscalls
 
@@ -37,12 +38,12 @@ package final class ClientTokens: Sendable {
     /// `failed` is told why there is no new token.
     package func keepReady(failed: @escaping @Sendable (String) -> Void) throws(Errno) {
         let state = state
-        try Thread.start(name: "strom-oauth") { [weak self] in
+        try ThreadGroup.startDetached(name: "strom-oauth") { [weak self] in
             while let pauseMs = self?.prepare(failed) {
                 let isOver: Void? = state.wait(milliseconds: pauseMs) { $0.isOver ? () : nil }
                 guard isOver == nil else { return }
             }
-        }.detach()
+        }
     }
 
     /// Ends the thread of ``keepReady(failed:)``.

@@ -50,7 +50,9 @@ final class ProviderKeys: Sendable {
             return
         }
         do throws(Errno) {
-            try Thread.start(name: "strom-jwks") { Self.keepReading(source, state, log) }.detach()
+            try ThreadGroup.startDetached(name: "strom-jwks") {
+                Self.keepReading(source, state, log)
+            }
         } catch {
             state.withLock { $0.problem = WebError("there is no thread: \(error)") }
         }

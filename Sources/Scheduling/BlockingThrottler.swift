@@ -2,7 +2,7 @@ package import Syscalls
 
 /// Makes threads wait for a ``Throttler``, so that together they stay below a rate.
 ///
-/// It is for threads of a ``ThreadPool``. Without a limit it never waits, so a simulation can run the same code.
+/// It is for the threads of a ``WorkQueue``. Without a limit it never waits, so a simulation can run the same code.
 package final class BlockingThrottler: Sendable {
     private let throttler = Throttler()
     /// Bytes per second; nil after ``stop()``.

@@ -1,4 +1,4 @@
-/// Who does the work of a ``SerialQueue`` or a ``ThreadPool``.
+/// Who does the work of a ``WorkQueue``.
 package enum Execution: Sendable {
     /// Threads of its own, which start with the first work.
     case threads

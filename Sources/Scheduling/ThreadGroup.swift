@@ -1,8 +1,9 @@
 package import Syscalls
 
-/// Threads that are started together and awaited together.
+/// Threads that are awaited together; every thread of Strom starts here.
 ///
-/// Each runs until its body returns. Whoever owns the group tells the bodies to end, and then calls ``join()``.
+/// Each runs until its body returns. Whoever owns the group tells the bodies to end, and then calls ``join()``. The
+/// threads of a group that is released before end by themselves.
 package final class ThreadGroup: Sendable {
     private let threads = Lock<[Thread]>([])
 
@@ -10,6 +11,17 @@ package final class ThreadGroup: Sendable {
     private static let mostThreads = 64
 
     package init() {}
+
+    deinit {
+        for thread in threads.withLock({ $0 }) { thread.detach() }
+    }
+
+    /// Starts a thread that nobody waits for, because a server or a disk may keep it longer than a stop may take.
+    package static func startDetached(
+        name: String, _ body: @escaping @Sendable () -> Void
+    ) throws(Errno) {
+        try Thread.start(name: name, body).detach()
+    }
 
     /// Starts a thread, which `top -H` shows with this name.
     package func start(name: String, _ body: @escaping @Sendable () -> Void) throws(Errno) {

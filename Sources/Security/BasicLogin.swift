@@ -24,6 +24,11 @@ package struct BasicLogin: Equatable, Sendable {
         self.bytes = bytes
     }
 
+    /// The name before the colon.
+    package var user: String {
+        String(decoding: bytes.prefix { $0 != UInt8(ascii: ":") }, as: UTF8.self)
+    }
+
     /// The value of an `Authorization` header.
     package var header: String { "Basic \(Base64.text(bytes))" }
 

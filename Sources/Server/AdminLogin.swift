@@ -14,14 +14,17 @@ final class AdminLogin: Sendable {
         log = startup.logs.log("broker")
     }
 
-    /// Whether a request with this `Authorization` header is answered.
-    func accepts(_ authorization: String) -> Bool {
-        if users.isEmpty || BasicLogin(header: authorization)?.isAmong(users) ?? false {
-            return true
+    /// Who sends this `Authorization` header; nil if the request is refused.
+    ///
+    /// The principal's type is not `User`: these users are not Kafka's, although they may have the same names.
+    func principal(_ authorization: String) -> Principal? {
+        guard !users.isEmpty else { return .anonymous }
+        if let login = BasicLogin(header: authorization), login.isAmong(users) {
+            return Principal(type: "AdminListener", name: login.user)
         }
         // Many clients send their login only after a refusal.
         if !authorization.isEmpty { warn() }
-        return false
+        return nil
     }
 
     /// Warns once a minute, without the name: it could be a password in the wrong field.

@@ -345,10 +345,8 @@ extension Broker {
                     key: $0.key, certificates: $0.certificate,
                     priorities: TLSPriorities(tls ?? TLSConfiguration()))
             }
-            return try AdminServer(on: listener, as: identity, accepts: login.accepts) {
-                method, path in
-                pages.answer(method, path, now: .now())
-            }
+            let routes = RouteTable(pages.routes, login: login.principal)
+            return try AdminServer(on: listener, as: identity, routes: routes)
         } catch {
             throw Failure(
                 "metrics cannot be served at \(listener.address): \(error.reason)")

@@ -1,3 +1,4 @@
+import Scheduling
 import Syscalls
 import Telemetry
 
@@ -12,7 +13,7 @@ struct StepWatch {
     }
 
     private let step: Monitor<Step>
-    private let thread: Thread?
+    private let thread = ThreadGroup()
 
     /// Watches the first step, and writes a line each time that a step has lasted another `intervalMs`.
     ///
@@ -20,7 +21,7 @@ struct StepWatch {
     init(waitingFor awaited: String, _ log: Log, intervalMs: Int64 = 5_000) {
         let step = Monitor(Step(awaited: awaited))
         self.step = step
-        thread = try? Thread.start(name: "strom-watch") {
+        try? thread.start(name: "strom-watch") {
             var watched = step.withLock { $0 }
             while let awaited = watched.awaited {
                 let known = watched
@@ -44,6 +45,6 @@ struct StepWatch {
     func end() {
         step.withLock { $0.awaited = nil }
         step.wakeAll()
-        thread?.join()
+        thread.join()
     }
 }

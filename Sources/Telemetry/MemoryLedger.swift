@@ -25,6 +25,7 @@ package final class MemoryLedger: Sendable {
     package let stateCeiling: Int
     private let used = Atomic(0)
     private let accounts: [Account]
+    private let services = Lock<[ServiceAccount]>([])
     private let precedence = Lock<(holder: ObjectIdentifier, renewed: Instant)?>(nil)
     private let isLargeTaken = Monitor(false)
 
@@ -112,6 +113,20 @@ package final class MemoryLedger: Sendable {
         accounts[account.rawValue].byteCount.add(byteCount, ordering: .relaxed)
         if account.isInFlight { used.add(byteCount, ordering: .relaxed) }
     }
+}
+
+// MARK: - Services
+
+extension MemoryLedger {
+    /// Opens the account of a service; no other account may have this name.
+    package func openAccount(_ name: String) -> ServiceAccount {
+        let account = ServiceAccount(name: name)
+        services.withLock { $0.append(account) }
+        return account
+    }
+
+    /// The accounts that services have opened, in their order.
+    package var serviceAccounts: [ServiceAccount] { services.withLock { $0 } }
 }
 
 // MARK: - Large requests come in

@@ -2,11 +2,13 @@ import Admin
 import Bytes
 import ClusterBroker
 import ClusterController
+import ClusterMetadata
 import Configuration
 import EventLoop
 import GatewayNetwork
 import KafkaGateway
 import LogEngine
+import Security
 import Server
 import Simulation
 import Syscalls
@@ -18,10 +20,10 @@ import Testing
     private final class World {
         let broker: LocalBroker
         let gateway: Gateway
-        let pages: AdminPages
+        let table: RouteTable
         let now = Timestamp(rawValue: 1_700_000_000_000)
 
-        init(hasKafkaMetrics: Bool = false) throws {
+        init(hasKafkaMetrics: Bool = false, services: [ServiceFactory] = []) throws {
             var configuration = BrokerConfiguration()
             configuration.loops = 2
             configuration.hasKafkaMetrics = hasKafkaMetrics
@@ -29,7 +31,7 @@ import Testing
             var environment = BrokerEnvironment(
                 disk: SimulatedDisk(seed: 1), clusterID: "4L6g3nShT-eMCtK--X86sw",
                 directoryID: Uuid(high: 7, low: 7), wasStoppedClean: false, endpoints: [])
-            environment.services = Services.all(store: SimulatedStore(seed: 1))
+            environment.services = Services.all(store: SimulatedStore(seed: 1)) + services
             broker = try LocalBroker.start(
                 environment, configuration: settings, random: SeededGenerator(seed: 1), now: now,
                 threads: false)
@@ -45,7 +47,10 @@ import Testing
                     quotas: QuotaLedger(settings), levels: Logs().levels, mailbox: mailbox,
                     image: broker.enlist(mailbox))
             }
-            pages = AdminPages(broker, gateway, [PosixDisk(root: "/")], version: "1.2.3")
+            let pages = AdminPages(broker, gateway, [PosixDisk(root: "/")], version: "1.2.3") {
+                [now] in now
+            }
+            table = RouteTable(pages.routes)
             try gateway.start()
         }
 
@@ -56,10 +61,48 @@ import Testing
             gateway.join()
         }
 
-        func ask(_ path: String, _ method: String = "GET") -> (status: Int, text: String) {
-            let answer = pages.answer(method, path, now: now)
+        func ask(
+            _ path: String, _ method: String = "GET", body: String = ""
+        ) -> (status: Int, text: String) {
+            let exchange = table.begin(method, path)
+            exchange.receive(body.utf8)
+            let answer = exchange.answer()
             return (answer.status, String(decoding: answer.body, as: UTF8.self))
         }
+    }
+
+    /// A service that keeps one note.
+    private final class Notes: Service {
+        private let note = Lock<[UInt8]>([])
+        private let account: ServiceAccount
+
+        init(_ context: ServiceContext) { account = context.memory.openAccount("notes") }
+
+        func routes(of broker: BrokerCore) -> [HttpRoute] {
+            [
+                HttpRoute("GET", "/note") { [note] _ in HttpAnswer(200, note.withLock { $0 }) },
+                HttpRoute("PUT", "/note", largestBody: 100) { [note, account] request in
+                    note.withLock { note in
+                        account.enter(request.body.count - note.count)
+                        note = request.body
+                    }
+                    return HttpAnswer(200, "kept by node \(broker.nodeID)")
+                },
+                HttpRoute("GET", "/readyz") { _ in HttpAnswer(500, "not the broker's") },
+            ]
+        }
+    }
+
+    @Test func `a service has routes behind the broker's, and a memory account`() throws {
+        let world = try World(services: [ServiceFactory { Notes($0) }])
+        #expect(world.ask("/note", "PUT", body: "hello") == (200, "kept by node 1\n"))
+        #expect(world.ask("/note") == (200, "hello"))
+        #expect(world.ask("/readyz") == (200, "ok\n"))
+        let lines = world.ask("/metrics").text.split(separator: "\n")
+        for (account, byteCount) in [("tiering", 0), ("mirror", 0), ("notes", 5)] {
+            #expect(lines.contains("strom_memory_bytes{account=\"\(account)\"} \(byteCount)"))
+        }
+        #expect(try World().ask("/note").status == 404)
     }
 
     @Test func `the page has every metric of the table, in its order`() throws {
@@ -142,8 +185,10 @@ import Testing
 
     @Test func `nothing else is told, and nothing is changed`() throws {
         let world = try World()
-        #expect(world.ask("/").status == 404)
-        #expect(world.ask("/metrics", "POST").status == 405)
+        #expect(world.ask("/") == (404, "not found; try /metrics, /healthz, /readyz or /insyncz\n"))
+        for path in ["/metrics", "/"] {
+            #expect(world.ask(path, "POST") == (405, "only GET and HEAD are supported\n"))
+        }
         #expect(world.ask("/healthz", "HEAD").status == 200)
     }
 }

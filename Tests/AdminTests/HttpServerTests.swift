@@ -1,6 +1,8 @@
 import Admin
+import ClusterBroker
 import EventLoop
 import Foundation
+import Security
 import Syscalls
 import Testing
 
@@ -11,10 +13,20 @@ import Testing
     }
 
     /// A server that tells what it was asked; it needs libmicrohttpd, which `make unit` installs.
-    private func server(on socket: ListeningSocket) throws -> HttpServer {
-        try HttpServer(on: socket.duplicate()) { method, path in
-            HttpAnswer(path == "/" ? 200 : 404, "\(method) \(path)")
-        }
+    private func server(
+        on socket: ListeningSocket, login: @escaping RouteTable.Login = { _ in .anonymous }
+    ) throws -> HttpServer {
+        let routes = [
+            HttpRoute("GET", "/") { _ in HttpAnswer(200, "GET /") },
+            HttpRoute("POST", "/a") { _ in HttpAnswer(404, "POST /a") },
+            HttpRoute("PUT", "/notes/{name}", largestBody: 200_000) { request in
+                let query = request.query.map { "\($0.name)=\($0.value)" }
+                let sum = request.body.reduce(0) { $0 + Int($1) }
+                return HttpAnswer(
+                    200, "\(request.parameters) \(query) \(request.header("x-mood") ?? "") \(sum)")
+            },
+        ]
+        return try HttpServer(on: socket.duplicate(), routes: RouteTable(routes, login: login))
     }
 
     /// All that comes back for a request.
@@ -52,6 +64,60 @@ import Testing
             at: socket.address)
         #expect(missing.hasPrefix("HTTP/1.1 404 Not Found\r\n") && missing.hasSuffix("POST /a\n"))
         server.stop()
+    }
+
+    @Test func `a route gets path, query, headers and a body that comes in pieces`() throws {
+        let socket = try listening()
+        let server = try server(on: socket)
+        let head = "HTTP/1.1\r\nHost: x\r\nX-Mood: good\r\nConnection: close\r\n"
+        let answer = try ask(
+            "PUT /notes/a%2Fb+c?x=1+%2B2&y&x=%2525 \(head)Content-Length: 200000\r\n\r\n"
+                + String(repeating: "d", count: 200_000), at: socket.address)
+        #expect(answer.hasSuffix(#"["a/b+c"] ["x=1 +2", "y=", "x=%25"] good 20000000"# + "\n"))
+        let chunk = "186a1\r\n" + String(repeating: "d", count: 100_001) + "\r\n"
+        let refusal = try ask(
+            "PUT /notes/a \(head)Transfer-Encoding: chunked\r\n\r\n\(chunk)\(chunk)0\r\n\r\n",
+            at: socket.address)
+        #expect(refusal.hasPrefix("HTTP/1.1 413 "))
+        server.stop()
+    }
+
+    @Test func `each request of a connection logs in for itself`() throws {
+        let socket = try listening()
+        let server = try server(on: socket) { $0 == "right" ? .anonymous : nil }
+        let answers = try ask(
+            "GET / HTTP/1.1\r\nHost: x\r\nAUTHORIZATION: right\r\n\r\n"
+                + "GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", at: socket.address)
+        #expect(answers.hasPrefix("HTTP/1.1 200 ") && answers.contains("HTTP/1.1 401 "))
+        #expect(answers.contains("WWW-Authenticate: Basic realm="))
+        server.stop()
+    }
+
+    @Test func `a request is forgotten when its client leaves in the middle of the body`() throws {
+        final class Kept: Sendable {}
+        let socket = try listening()
+        let begun = Monitor(false)
+        weak var observed: Kept?
+        do {
+            let kept = Kept()
+            observed = kept
+            let route = HttpRoute("PUT", "/", largestBody: 100) { _ in HttpAnswer(200, "\(kept)") }
+            let table = RouteTable([route]) { _ in
+                begun.withLock { $0 = true }
+                begun.wakeAll()
+                return .anonymous
+            }
+            let server = try HttpServer(on: socket.duplicate(), routes: table)
+            do {
+                let client = try Socket.connected(to: socket.address, timeoutMs: 5000)
+                let part = Array("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nabc".utf8)
+                try unsafe client.descriptor.write(part.span.bytes)
+                let hasBegun: Bool? = begun.wait(milliseconds: 60_000) { $0 ? true : nil }
+                #expect(hasBegun == true)
+            }
+            server.stop()
+        }
+        #expect(observed == nil)
     }
 
     @Test func `clients that end in the middle of a request take nobody's place`() throws {

@@ -44,6 +44,13 @@ import Testing
         }
     }
 
+    @Test func `threads start only in a thread group`() throws {
+        let files = try Repository.swiftFiles(under: "Sources")
+        #expect(
+            files.filter { $0.text.contains("Thread.start(") }.map(\.path)
+                == ["Sources/Scheduling/ThreadGroup.swift"])
+    }
+
     @Test func `every test file stands where its source stands`() throws {
         let sources = Set(try Repository.swiftFiles(under: "Sources").map(\.path))
         for target in try Repository.folders(under: "Sources") {

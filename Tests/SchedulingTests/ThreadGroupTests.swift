@@ -17,6 +17,18 @@ import Testing
         }
     }
 
+    @Test func `threads that nobody waits for do their work`() throws {
+        let ended = Monitor(0)
+        let end: @Sendable () -> Void = {
+            ended.withLock { $0 += 1 }
+            ended.wakeAll()
+        }
+        try ThreadGroup.startDetached(name: "test", end)
+        try ThreadGroup().start(name: "test", end)
+        let count: Int? = ended.wait(milliseconds: 60_000) { $0 == 2 ? $0 : nil }
+        #expect(count == 2)
+    }
+
     @Test func `join waits for all threads, and may be called again`() throws {
         let (group, ended) = (ThreadGroup(), Lock(0))
         for _ in 0..<3 { try group.start(name: "test") { ended.withLock { $0 += 1 } } }

@@ -11,10 +11,36 @@ typedef struct http_server http_server;
 /// An answer that is being made.
 typedef struct http_reply http_reply;
 
-/// Answers one request; called on the server's thread. What it does not fill is answered with 500.
-/// `authorization` is the value of that header, or empty.
-typedef void (*http_answer)(void *context, const char *method, const char *path,
-                            const char *authorization, http_reply *reply);
+/// A header, or an argument of the query.
+typedef struct {
+    const char *name;
+    const char *value;
+} http_field;
+
+typedef struct {
+    http_field *items;
+    size_t count;
+} http_fields;
+
+/// What a request has before its body. Percent signs are not decoded, so that `%2F` differs from a slash.
+typedef struct {
+    const char *method;
+    const char *path;
+    http_fields query;
+    http_fields headers;
+} http_head;
+
+/// The steps of a request, on the server's thread. What `begin` returns is passed to the others.
+typedef struct {
+    /// The head is valid during the call.
+    void *(*begin)(void *context, http_head head);
+    /// Brings the next piece of the body.
+    void (*receive)(void *exchange, const void *bytes, size_t count);
+    /// Follows the last piece. What it does not fill is answered with 500.
+    void (*answer)(void *exchange, http_reply *reply);
+    /// Comes last, also if the client has left or the server stops.
+    void (*end)(void *exchange);
+} http_handler;
 
 /// Whether a server could be started; why not in `problem`. What it loads is loaded once.
 int http_load(const char **problem);
@@ -22,7 +48,7 @@ int http_load(const char **problem);
 /// Serves the connections of a listening socket, which is the server's from now on, whatever comes.
 /// With a private key and its certificates, both PEM, it speaks HTTPS as GnuTLS's `priorities` allow. Null where
 /// that cannot be, with why in `problem`.
-http_server *http_start(int listener, unsigned connections, http_answer answer, void *context,
+http_server *http_start(int listener, unsigned connections, http_handler handler, void *context,
                         const char *key, const char *certificates, const char *priorities,
                         const char **problem);
 

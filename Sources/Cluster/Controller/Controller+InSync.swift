@@ -57,7 +57,11 @@ extension Draft {
             return Answer(index, .unknownTopicOrPartition)
         }
         if let pointer = wanted.tierPointer {
-            return setTier(pointer, wanted, of: topic, from: before, by: leader)
+            let error =
+                wanted.complaint(aboutEpochsOf: before, ledBy: leader)
+                ?? setTier(pointer, of: index, in: topic, from: before)
+            return error.map { Answer(index, $0) }
+                ?? Answer(index, image.topics[topic.id]?.partition(index) ?? before)
         }
         if let error = wanted.complaint(about: before, ledBy: leader) {
             return Answer(index, error)
@@ -81,33 +85,6 @@ extension Draft {
         }
         // The broker that asks may have resigned, or the end of a reassignment may take the lead from it.
         guard next.leader == leader else { return Answer(index, .newLeaderElected) }
-        return Answer(index, image.topics[topic.id]?.partition(index) ?? next)
-    }
-
-    /// Notes what the object store holds of a partition.
-    ///
-    /// The epochs are a compare-and-set: only the leader that knows the present pointer can replace it.
-    private mutating func setTier(
-        _ pointer: [UInt8], _ wanted: Wanted, of topic: TopicImage, from before: PartitionImage,
-        by leader: Int32
-    ) -> Answer {
-        let index = wanted.partitionIndex
-        if let error = wanted.complaint(aboutEpochsOf: before, ledBy: leader) {
-            return Answer(index, error)
-        }
-        if image.tierVersion == 0 {
-            let update = FeatureUpdate(
-                SupportedFeature.tierVersion, to: image.firstTierVersion, .upgrade)
-            guard unsupported(update) == nil else { return Answer(index, .unsupportedVersion) }
-            setLevel(of: update.feature, to: update.level)
-        }
-        var next = before
-        next.tier = TierPointer(pointer)
-        do throws(ClusterError) {
-            try change(index, of: topic, from: before, to: next)
-        } catch {
-            return Answer(index, .operationNotAttempted)
-        }
         return Answer(index, image.topics[topic.id]?.partition(index) ?? next)
     }
 }

@@ -1,6 +1,8 @@
 package import ClusterMetadata
 import Configuration
 import KafkaMessages
+import KafkaProtocol
+import LogEngine
 package import Syscalls
 
 extension Controller {
@@ -22,6 +24,29 @@ extension Draft {
         let name = "\(image.clusterID).\(String(digits, radix: 16))"
         add(.config(ConfigRecord(.cluster, name: MetadataImage.tierNameKey, value: name)))
         return name
+    }
+
+    /// Notes what the object store holds of a partition, and returns why that cannot be.
+    ///
+    /// The caller has checked the epochs. They are a compare-and-set: only the leader that knows the present pointer can
+    /// replace it.
+    mutating func setTier(
+        _ pointer: [UInt8], of index: Int32, in topic: TopicImage, from before: PartitionImage
+    ) -> ErrorCode? {
+        if image.tierVersion == 0 {
+            let update = FeatureUpdate(
+                SupportedFeature.tierVersion, to: image.firstTierVersion, .upgrade)
+            guard unsupported(update) == nil else { return .unsupportedVersion }
+            setLevel(of: update.feature, to: update.level)
+        }
+        var next = before
+        next.tier = TierPointer(pointer)
+        do throws(ClusterError) {
+            try change(index, of: topic, from: before, to: next)
+        } catch {
+            return .operationNotAttempted
+        }
+        return nil
     }
 
     /// Coordinators load their topics from the disk.

@@ -1,4 +1,5 @@
 import EventLoop
+import Scheduling
 import Syscalls
 
 /// A message to the thread of ``Peers``.
@@ -17,7 +18,7 @@ enum PeerCommand: Sendable {
 final class PeerInbox: Sendable {
     private enum Phase {
         case idle
-        case running(Waker, Thread)
+        case running(Waker, ThreadGroup)
         case stopped
     }
 
@@ -39,8 +40,9 @@ final class PeerInbox: Sendable {
                 state.events.append(event)
                 return waker
             case .idle:
+                let thread = ThreadGroup()
                 guard let waker = try? Waker(),
-                    let thread = try? Thread.start(name: "strom-peers", { run(waker) })
+                    (try? thread.start(name: "strom-peers", { run(waker) })) != nil
                 else { return nil }
                 state.phase = .running(waker, thread)
                 state.events.append(event)
@@ -63,7 +65,7 @@ final class PeerInbox: Sendable {
 
     /// Posts the last event, and waits until the thread has ended.
     func stop() {
-        let running: (Waker, Thread)? = state.withLock { state in
+        let running: (Waker, ThreadGroup)? = state.withLock { state in
             defer { state.phase = .stopped }
             guard case .running(let waker, let thread) = state.phase else { return nil }
             state.events.append(.stop)
@@ -92,10 +94,7 @@ final class PeerInbox: Sendable {
     /// - Returns: the events that it has not read.
     func abandon() -> [PeerCommand] {
         state.withLock { state in
-            if case .running(_, let thread) = state.phase {
-                thread.detach()
-                state.phase = .idle
-            }
+            if case .running = state.phase { state.phase = .idle }
             let events = state.events
             state.events = []
             return events

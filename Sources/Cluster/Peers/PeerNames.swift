@@ -1,3 +1,4 @@
+import Scheduling
 import Syscalls
 
 /// Resolves host names for the thread of ``Peers``.
@@ -24,9 +25,9 @@ final class PeerNames {
         waiting[address, default: []].append(found)
         guard waiting[address]?.count == 1 else { return }
         do throws(Errno) {
-            try Thread.start(name: "strom-resolver") { [inbox, resolver] in
+            try ThreadGroup.startDetached(name: "strom-resolver") { [inbox, resolver] in
                 inbox.postIfRunning(.resolved(address, resolver(address)))
-            }.detach()
+            }
         } catch {
             finish(address, [])
         }

@@ -8,7 +8,7 @@ package import Syscalls
 /// The metadata quorum: ``RaftNode`` with its log, its file `quorum-state` and the network.
 ///
 /// Any thread may pass an event to the node. A lock holds the node; what it asks for is done after
-/// the lock is released. Work that waits for the disk goes to one of two ``SerialQueue``s, so that
+/// the lock is released. Work that waits for the disk goes to one of two ``WorkQueue``s, so that
 /// neither event loops nor the timers of Raft wait:
 ///
 /// - `log`: the election state and changes of the log
@@ -30,8 +30,8 @@ package final class RaftQuorum: Sendable {
     /// Schedules ``tick(mayWait:)`` for that time; nil for never.
     let wake: @Sendable (Instant?) -> Void
     package let admission: Admission
-    let logWork: SerialQueue
-    package let decisions: SerialQueue
+    let logWork: WorkQueue
+    package let decisions: WorkQueue
     package let state: Lock<State>
 
     /// What the lock holds.
@@ -65,8 +65,8 @@ package final class RaftQuorum: Sendable {
         transport = dependencies.transport
         wake = dependencies.wake
         admission = dependencies.admission
-        logWork = SerialQueue(name: "strom-quorum", execution: dependencies.execution)
-        decisions = SerialQueue(name: "strom-metadata", execution: dependencies.execution)
+        logWork = WorkQueue(name: "strom-quorum", .serial, execution: dependencies.execution)
+        decisions = WorkQueue(name: "strom-metadata", .serial, execution: dependencies.execution)
         state = Lock(State(node: node, wallTime: wallTime))
     }
 

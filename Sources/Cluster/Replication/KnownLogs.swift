@@ -86,13 +86,13 @@ package struct LogHistory: Sendable {
 
     /// How the log is to be recovered: with `sync` all below the high watermark was promised too.
     ///
-    /// `tierEnd` is where the log begins if it has no files.
-    package func plan(isSync: Bool, tierEnd: Offset = .zero) -> RecoveryPlan {
+    /// `startIfEmpty` is where the log begins if it has no files.
+    package func plan(isSync: Bool, startIfEmpty: Offset = .zero) -> RecoveryPlan {
         var plan = RecoveryPlan(
             isClean: isClean, recoveryPoint: recoveryPoint,
             promised: isSync ? max(recoveryPoint, highWatermark) : recoveryPoint,
             logStart: logStart)
-        plan.tierEnd = tierEnd
+        plan.startIfEmpty = startIfEmpty
         return plan
     }
 }

@@ -85,6 +85,17 @@ extension Replica {
 }
 
 extension Replica.State {
+    /// Deletes the records before an offset, also those that only the object store has.
+    mutating func deleteRecords(before offset: Offset, of log: PartitionLog) throws(ReplicaError) {
+        tier?.deletedBefore = offset
+        do throws(LogError) {
+            try log.raiseStart(to: min(offset, log.endOffset))
+        } catch {
+            note(error)
+            throw .log(error)
+        }
+    }
+
     fileprivate func isStartDurable(at offset: Offset) -> Bool {
         durableStart >= offset && inSync.haveDeleted(before: offset)
     }
@@ -98,13 +109,7 @@ extension Replica.State {
             throw .log(.outOfRange(goal, available: startOffset..<highWatermark))
         }
         guard let log, goal > startOffset else { return }
-        tier?.deletedBefore = goal
         recordedStart = max(recordedStart, goal)
-        do throws(LogError) {
-            try log.raiseStart(to: goal)
-        } catch {
-            note(error)
-            throw .log(error)
-        }
+        try deleteRecords(before: goal, of: log)
     }
 }

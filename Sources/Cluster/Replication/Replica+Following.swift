@@ -125,13 +125,7 @@ extension Replica.State {
         // The next answer tries again; until then only a crash loses the mark.
         try? log?.storePurge()
         if leader.startOffset > startOffset, let log {
-            tier?.deletedBefore = leader.startOffset
-            do throws(LogError) {
-                try log.raiseStart(to: min(leader.startOffset, log.endOffset))
-            } catch {
-                note(error)
-                throw .log(error)
-            }
+            try deleteRecords(before: leader.startOffset, of: log)
         }
         let end = min(leader.highWatermark, endOffset)
         guard end > highWatermark else { return [] }

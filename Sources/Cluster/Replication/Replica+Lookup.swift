@@ -116,18 +116,8 @@ private struct LookupGround: Sendable {
         _ limit: Int, _ memory: Decompression.Memory
     ) throws(ReplicaError) -> TimedOffset? {
         guard let tiered, let localStart, start < min(end, localStart) else { return nil }
-        let offsets = start..<min(end, localStart)
-        if case .timestamp(let time) = query {
-            return try tiered.log.offset(
-                atOrAfter: time, among: offsets, in: tiered.pointer, for: reader(),
-                expandingTo: limit, taking: memory)
-        }
-        let known = local.map {
-            TimedOffset(offset: $0.offset, timestamp: $0.timestamp, leaderEpoch: $0.leaderEpoch)
-        }
-        return try tiered.log.offsetOfMaxTimestamp(
-            among: offsets, orElse: known, in: tiered.pointer, for: reader(),
-            expandingTo: limit, taking: memory)
+        return try tiered.find(
+            query, among: start..<min(end, localStart), orElse: local, for: reader(), limit, memory)
     }
 
     /// Looks in the log.

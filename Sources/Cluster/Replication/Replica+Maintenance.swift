@@ -45,16 +45,16 @@ extension Replica {
     /// What is left to do for a new epoch when the lock is let go.
     struct EpochBeginning {
         let loops: [LoopWatch]
-        /// Where the log of a new leader ends, if it lacks records that the object store has.
-        var behind: (FetchPosition, tierEnd: Offset)?
+        /// Where the log of a new leader ends and where it must begin anew, if it lacks committed records.
+        var behind: (FetchPosition, Divergence)?
     }
 
     /// - Returns: what has to be done before this broker can lead.
     func carryOut(_ beginning: EpochBeginning) -> Truncation? {
         requestSync()
         tell(beginning.loops)
-        return beginning.behind.map { position, end in
-            Truncation(replica: self, divergence: .tiered(end: end, nil), position: position) {
+        return beginning.behind.map { position, divergence in
+            Truncation(replica: self, divergence: divergence, position: position) {
                 self.lead(in: position.leaderEpoch)
             }
         }
@@ -80,7 +80,7 @@ extension Replica.State {
     /// Takes a changed configuration into force.
     mutating func configure(_ new: TopicConfiguration) {
         configuration = new
-        let kept = tier != nil && new.copiesToTier ? new.ofLocalCopies : new
+        let kept = configurationOfLog
         if let log, log.configuration != kept { log.configuration = kept }
     }
 
@@ -89,10 +89,10 @@ extension Replica.State {
         _ epoch: LeaderEpoch, under leader: Int32, on broker: Int32
     ) -> Replica.EpochBeginning {
         precondition(epoch >= leaderEpoch, "the leader epoch of a replica goes back")
-        let tierEnd = leader == broker ? missedTierEnd : nil
-        guard leader != broker || tierEnd != nil else { return .init(loops: lead(in: epoch)) }
+        let missed = leader == broker ? missedRecords : nil
+        guard leader != broker || missed != nil else { return .init(loops: lead(in: epoch)) }
         role = .following(leader: leader, epoch: epoch)
-        let behind = tierEnd.flatMap { end in fetchPosition(in: epoch).map { ($0, end) } }
+        let behind = missed.flatMap { missed in fetchPosition(in: epoch).map { ($0, missed) } }
         return .init(loops: takeWatchers(), behind: behind)
     }
 
@@ -252,7 +252,7 @@ extension Replica.State {
         if let error = service.failure { return .outOfService(error) }
         if isFull { return .full }
         if let unreadable { return .unreadable(unreadable) }
-        if let tier, tier.log == nil, tier.pointer != nil { return .noStore }
+        if lacksStore { return .noStore }
         guard configuration.cleanupPolicy.contains(.compact) else { return nil }
         return compactionFailure.map { Replica.Fault.uncompacted($0) }
     }

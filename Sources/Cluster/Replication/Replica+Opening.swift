@@ -10,7 +10,7 @@ extension Replica {
     /// A log that cannot be opened leaves a replica that answers each request with the reason (ST9).
     package convenience init(
         opening partition: TopicPartition, of topicID: Uuid, configuration: TopicConfiguration,
-        files: OpenFiles, syncs: SyncQueue, history: LogHistory, tierEnd: Offset = .zero,
+        files: OpenFiles, syncs: SyncQueue, history: LogHistory, startIfEmpty: Offset = .zero,
         now: Timestamp
     ) {
         var state = State(
@@ -20,7 +20,8 @@ extension Replica {
         state.files = files
         state.recordedStart = history.logStart
         do throws(LogError) {
-            try state.open(partition, of: topicID, in: files, history, tierEnd: tierEnd, now: now)
+            try state.open(
+                partition, of: topicID, in: files, history, startIfEmpty: startIfEmpty, now: now)
         } catch {
             state.service = Service(after: error)
             state.unopened = history
@@ -56,18 +57,21 @@ extension Replica {
 }
 
 extension Replica.State {
-    /// Opens the log; `tierEnd` is where it begins if it has no files.
+    /// Opens the log; `startIfEmpty` is where it begins if it has no files.
     mutating func open(
         _ partition: TopicPartition, of topicID: Uuid, in files: OpenFiles, _ history: LogHistory,
-        tierEnd: Offset, now: Timestamp
+        startIfEmpty: Offset, now: Timestamp
     ) throws(LogError) {
         let log = try PartitionLog(
             opening: partition.description, in: files, topicID: topicID,
             configuration: configuration,
-            recovery: history.plan(isSync: configuration.durability == .sync, tierEnd: tierEnd),
+            recovery: history.plan(
+                isSync: configuration.durability == .sync, startIfEmpty: startIfEmpty),
             now: now)
         // Its first segment says where it begins, also when the partition has more replicas later.
-        if log.segmentCount == 0, tierEnd > .zero { try log.restart(at: tierEnd, now: now) }
+        if log.segmentCount == 0, startIfEmpty > .zero {
+            try log.restart(at: startIfEmpty, now: now)
+        }
         take(log, highWatermark: history.highWatermark)
     }
 

@@ -87,7 +87,8 @@ extension Replica {
                 guard readSnapshot.divergingEpoch == nil else { return result }
                 if let tiered = readSnapshot.tiered {
                     try result.take(
-                        from: tiered, readSnapshot, at: offset, request, for: tierReader)
+                        from: tiered, at: offset, upTo: request.end(readSnapshot), request,
+                        for: tierReader)
                     return result
                 }
                 do throws(LogError) {
@@ -186,31 +187,9 @@ extension ReadResult {
     }
 }
 
-extension ReadResult {
-    /// Takes the batches from `offset` on out of the object store, or notes that they are being loaded: see ``RemoteLog``.
-    fileprivate mutating func take(
-        from tiered: TieredRange, _ readSnapshot: Replica.ReadSnapshot, at offset: Offset,
-        _ request: ReadRequest, for reader: @autoclosure () -> TierReader
-    ) throws(ReplicaError) {
-        guard request.replicaID < 0 else { throw .movedToTier }
-        let end = request.end(readSnapshot)
-        do throws(ReplicaError) {
-            let found = try tiered.log.read(
-                from: offset, upTo: end, maxBytes: request.maxBytes,
-                wholeFirstBatch: request.wholeFirstBatch, in: tiered.pointer, for: reader())
-            slice = found?.slice
-            hasMore = found.map { $0.end < end } ?? !request.wholeFirstBatch
-            if request.seesCommittedOnly { aborted = found?.aborted ?? [] }
-        } catch {
-            guard case .awaitsTier = error else { throw error }
-            awaitsTier = true
-        }
-    }
-}
-
 extension ReadRequest {
     /// Whether it is a consumer's that leaves out what was aborted.
-    fileprivate var seesCommittedOnly: Bool { replicaID == -1 && isolation == .readCommitted }
+    var seesCommittedOnly: Bool { replicaID == -1 && isolation == .readCommitted }
 
     /// Whether a consumer at `offset` will see records as soon as the sync that is under way is done.
     fileprivate func awaitsSync(at offset: Offset, _ readSnapshot: Replica.ReadSnapshot) -> Bool {

@@ -8,7 +8,7 @@ package import Syscalls
 
 /// A log whose opening or truncation has found no room or no descriptor (ST4, ST5).
 extension Replica {
-    /// Whether ``reopen(on:tierEnd:now:clearPlace:)`` is due.
+    /// Whether ``reopen(on:startIfEmpty:now:clearPlace:)`` is due.
     package var isInterrupted: Bool { state.withLock { $0.isInterrupted } }
 
     /// Arranges to wake the loop when a log that this broker leads no longer waits for its place.
@@ -28,7 +28,7 @@ extension Replica {
     ///
     /// - Returns: what has to be done before this broker can lead.
     package func reopen(
-        on broker: Int32, tierEnd: Offset = .zero, now: Timestamp,
+        on broker: Int32, startIfEmpty: Offset = .zero, now: Timestamp,
         clearPlace: () throws(Errno) -> Void = {}
     ) throws(LogError) -> Truncation? {
         defer { tell(state.withLock { $0.takeAllWatchers() }) }
@@ -36,7 +36,7 @@ extension Replica {
             guard state.isInterrupted else { return nil }
             do throws(LogError) {
                 do throws(Errno) { try clearPlace() } catch { throw .disk(error) }
-                try state.reopen(partition, of: topicID, tierEnd: tierEnd, now: now)
+                try state.reopen(partition, of: topicID, startIfEmpty: startIfEmpty, now: now)
             } catch {
                 state.service = Service(after: error)
                 throw error
@@ -54,7 +54,7 @@ extension Replica.State {
     }
 
     fileprivate mutating func reopen(
-        _ partition: TopicPartition, of topicID: Uuid, tierEnd: Offset, now: Timestamp
+        _ partition: TopicPartition, of topicID: Uuid, startIfEmpty: Offset, now: Timestamp
     ) throws(LogError) {
         guard let files else { throw .outOfService }
         let row = checkpointRow(of: partition)
@@ -66,7 +66,8 @@ extension Replica.State {
             log = try cut.reopened(
                 history.plan(isSync: configuration.durability == .sync), now: now)
         } else {
-            try open(partition, of: topicID, in: files, history, tierEnd: tierEnd, now: now)
+            try open(
+                partition, of: topicID, in: files, history, startIfEmpty: startIfEmpty, now: now)
         }
         (service, unopened, checkpointLimits, opened) = (.online, nil, nil, Replica.Extent())
         configure(configuration)

@@ -25,7 +25,7 @@ package import Syscalls
 /// - `Replica+Compaction`: rounds of compaction, whose swaps take the lock
 /// - `Replica+Moving`: another data directory
 /// - `Replica+Deletion`: deletion of records, and of the topic
-/// - `Replica+Tier`, `Replica+TierService`: what the object store holds; how a service fills it
+/// - the folder `Tier`: what the object store holds; how a service fills it
 package final class Replica: Sendable {
     package let topicID: Uuid
     package let partition: TopicPartition

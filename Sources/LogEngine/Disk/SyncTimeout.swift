@@ -1,3 +1,4 @@
+import Scheduling
 import Syscalls
 
 /// Lets the caller of a sync go on when the disk hangs.
@@ -53,13 +54,12 @@ final class SyncTimeout: Sendable {
         guard let spared, !path.hasPrefix(spared) else { return try sync() }
         guard !isHanging else { throw .inProgress }
         let progress = Monitor(Progress.awaited)
-        let thread = try? Thread.start(name: "strom-disk") { [self] in
+        let started: Void? = try? ThreadGroup.startDetached(name: "strom-disk") { [self] in
             var failure: Errno?
             do throws(Errno) { try sync() } catch { failure = error }
             end(progress, of: path, with: failure)
         }
-        guard let thread else { return try sync() }
-        thread.detach()
+        guard started != nil else { return try sync() }
         try wait(for: progress, timeoutMs: timeoutMs)
     }
 

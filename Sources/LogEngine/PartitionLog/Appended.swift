@@ -42,7 +42,7 @@ package struct RecoveryPlan: Equatable, Sendable {
     /// Where the log begins; its first segment may begin before.
     package var logStart: Offset
     /// Where a log without files begins: the records before are in the object store.
-    package var tierEnd = Offset.zero
+    package var startIfEmpty = Offset.zero
 
     package init(
         isClean: Bool = false, recoveryPoint: Offset = .zero, promised: Offset = .zero,

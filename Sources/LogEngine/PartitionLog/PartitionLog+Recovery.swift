@@ -11,7 +11,7 @@ import Syscalls
 extension PartitionLog {
     func open(_ plan: RecoveryPlan, now: Timestamp) throws(LogError) {
         guard let found = try tidiedFiles(plan) else {
-            begin(at: plan.tierEnd)
+            begin(at: plan.startIfEmpty)
             guard plan.promised == .zero else { throw damage(in: .zero, plan) }
             return
         }

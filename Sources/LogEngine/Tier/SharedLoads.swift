@@ -20,19 +20,24 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private let limit: Lock<Int>
     private let clock: @Sendable () -> Instant
     private let run: Execution.Scheduler
+    private let noteGrowth: @Sendable (Int) -> Void
     private let discard: @Sendable (Value) -> Void
 
     /// Who asks during that time after a failure gets the same error.
     private static var backoffMs: Int64 { 1000 }
 
     /// Keeps at most `limit` bytes, and the two values that were used last.
+    ///
+    /// `noteGrowth` is told by how many bytes the values have grown; the number is negative if they have shrunk.
     init(
         limit: Int, clock: @escaping @Sendable () -> Instant, run: @escaping Execution.Scheduler,
+        noteGrowth: @escaping @Sendable (Int) -> Void = { _ in },
         discard: @escaping @Sendable (Value) -> Void = { _ in }
     ) {
         self.limit = Lock(limit)
         self.clock = clock
         self.run = run
+        self.noteGrowth = noteGrowth
         self.discard = discard
     }
 
@@ -47,7 +52,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
 
     /// Discards values until so many bytes are left.
     func shrink(to byteCount: Int) {
-        for value in state.withLock({ $0.shrink(to: byteCount) }) { discard(value) }
+        for value in changeValues({ $0.shrink(to: byteCount) }) { discard(value) }
     }
 
     /// Returns a value that is there, or has it loaded.
@@ -123,7 +128,7 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     /// Keeps a value, and tells those who wait for it.
     func keep(_ value: Value, _ byteCount: Int, as key: Key) {
         let limit = capacity
-        let (readers, discarded) = state.withLock { state in
+        let (readers, discarded) = changeValues { state in
             let readers = state.readers(of: key)
             let discarded = state.keep(value, byteCount, as: key, within: limit)
             return (readers, discarded)
@@ -137,8 +142,20 @@ final class SharedLoads<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     /// - Returns: whether it was there.
     @discardableResult
     func forget(_ key: Key) -> Bool {
-        let value = state.withLock { $0.remove(key) }
+        let value = changeValues { $0.remove(key) }
         if let value { discard(value) }
         return value != nil
+    }
+
+    private func changeValues<Result: Sendable>(
+        _ change: @Sendable (inout LoadTable<Key, Value>) -> Result
+    ) -> Result {
+        let (result, growth) = state.withLock { state in
+            let before = state.byteCount
+            let result = change(&state)
+            return (result, state.byteCount - before)
+        }
+        noteGrowth(growth)
+        return result
     }
 }

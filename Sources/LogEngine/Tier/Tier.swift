@@ -19,6 +19,8 @@ package final class Tier: Sendable {
         package var cacheBytes: Int
         /// How many bytes of manifests, details and producers may lie in memory.
         package var memoryBytes: Int
+        /// Is told of bytes that are taken into memory, and with a negative number of those that are freed.
+        package var noteMemory: @Sendable (Int) -> Void
         /// Runs loads, which may wait for the object store.
         package var run: Execution.Scheduler
         /// Is called before batches are loaded for readers; it may wait, and returns false to give up.
@@ -32,6 +34,7 @@ package final class Tier: Sendable {
         package init(
             store: any ObjectStore, files: OpenFiles,
             clock: @escaping @Sendable () -> Instant, cacheBytes: Int, memoryBytes: Int,
+            noteMemory: @escaping @Sendable (Int) -> Void = { _ in },
             run: @escaping Execution.Scheduler,
             throttle: @escaping @Sendable (Int) -> Bool = { _ in true },
             random: any RandomNumberGenerator & Sendable,
@@ -43,6 +46,7 @@ package final class Tier: Sendable {
             self.clock = clock
             self.cacheBytes = cacheBytes
             self.memoryBytes = memoryBytes
+            self.noteMemory = noteMemory
             self.run = run
             self.throttle = throttle
             self.random = random
@@ -80,6 +84,7 @@ package final class Tier: Sendable {
     /// The first record with the largest timestamp, in the chunks where a lookup has searched for it.
     let latestRecords = Lock<[SegmentPart: TimedOffset?]>([:])
     let segmentsInPage: Int
+    let noteMemory: @Sendable (Int) -> Void
     let diskShare = Lock(Int.max)
     let clock: @Sendable () -> Instant
     private let random: Lock<any RandomNumberGenerator & Sendable>
@@ -95,14 +100,15 @@ package final class Tier: Sendable {
         throttle = dependencies.throttle
         report = dependencies.report
         segmentsInPage = dependencies.segmentsInPage
+        let (memoryBytes, note) = (dependencies.memoryBytes, dependencies.noteMemory)
+        noteMemory = note
         let cache = try ChunkFiles(in: Self.directory, dependencies.files)
         self.cache = cache
-        manifests = SharedLoads(limit: dependencies.memoryBytes / 2, clock: clock, run: run)
-        producers = SharedLoads(limit: dependencies.memoryBytes / 4, clock: clock, run: run)
-        details = SharedLoads(limit: dependencies.memoryBytes / 4, clock: clock, run: run)
-        chunks = SharedLoads(limit: dependencies.cacheBytes, clock: clock, run: run) {
-            cache.remove($0)
-        }
+        manifests = SharedLoads(limit: memoryBytes / 2, clock: clock, run: run, noteGrowth: note)
+        producers = SharedLoads(limit: memoryBytes / 4, clock: clock, run: run, noteGrowth: note)
+        details = SharedLoads(limit: memoryBytes / 4, clock: clock, run: run, noteGrowth: note)
+        chunks = SharedLoads(
+            limit: dependencies.cacheBytes, clock: clock, run: run, discard: { cache.remove($0) })
     }
 
     /// The part of a partition's log that the object store holds.

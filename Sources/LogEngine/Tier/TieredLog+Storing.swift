@@ -10,8 +10,9 @@ extension TieredLog {
     func store(
         _ copy: SegmentCopy, _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(ObjectStoreError) {
-        try tier.store.putAndCheck(
-            folder.key(of: copy.segment), ThrottledCopy(copy: copy, throttle: throttle))
+        let body = ThrottledCopy(copy: copy, throttle: throttle, noteMemory: tier.noteMemory)
+        defer { body.notePiece(of: 0) }
+        try tier.store.putAndCheck(folder.key(of: copy.segment), body)
     }
 
     /// Uploads a manifest under a new name, and before it the pages that it fills.
@@ -59,11 +60,23 @@ extension TieredLog {
 private struct ThrottledCopy: ObjectBody {
     let copy: SegmentCopy
     let throttle: @Sendable (Int) -> Bool
+    let noteMemory: @Sendable (Int) -> Void
+    /// The size of the piece that is in memory: a store holds one at a time.
+    let piece = Lock(0)
 
     var count: Int { copy.count }
 
     func bytes(in range: Range<Int>) throws(Errno) -> [UInt8] {
         guard throttle(range.count) else { throw .wouldBlock }
+        notePiece(of: range.count)
         return try copy.bytes(in: range)
+    }
+
+    func notePiece(of byteCount: Int) {
+        let before = piece.withLock { piece in
+            defer { piece = byteCount }
+            return piece
+        }
+        noteMemory(byteCount - before)
     }
 }

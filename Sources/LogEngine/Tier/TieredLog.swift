@@ -203,6 +203,8 @@ package struct TieredLog: Sendable {
         let key = folder.key(of: place.segment)
         let range = place.details.range(of: place.chunk, in: place.segment)
         guard tier.throttle(range.count) else { throw .unavailable("the broker stops") }
+        tier.noteMemory(range.count)
+        defer { tier.noteMemory(-range.count) }
         let bytes = try objects.read(key, in: range)
         tier.makeRoom()
         let stored: ClosedSegment?

@@ -6,6 +6,7 @@ import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import Syscalls
+import Telemetry
 
 /// The requests to the other cluster.
 extension MirrorCopier {
@@ -26,7 +27,10 @@ extension MirrorCopier {
             do throws(ClientError) {
                 var fetched = try client.fetchBatches(
                     copies.map(\.position), maxBytes: maxBytes / byLeader.count + 1, at: leader)
+                let byteCount = fetched.frame.capacity
+                memory.enter(byteCount)
                 for copy in copies { take(copy, from: &fetched, client) }
+                memory.enter(-byteCount)
             } catch {
                 fail(copies, error)
             }

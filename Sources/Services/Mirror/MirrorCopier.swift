@@ -8,6 +8,7 @@ import KafkaMessages
 import KafkaProtocol
 import Scheduling
 import Syscalls
+import Telemetry
 
 /// Copies a share of the mirrored partitions that this broker leads, on a thread of its own.
 ///
@@ -18,6 +19,7 @@ import Syscalls
 final class MirrorCopier {
     let job: MirrorJob
     let broker: LocalBroker
+    let memory: ServiceAccount
     private let share: (number: Int, count: Int)
     var source: KafkaClient?
     var originals: [PartitionKey: Original] = [:]
@@ -49,9 +51,13 @@ final class MirrorCopier {
     private static let sleepMs = (idle: 250, rate: 50, commit: 2)
     private static let fetchBytes: Int64 = 4 << 20
 
-    init(_ job: MirrorJob, share number: Int, of count: Int, on broker: LocalBroker) {
+    init(
+        _ job: MirrorJob, share number: Int, of count: Int, on broker: LocalBroker,
+        _ memory: ServiceAccount
+    ) {
         self.job = job
         self.broker = broker
+        self.memory = memory
         share = (number, count)
     }
 

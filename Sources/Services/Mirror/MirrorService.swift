@@ -2,6 +2,7 @@ import Bytes
 package import ClusterBroker
 package import KafkaMessages
 import KafkaProtocol
+import Scheduling
 import Syscalls
 import Telemetry
 
@@ -13,6 +14,8 @@ package final class MirrorService: Service {
     /// The jobs, by the ids of their commands.
     private let jobs = Lock<[Uuid: MirrorJob]>([:])
     private let log: Log
+    /// The responses of the other cluster that the copiers hold.
+    private let memory: ServiceAccount
 
     /// How many commands can have this broker copy at a time.
     private static let mostMirrors = 16
@@ -20,7 +23,10 @@ package final class MirrorService: Service {
     /// The service of every broker.
     package static var factory: ServiceFactory { ServiceFactory { MirrorService($0) } }
 
-    private init(_ context: ServiceContext) { log = context.log }
+    private init(_ context: ServiceContext) {
+        log = context.log
+        memory = context.memory.openAccount("mirror")
+    }
 
     /// Begins, changes or ends what `strom mirror` has this broker copy, and says how far that is.
     ///
@@ -50,15 +56,15 @@ package final class MirrorService: Service {
         guard hasRoom else { return .throttlingQuotaExceeded }
         let count = Int(order.connections)
         for number in 0..<count {
-            // Nobody waits for the thread: the other cluster may keep it longer than a stop may take.
-            let thread = try? Thread.start(name: "strom-mirror-\(number)") { [self] in
-                MirrorCopier(job, share: number, of: count, on: broker).run()
+            do throws(Errno) {
+                try ThreadGroup.startDetached(name: "strom-mirror-\(number)") { [self] in
+                    MirrorCopier(job, share: number, of: count, on: broker, memory).run()
+                    forget(job, order.id)
+                }
+            } catch {
                 forget(job, order.id)
+                return .unknownServerError
             }
-            thread?.detach()
-            guard thread == nil else { continue }
-            forget(job, order.id)
-            return .unknownServerError
         }
         log.info("copying topics of another cluster", ["from": order.source.brokers])
         return .none

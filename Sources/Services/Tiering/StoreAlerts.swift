@@ -1,6 +1,4 @@
 import ClusterAlerts
-import ClusterBroker
-import ClusterMetadata
 import LogTier
 import ObjectStorage
 import Syscalls
@@ -25,29 +23,6 @@ extension WatchedStore {
                     problem: "\(subject) the object store fail: \(reason)",
                     advice: "\(effect) Run `strom tier test` with this node's settings."))
         }
-    }
-}
-
-/// Stands in for ``TieringService`` on a node without a store, and reports if the cluster needs one.
-final class MissingStore: Service {
-    private static let subject = "strom.tier"
-
-    func tasks(of broker: BrokerCore) -> [PeriodicTask] {
-        [
-            PeriodicTask(everyMs: 2000, first: 0) { _ in
-                guard broker.image.hasTieredPartitions else {
-                    broker.alerts.clear(.failingStore, subject: Self.subject)
-                    return
-                }
-                broker.alerts.raise(
-                    NodeAlert(
-                        .failingStore, subject: Self.subject,
-                        problem: "the cluster keeps records in an object store, "
-                            + "and this node has no strom.tier",
-                        advice: "As a leader it cannot serve them, and as the controller it writes "
-                            + "no catalog for a restore. Restart it with the setting."))
-            }
-        ]
     }
 }
 

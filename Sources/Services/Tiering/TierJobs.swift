@@ -14,9 +14,9 @@ final class TierJobs: Sendable {
 
     private let settings: Lock<TieringConfiguration>
     private let running = Lock<Set<Job>>([])
-    private let readers: ThreadPool
-    private let copiers: ThreadPool
-    private let workers: ThreadPool
+    private let readers: WorkQueue
+    private let copiers: WorkQueue
+    private let workers: WorkQueue
     private let mostReaders: Int
     private let uploads: BlockingThrottler
     private let downloads: BlockingThrottler
@@ -32,12 +32,15 @@ final class TierJobs: Sendable {
         settings = Lock(configuration)
         // Each thread has a chunk in memory.
         mostReaders = max(memoryBytes / Tier.largestChunk, 1)
-        readers = ThreadPool(
-            name: "strom-tier-read", limit: min(configuration.readThreads, mostReaders),
+        readers = WorkQueue(
+            name: "strom-tier-read",
+            .background(threads: min(configuration.readThreads, mostReaders)),
             execution: execution)
-        copiers = ThreadPool(
-            name: "strom-tier-copy", limit: configuration.copyThreads, execution: execution)
-        workers = ThreadPool(name: "strom-tier", limit: Job.allCases.count, execution: execution)
+        copiers = WorkQueue(
+            name: "strom-tier-copy", .background(threads: configuration.copyThreads),
+            execution: execution)
+        workers = WorkQueue(
+            name: "strom-tier", .background(threads: Job.allCases.count), execution: execution)
         uploads = BlockingThrottler(rate: configuration.copyBytesPerSecond, clock: context.clock)
         downloads = BlockingThrottler(rate: configuration.fetchBytesPerSecond, clock: context.clock)
         coldReads = ColdReadThrottler(beside: ProducerActivity(context.produced))
@@ -63,15 +66,15 @@ final class TierJobs: Sendable {
     }
 
     /// Runs a load for readers.
-    func runLoad(_ load: @escaping @Sendable () -> Void) { readers.run(load) }
+    func runLoad(_ load: @escaping @Sendable () -> Void) { readers.add(load) }
 
     /// Runs a step of a partition.
-    func runUpload(_ step: @escaping @Sendable () -> Void) { copiers.run(step) }
+    func runUpload(_ step: @escaping @Sendable () -> Void) { copiers.add(step) }
 
     /// Runs a job, unless it is still running.
     func run(_ job: Job, _ body: @escaping @Sendable () -> Void) {
         guard running.withLock({ $0.insert(job).inserted }) else { return }
-        workers.run { [running] in
+        workers.add { [running] in
             body()
             running.withLock { _ = $0.remove(job) }
         }
@@ -101,6 +104,6 @@ final class TierJobs: Sendable {
     func stop() {
         uploads.stop()
         downloads.stop()
-        for pool in [copiers, readers, workers] { pool.stop(waitingMs: 400) }
+        for queue in [copiers, readers, workers] { queue.stop(waitingMs: 400) }
     }
 }

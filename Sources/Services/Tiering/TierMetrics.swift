@@ -10,11 +10,11 @@ struct TierMetrics {
     let traffic: StoreTraffic
     let cache: (hits: Int, misses: Int)
     /// The tiered partitions that the broker leads.
-    let partitions: [(name: TopicPartition, sizes: Replica.TierSizes)]
+    let partitions: [(name: TopicPartition, sizes: TieredPartition.Sizes)]
 
     init(of tier: Tier, _ replicas: [Replica]) {
         partitions = replicas.compactMap { replica in
-            replica.tierSizes.map { (replica.partition, $0) }
+            TieredPartition(replica).sizes.map { (replica.partition, $0) }
         }
         traffic = tier.store.traffic
         cache = tier.cacheUse

@@ -40,6 +40,25 @@ struct TieredPartition: Sendable {
         replica.withTier(body)
     }
 
+    /// How much of a partition is in the object store, and how much is due there.
+    struct Sizes: Sendable {
+        let storedBytes: Int64
+        /// The size of the closed segments that are not there yet.
+        let lagBytes: Int64
+    }
+
+    /// Nil unless the partition is tiered and this broker leads it.
+    var sizes: Sizes? {
+        withWork { _, view in
+            guard view.isLeading, view.configuration.remoteStorageEnable || view.pointer != nil,
+                let log = view.log
+            else { return nil }
+            return Sizes(
+                storedBytes: view.pointer?.byteCount ?? 0,
+                lagBytes: log.closedByteCount(after: view.pointer?.endOffset ?? .zero))
+        }
+    }
+
     // MARK: Rounds
 
     /// Begins what is due.

@@ -56,6 +56,7 @@ package final class TieringService: Service {
             Tier.Dependencies(
                 store: store, files: context.files, clock: clock,
                 cacheBytes: jobs.configuration.cacheBytes, memoryBytes: memoryBytes,
+                noteMemory: context.memory.openAccount("tiering").enter,
                 run: jobs.runLoad, throttle: jobs.throttleDownload, random: context.random,
                 segmentsInPage: segmentsInPage
             ) { key, error in

@@ -16,6 +16,8 @@ final class TierTest {
     let log: TieredLog
     var pointer: TierPointer?
     let reader = TierReader(ObjectIdentifier(TierTest.self)) {}
+    /// How much memory the tier has noted, and the most so far.
+    let memory = Lock((now: 0, most: 0))
     private let clock = Lock(Instant(nanoseconds: 0))
 
     init(
@@ -32,7 +34,11 @@ final class TierTest {
             Tier.Dependencies(
                 store: store, files: OpenFiles(on: test.disk),
                 clock: { [clock] in clock.withLock { $0 } }, cacheBytes: 20 << 20,
-                memoryBytes: 1 << 20, run: { $0() }, random: SeededGenerator(seed: 1),
+                memoryBytes: 1 << 20,
+                noteMemory: { [memory] growth in
+                    memory.withLock { $0 = ($0.now + growth, max($0.most, $0.now + growth)) }
+                },
+                run: { $0() }, random: SeededGenerator(seed: 1),
                 segmentsInPage: segmentsInPage
             ) { _, _ in })
         log = tier.log(of: Uuid(high: 1, low: 2), PartitionIndex(rawValue: 0), in: "cluster")

@@ -26,6 +26,24 @@ struct TieredLogTests {
         }
     }
 
+    @Test func `pieces of uploads and loads are noted as memory until they are moved`() throws {
+        let world = try TierTest.filled()
+        let pointer = try #require(world.pointer)
+        let uploaded = world.memory.withLock { $0 }
+        #expect(uploaded.now > 0 && uploaded.most > 1000)
+        // The first read also loads what is kept.
+        _ = try world.bytes(upTo: pointer.endOffset)
+        world.tier.resizeCache(to: 0)
+        let kept = world.memory.withLock { memory in
+            memory.most = 0
+            return memory.now
+        }
+        #expect(kept > uploaded.now)
+        _ = try world.bytes(upTo: pointer.endOffset)
+        let read = world.memory.withLock { $0 }
+        #expect(read.now == kept && read.most > kept)
+    }
+
     @Test func `after a failure it is tried again a second later`() throws {
         let world = try TierTest.filled()
         let pointer = try #require(world.pointer)

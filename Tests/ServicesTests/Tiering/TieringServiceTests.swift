@@ -4,6 +4,7 @@ import LogEngine
 import ObjectStorage
 import Simulation
 import Syscalls
+import Telemetry
 import Testing
 
 @testable import ClusterAlerts
@@ -61,6 +62,18 @@ import Testing
             Issue.record("the read gave \(String(describing: result.error))")
             return
         }
+    }
+
+    @Test func `the account has what is kept of the store, and no piece that has been moved`()
+        throws
+    {
+        let world = try TieredBroker()
+        try world.append(20)
+        world.tick(4)
+        #expect(try world.world.values(in: world.replica) == world.values)
+        let memory = world.world.broker.memory
+        #expect(memory.serviceAccounts.map(\.name) == ["tiering"])
+        #expect(1..<100_000 ~= memory.serviceAccounts[0].byteCount)
     }
 
     @Test func `a segment stays on the disk while the store does not show it (OB3)`() throws {

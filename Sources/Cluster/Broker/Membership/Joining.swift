@@ -31,7 +31,7 @@ package struct Joining {
     /// Begins to look for the other voters.
     ///
     /// With `isNew` the broker has never taken part. Then another broker with its id is an error, and not
-    /// an earlier incarnation of this one. So is a cluster with tiered records, if this broker has no object store.
+    /// an earlier incarnation of this one. So is a cluster that one of its services refuses.
     package init(_ broker: LocalBroker, isNew: Bool) {
         self.broker = broker
         isStranger = isNew && broker.configuration.quorum.voters[broker.nodeID] == nil
@@ -101,8 +101,6 @@ package struct Joining {
     }
 
     /// Opens the replicas of a broker, and asks the controller to register it.
-    ///
-    /// A stranger needs the cluster's object store: it could never catch up with a tiered partition otherwise.
     private func register() throws(ClusterError) {
         try core.reconciler.abandonedHistory.judge(
             by: core.quorum.admission.history, core.brokerLog.log)
@@ -112,9 +110,8 @@ package struct Joining {
         core.quorum.admission.history.storeBirth()
         core.member.note(metadataOffset: core.image.offset)
         guard core.configuration.roles.isBroker else { return }
-        if isStranger, core.configuration.tier == nil, core.image.hasTieredPartitions {
-            throw .invalidConfig(
-                "the cluster keeps records in an object store, and this broker has none")
+        if isStranger {
+            for service in broker.services { try service.checkFirstJoin(of: core.image) }
         }
         core.member.change { lifecycle, now in lifecycle.begin(at: now) }
     }

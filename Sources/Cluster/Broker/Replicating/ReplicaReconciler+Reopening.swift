@@ -53,8 +53,9 @@ extension ReplicaReconciler {
         }
         let (partition, id) = (replica.partition, replica.topicID)
         guard let topic else { return }
-        let end = tierEnd(of: topic, partition.partition.rawValue)
-        let first = try? replica.reopen(on: node, tierEnd: end, now: now) { () throws(Errno) in
+        let start = topic.startOfLostLog(partition.partition.rawValue, on: node)
+        let first = try? replica.reopen(on: node, startIfEmpty: start, now: now) {
+            () throws(Errno) in
             try directory.clearPlace(for: partition, of: id)
         }
         if let first { fetchers.context.truncate(first) }

@@ -339,7 +339,7 @@ final class ReplicaReconciler: Sendable {
         let replica = Replica(
             opening: work.partition, of: work.topic.id, configuration: work.configuration,
             files: directory.files, syncs: syncs, history: history,
-            tierEnd: tierEnd(of: work.topic, work.partition.partition.rawValue),
+            startIfEmpty: work.topic.startOfLostLog(work.partition.partition.rawValue, on: node),
             now: time.withLock { $0 })
         if abandonedHistory.isPending { replica.isOfAbandonedHistory = replica.isInUse }
         prepare(replica, work.configuration, in: image)
@@ -383,14 +383,7 @@ final class ReplicaReconciler: Sendable {
             Replica(
                 opening: partition, of: topic.id, configuration: configuration,
                 files: directory.files, syncs: syncs, history: .none,
-                tierEnd: tierEnd(of: topic, index), now: time.withLock { $0 }))
-    }
-
-    /// Where the only replica of a partition begins if its files are lost: behind what the object store holds.
-    func tierEnd(of topic: TopicImage, _ index: Int32) -> Offset {
-        guard let partition = topic.partition(index), partition.replicas == [node]
-        else { return .zero }
-        return partition.tier?.endOffset ?? .zero
+                startIfEmpty: topic.startOfLostLog(index, on: node), now: time.withLock { $0 }))
     }
 
     @discardableResult

@@ -1,4 +1,4 @@
-import KafkaProtocol
+package import KafkaProtocol
 import LogEngine
 
 extension ConfigResource {
@@ -15,14 +15,17 @@ extension MetadataImage {
     /// objects of the lost one for its own orphans.
     package var tierName: String? { overrides(of: .cluster)[Self.tierNameKey] }
 
-    /// Whether the object store has records of any partition.
-    package var hasTieredPartitions: Bool {
-        tierName != nil && topics.all.contains { $0.partitions.contains { $0.tier != nil } }
-    }
-
     /// The finalized level of ``SupportedFeature/tierVersion``.
     package var tierVersion: Int16 { features[SupportedFeature.tierVersion, default: 0] }
 
     /// The level with which tiered storage begins: the highest, unless builds without pages may still join.
     package var firstTierVersion: Int16 { clusterVersion >= 1 ? 2 : 1 }
+}
+
+extension TopicImage {
+    /// Where a broker's replica begins if its files are lost: the only replica begins behind what the object store holds.
+    package func startOfLostLog(_ index: Int32, on broker: Int32) -> Offset {
+        guard let partition = partition(index), partition.replicas == [broker] else { return .zero }
+        return partition.tier?.endOffset ?? .zero
+    }
 }

@@ -1,3 +1,4 @@
+internal import Scheduling
 internal import Syscalls
 internal import Telemetry
 
@@ -32,9 +33,9 @@ final class NamedHosts: Sendable {
         }
         guard !unknown.isEmpty else { return }
         do throws(Errno) {
-            try Thread.start(name: "resolver") {
+            try ThreadGroup.startDetached(name: "resolver") {
                 for name in unknown { self.resolve(name) }
-            }.detach()
+            }
         } catch {
             for name in unknown { forget(name, because: "\(error)") }
         }

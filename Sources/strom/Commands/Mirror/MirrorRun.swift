@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
+import Scheduling
 import Server
 import Syscalls
 
@@ -59,7 +60,8 @@ struct MirrorRun: ParsableCommand {
             mirror, from: try source.connected(), to: try options.client(), board: board)
         try follower.update()
         try mirror.check(gaps: follower.gaps)
-        let thread = try Thread.start(name: "strom-mirror") { [connections, rate, untilCaughtUp] in
+        let thread = ThreadGroup()
+        try thread.start(name: "strom-mirror") { [connections, rate, untilCaughtUp] in
             MirrorLeaders(
                 of: target.client(), from: source, board: board, connections: connections,
                 rate: rate, givesUp: untilCaughtUp

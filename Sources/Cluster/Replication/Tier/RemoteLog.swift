@@ -6,9 +6,9 @@ package import Syscalls
 ///
 /// No call waits, because event loops make them. A read of records that are not on this broker yet goes like this:
 ///
-/// 1. The call starts a load on another thread, or joins one, and throws ``ReplicaError/awaitsTier``.
-/// 2. ``Replica/read(at:_:)`` returns ``ReadResult/awaitsTier``. The fetch then watches the replica like any fetch that
-///    waits, but until `remote.fetch.max.wait.ms` has passed.
+/// 1. The call starts a load on another thread, or joins one (`SharedLoads`), and throws ``ReplicaError/awaitsTier``.
+/// 2. ``Replica/read(at:_:)`` returns ``ReadResult/awaitsTier``. The fetch (`Fetch.Pending`) then watches the replica like
+///    any fetch that waits, but until `remote.fetch.max.wait.ms` has passed.
 /// 3. When the load ends, well or not, the reader is told. The replica wakes its watchers, and the fetch reads again.
 ///
 /// A load that has failed throws ``ReplicaError/tier(reason:)``. In each call `pointer` says what the store holds.

@@ -36,16 +36,3 @@ final class ReplicaTier {
         return pointer.map { TieredRange(source: log, pointer: $0) }
     }
 }
-
-/// Records that the object store has, and the log of this broker has no more.
-struct TieredRange: Sendable {
-    let source: (any RemoteLog)?
-    let pointer: TierPointer
-
-    var log: any RemoteLog {
-        get throws(ReplicaError) {
-            guard let source else { throw .tier(reason: "strom.tier is not set") }
-            return source
-        }
-    }
-}

@@ -45,6 +45,14 @@ extension Replica.State {
     /// Whether the object store has records of the partition, or is to get some.
     var isTiered: Bool { configuration.remoteStorageEnable || tier?.pointer != nil }
 
+    /// Whether the object store has records of the partition, and this broker was started without it.
+    var lacksStore: Bool { tier?.pointer != nil && tier?.log == nil }
+
+    /// The settings for the log on the disk: segments that are copied stay there for a shorter time.
+    var configurationOfLog: TopicConfiguration {
+        tier != nil && configuration.copiesToTier ? configuration.ofLocalCopies : configuration
+    }
+
     fileprivate mutating func follow(tierOf image: PartitionImage) {
         if tier == nil, image.tier != nil {
             tier = ReplicaTier(nil, nil, deletedBefore: recordedStart)
@@ -65,14 +73,14 @@ extension Replica.State {
         durableStart = min(durableStart, startOffset)
     }
 
-    /// The end of the object store, if a new leader lacks records before it (TI4).
+    /// Leads to the end of the object store, if a new leader lacks records before it (TI4).
     ///
     /// They were committed, so the leader begins behind them.
-    var missedTierEnd: Offset? {
+    var missedRecords: Replica.Divergence? {
         guard isOnline, let pointer = tier?.pointer, let log,
             log.endOffset < pointer.endOffset || isRecovering && !log.agrees(with: pointer)
         else { return nil }
-        return pointer.endOffset
+        return .tiered(end: pointer.endOffset, nil)
     }
 
     /// Whether the log cannot tell where an epoch ends, because its last records are only in the object store.

@@ -57,24 +57,6 @@ extension Replica {
         }
     }
 
-    /// How much of a partition is in the object store, and how much is due there.
-    package struct TierSizes: Sendable {
-        package let storedBytes: Int64
-        /// The size of the closed segments that are not there yet.
-        package let lagBytes: Int64
-    }
-
-    /// Nil unless the partition is tiered and this broker leads it.
-    package var tierSizes: TierSizes? {
-        state.withLock { state in
-            guard state.isLeading, state.isTiered, let log = state.log else { return nil }
-            let pointer = state.tier?.pointer
-            return TierSizes(
-                storedBytes: pointer?.byteCount ?? 0,
-                lagBytes: log.closedByteCount(after: pointer?.endOffset ?? .zero))
-        }
-    }
-
     /// The epoch of the partition that this broker knows.
     package var partitionEpoch: Int32 { state.withLock { $0.inSync.partitionEpoch } }
 }

@@ -14,9 +14,11 @@ package import Telemetry
 /// owns its state. It starts no thread before it has work, and it does not keep the broker, which keeps it. Each
 /// requirement has a default that does nothing.
 ///
-/// - **A job on a partition's leader** is one of the ``tasks(of:)``. It goes through `broker.replicas.inUse`, and hands
-///   what may block to a `ThreadPool` with the ``ServiceContext/execution``. A `BlockingThrottler` limits its rate.
-/// - **A request** reaches a service from its API, which calls ``LocalBroker/service(_:)``.
+/// - **A job on a partition's leader** is one of the ``tasks(of:)``. It goes through `broker.replicas.inUse`, takes those whose
+///   `status.isLeader`, and hands what may block to a `WorkQueue` with the ``ServiceContext/execution``. A
+///   `BlockingThrottler` limits its rate.
+/// - **A request of Kafka's protocol** reaches a service from its API, which calls ``LocalBroker/service(_:)``.
+/// - **A request over HTTP** reaches it through one of its ``routes(of:)``.
 package protocol Service: AnyObject, Sendable {
     /// What the service does periodically; the broker asks once, when it starts.
     ///
@@ -30,6 +32,12 @@ package protocol Service: AnyObject, Sendable {
     func follow(
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage)
+
+    /// Refuses a cluster that this broker cannot serve; only a broker that has never taken part asks, before it registers.
+    func checkFirstJoin(of image: MetadataImage) throws(ClusterError)
+
+    /// The service's rows in the table of the admin listener, behind the broker's own; only a broker with one asks, once.
+    func routes(of broker: BrokerCore) -> [HttpRoute]
 
     /// Writes the ``ServiceFactory/metrics``, in their order.
     func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage)
@@ -47,6 +55,10 @@ extension Service {
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {}
+
+    package func checkFirstJoin(of image: MetadataImage) throws(ClusterError) {}
+
+    package func routes(of broker: BrokerCore) -> [HttpRoute] { [] }
 
     package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {}
 
@@ -80,8 +92,9 @@ package struct ServiceContext: Sendable {
     package let files: OpenFiles
     /// Each service gets a copy in the same state.
     package let random: any RandomNumberGenerator & Sendable
-    /// Who does the work of the service's pools and queues.
+    /// Who does the work of the service's queues.
     package let execution: Execution
+    /// A service that holds memory opens an account in it.
     package let memory: MemoryLedger
     /// Counts the bytes that producers write, so that background work can make way for them.
     package let produced: ChangeCount

@@ -1,0 +1,57 @@
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// Records that the object store has, and the log of this broker has no more.
+///
+/// It is taken under the replica's lock, and read without it: see ``RemoteLog``.
+struct TieredRange: Sendable {
+    let source: (any RemoteLog)?
+    let pointer: TierPointer
+
+    var log: any RemoteLog {
+        get throws(ReplicaError) {
+            guard let source else { throw .tier(reason: "strom.tier is not set") }
+            return source
+        }
+    }
+
+    /// Looks for a time, or for the largest one, among `offsets`; `local` is the answer of the log.
+    func find(
+        _ query: OffsetQuery, among offsets: Range<Offset>, orElse local: FoundOffset?,
+        for reader: TierReader, _ limit: Int, _ memory: Decompression.Memory
+    ) throws(ReplicaError) -> TimedOffset? {
+        if case .timestamp(let time) = query {
+            return try log.offset(
+                atOrAfter: time, among: offsets, in: pointer, for: reader, expandingTo: limit,
+                taking: memory)
+        }
+        let known = local.map {
+            TimedOffset(offset: $0.offset, timestamp: $0.timestamp, leaderEpoch: $0.leaderEpoch)
+        }
+        return try log.offsetOfMaxTimestamp(
+            among: offsets, orElse: known, in: pointer, for: reader, expandingTo: limit,
+            taking: memory)
+    }
+}
+
+extension ReadResult {
+    /// Takes the batches from `offset` on out of the object store, or notes that they are being loaded.
+    mutating func take(
+        from tiered: TieredRange, at offset: Offset, upTo end: Offset, _ request: ReadRequest,
+        for reader: @autoclosure () -> TierReader
+    ) throws(ReplicaError) {
+        guard request.replicaID < 0 else { throw .movedToTier }
+        do throws(ReplicaError) {
+            let found = try tiered.log.read(
+                from: offset, upTo: end, maxBytes: request.maxBytes,
+                wholeFirstBatch: request.wholeFirstBatch, in: tiered.pointer, for: reader())
+            slice = found?.slice
+            hasMore = found.map { $0.end < end } ?? !request.wholeFirstBatch
+            if request.seesCommittedOnly { aborted = found?.aborted ?? [] }
+        } catch {
+            guard case .awaitsTier = error else { throw error }
+            awaitsTier = true
+        }
+    }
+}

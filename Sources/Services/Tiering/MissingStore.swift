@@ -1,0 +1,40 @@
+import ClusterAlerts
+import ClusterBroker
+import ClusterMetadata
+
+/// Stands in for ``TieringService`` on a node without a store, and reports if the cluster needs one.
+final class MissingStore: Service {
+    private static let subject = "strom.tier"
+
+    func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        [
+            PeriodicTask(everyMs: 2000, first: 0) { _ in
+                guard broker.image.hasTieredPartitions else {
+                    broker.alerts.clear(.failingStore, subject: Self.subject)
+                    return
+                }
+                broker.alerts.raise(
+                    NodeAlert(
+                        .failingStore, subject: Self.subject,
+                        problem: "the cluster keeps records in an object store, "
+                            + "and this node has no strom.tier",
+                        advice: "As a leader it cannot serve them, and as the controller it writes "
+                            + "no catalog for a restore. Restart it with the setting."))
+            }
+        ]
+    }
+
+    /// A new broker could never catch up with a tiered partition.
+    func checkFirstJoin(of image: MetadataImage) throws(ClusterError) {
+        guard image.hasTieredPartitions else { return }
+        throw .invalidConfig(
+            "the cluster keeps records in an object store, and this broker has none")
+    }
+}
+
+extension MetadataImage {
+    /// Whether the object store has records of any partition.
+    fileprivate var hasTieredPartitions: Bool {
+        tierName != nil && topics.all.contains { $0.partitions.contains { $0.tier != nil } }
+    }
+}
