@@ -1,4 +1,3 @@
-import Configuration
 package import KafkaProtocol
 import LogEngine
 package import Syscalls
@@ -49,22 +48,18 @@ extension Replica {
                 try replicaID == Self.debuggingID ? state.checkService() : state.checkLeading()
                 try state.check(currentLeaderEpoch)
                 if replicaID == -1 { try state.checkCaughtUp(query) }
-                let localStart = state.startOfOwnRecords
                 return LookupGround(
                     view: state.log?.view(), epochs: state.log?.epochs, epoch: state.leaderEpoch,
                     start: state.startOffset,
-                    isTiered: state.tier != nil && state.configuration.remoteStorageEnable,
-                    tier: state.tier?.pointer,
-                    localStart: localStart,
-                    tiered: state.tier?.range(holding: state.startOffset, before: localStart),
+                    localStart: state.startOfOwnRecords, tier: TierLookup(state),
                     end: replicaID != -1
                         ? state.endOffset
                         : isolation == .readCommitted
                             ? state.lastStableOffset : state.highWatermark)
             }
             if case .timestamp = query,
-                let found = try ground.findInTier(
-                    query, orElse: nil, for: tierReader, limit, memory)
+                let found = try ground.tier.find(
+                    query, upTo: ground.end, orElse: nil, for: tierReader, limit, memory)
             {
                 return FoundOffset(found)
             }
@@ -76,8 +71,10 @@ extension Replica {
                 throw .log(error)
             }
             guard case .maxTimestamp = query else { return local }
-            return try ground.findInTier(query, orElse: local, for: tierReader, limit, memory)
-                .map { FoundOffset($0) } ?? local
+            return try ground.tier.find(
+                query, upTo: ground.end, orElse: local, for: tierReader, limit, memory
+            )
+            .map { FoundOffset($0) } ?? local
         }
     }
 
@@ -101,24 +98,10 @@ private struct LookupGround: Sendable {
     let epochs: EpochHistory?
     let epoch: LeaderEpoch
     let start: Offset
-    /// Whether segments are to go to the object store, and what it holds.
-    let isTiered: Bool
-    let tier: TierPointer?
     /// See ``Replica/State/startOfOwnRecords``.
     let localStart: Offset?
-    /// The records before it.
-    let tiered: TieredRange?
+    let tier: TierLookup
     let end: Offset
-
-    /// Looks for a time among the records that only the object store has; `local` is the log's answer.
-    func findInTier(
-        _ query: OffsetQuery, orElse local: FoundOffset?, for reader: @autoclosure () -> TierReader,
-        _ limit: Int, _ memory: Decompression.Memory
-    ) throws(ReplicaError) -> TimedOffset? {
-        guard let tiered, let localStart, start < min(end, localStart) else { return nil }
-        return try tiered.find(
-            query, among: start..<min(end, localStart), orElse: local, for: reader(), limit, memory)
-    }
 
     /// Looks in the log.
     func find(
@@ -134,14 +117,9 @@ private struct LookupGround: Sendable {
             let start = view?.startOffset ?? start
             return FoundOffset(
                 offset: start, timestamp: .none, leaderEpoch: epochs?.epoch(at: start) ?? epoch)
-        case .latestTiered:
-            guard let tier, tier.endOffset > .zero else { return nil }
-            return FoundOffset(
-                offset: tier.endOffset.advanced(by: -1), timestamp: .none,
-                leaderEpoch: tier.lastEpoch)
+        case .latestTiered: return tier.latest
         case .earliestPendingUpload:
-            guard isTiered else { return nil }
-            let next = max(tier?.endOffset ?? start, start)
+            guard let next = tier.earliestPending else { return nil }
             return FoundOffset(
                 offset: next, timestamp: .none, leaderEpoch: epochs?.epoch(at: next) ?? epoch)
         case .maxTimestamp:

@@ -36,7 +36,7 @@ package protocol Service: AnyObject, Sendable {
     /// Refuses a cluster that this broker cannot serve; only a broker that has never taken part asks, before it registers.
     func checkFirstJoin(of image: MetadataImage) throws(ClusterError)
 
-    /// The service's rows in the table of the admin listener, behind the broker's own; only a broker with one asks, once.
+    /// The service's rows in the table of the admin listener, behind the broker's own; a broker without that listener never asks.
     func routes(of broker: BrokerCore) -> [HttpRoute]
 
     /// Writes the ``ServiceFactory/metrics``, in their order.

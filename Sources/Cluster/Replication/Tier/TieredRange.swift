@@ -1,6 +1,5 @@
 import KafkaProtocol
 import LogEngine
-import Syscalls
 
 /// Records that the object store has, and the log of this broker has no more.
 ///
@@ -14,24 +13,6 @@ struct TieredRange: Sendable {
             guard let source else { throw .tier(reason: "strom.tier is not set") }
             return source
         }
-    }
-
-    /// Looks for a time, or for the largest one, among `offsets`; `local` is the answer of the log.
-    func find(
-        _ query: OffsetQuery, among offsets: Range<Offset>, orElse local: FoundOffset?,
-        for reader: TierReader, _ limit: Int, _ memory: Decompression.Memory
-    ) throws(ReplicaError) -> TimedOffset? {
-        if case .timestamp(let time) = query {
-            return try log.offset(
-                atOrAfter: time, among: offsets, in: pointer, for: reader, expandingTo: limit,
-                taking: memory)
-        }
-        let known = local.map {
-            TimedOffset(offset: $0.offset, timestamp: $0.timestamp, leaderEpoch: $0.leaderEpoch)
-        }
-        return try log.offsetOfMaxTimestamp(
-            among: offsets, orElse: known, in: pointer, for: reader, expandingTo: limit,
-            taking: memory)
     }
 }
 
