@@ -49,12 +49,8 @@ test-dependencies: dependencies
 	scripts/install-dependencies libmicrohttpd12 libcurl4 openssl
 	$(SWIFT) package resolve
 
-SANITIZER = address
-SANITIZED_address = --unit
-SANITIZED_thread = '^(EventLoop|Syscalls|Telemetry|Scheduling)Tests\.' SyncQueueTests GatewayTests/ GatewayLoop ClientConnection
 sanitize: test-dependencies ## Runs unit tests with a sanitizer (SANITIZER=address or thread).
-	$(SWIFT) build --build-tests --scratch-path .build-$(SANITIZER) --sanitize=$(SANITIZER)
-	ASAN_OPTIONS=detect_leaks=0 TEST_BUILD=.build-$(SANITIZER) TIME_LIMITS=0 scripts/swift-tests $(SANITIZED_$(SANITIZER))
+	SWIFT=$(SWIFT) scripts/sanitize $(or $(SANITIZER),address)
 
 LINTED = $(if $(CHANGED),$(sort Package.swift $(wildcard $(filter $(SOURCES:=/%.swift),$(shell scripts/changed-files)))),$(SOURCES))
 lint: ## Checks the format of Swift, C and JavaScript, and lints C, JavaScript, shell, Python and links (CHANGED=yes: only changed Swift files).
