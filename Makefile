@@ -117,9 +117,11 @@ fuzz: $(PROGRAM) ## Tests the release build with hostile connections.
 	compat-tests/fuzz/values
 
 bench: release ## Measures the main workloads in under ten minutes (PAGE=docs/manual/performance.md updates that page).
+	compat-tests/setup
 	benchmarks/run $(if $(PAGE),--page $(PAGE)) $(ARGS)
 
 bench-full: release ## Measures all workloads in HOURS (3) (ARGS=--resume continues an interrupted run).
+	compat-tests/setup
 	benchmarks/run --pace full --hours $(or $(HOURS),3) $(ARGS)
 
 bench-build:

@@ -1,13 +1,19 @@
 """What is measured: a Strom of ours, the twin, or a broker that somebody else has started."""
-import os, shutil, signal, subprocess, sys, tempfile
+import contextlib, os, shutil, signal, subprocess, sys, tempfile, time
 
-from . import proc, tools
+from . import clusters, proc, tools
 
 sys.path.insert(0, os.path.join(tools.ROOT, "compat-tests"))
 from lib.strom import Broker as Started, NotReady, binary
 
 
-class Strom(Started):
+class Single:
+    """One broker, asked as a cluster is."""
+    addresses = property(lambda self: [self.address])
+    pids = property(lambda self: [self.pid])
+
+
+class Strom(Started, Single):
     """A Strom with a fresh data directory, that can be stopped, killed and started again."""
     can_restart = True
     # Topic settings for each lane: P acknowledges from the page cache, F from the disk; H is what each broker does by itself.
@@ -34,7 +40,20 @@ class Strom(Started):
             shutil.rmtree(self.home, ignore_errors=True)
 
 
-class Twin:
+class Stroms:
+    """A cluster of Strom with fresh data directories."""
+    lanes = Strom.lanes
+
+    def __init__(self, count, path, place):
+        self.stack = contextlib.ExitStack()
+        self.cluster = self.stack.enter_context(clusters.started(count, path, place))
+        self.addresses, self.pids = [node.bootstrap for node in self.cluster.nodes], [node.pid for node in self.cluster.nodes]
+
+    def stop(self):
+        self.stack.close()
+
+
+class Twin(Single):
     """The C program that does no more than must be done."""
     can_restart = False
     lanes = {"P": "", "F": "", "H": ""}
@@ -54,11 +73,12 @@ class Twin:
 
 
 class Running:
-    """A broker that runs already, by address and process id; it is not restarted, and loses each round's topics."""
+    """A broker or a cluster that runs already, by addresses and process ids; it is not restarted, and loses each round's topics."""
     can_restart = False
 
-    def __init__(self, name, address, pid, strom):
-        self.name, self.address, self.pid, self.strom = name, address, pid, strom
+    def __init__(self, name, addresses, pids, strom):
+        self.name, self.addresses, self.pids, self.strom = name, addresses, pids, strom
+        self.address, self.pid = addresses[0], pids[0]
         self.lanes = Strom.lanes if name.startswith("strom") else {"P": "", "F": "flush.messages=1", "H": ""}
 
     def stop(self):
@@ -66,6 +86,16 @@ class Running:
         ours = [name for name in topics if f"-{os.getpid()}-" in name]
         if ours:
             self.ask("topic", "delete", *ours)
+            self.await_rest()
+
+    def await_rest(self, seconds=30):
+        """Waits while it deletes the topics, which would disturb the next round."""
+        until = time.monotonic() + seconds
+        while time.monotonic() < until:
+            before = proc.look(self.pids)
+            time.sleep(0.5)
+            if proc.between(before, proc.look(self.pids))["broker_cpu_seconds"] < 0.05 * len(self.pids):
+                return
 
     def ask(self, *words):
         """Has a Strom's command line ask it."""
@@ -81,8 +111,8 @@ class Known:
         self.running = {}
         for text in options.broker or []:
             name, _, rest = text.partition("=")
-            address, _, pid = rest.rpartition("/")
-            self.running[name] = (address, int(pid))
+            addresses, pids = zip(*(each.rsplit("/", 1) for each in rest.split(",")))
+            self.running.setdefault(name, {})[len(pids)] = (list(addresses), [int(pid) for pid in pids])
         for path in self.stroms.values():
             if not os.access(path, os.X_OK):
                 raise SystemExit(f"{path} is not there: make release")
@@ -91,12 +121,18 @@ class Known:
     def names(self):
         return [*self.stroms, *self.running]
 
+    def names_for(self, case):
+        """Those that take part in a case."""
+        return [*self.stroms, *(name for name, sizes in self.running.items() if case.brokers in sizes and not case.own)]
+
     def get(self, name, case, pinned):
         cpu = 0 if pinned else None
         if name == "twin":
             return Twin(case.lane, self.place, cpu)
         if name in self.running:
-            return Running(name, *self.running[name], next(iter(self.stroms.values())))
+            return Running(name, *self.running[name][case.brokers], next(iter(self.stroms.values())))
+        if case.brokers > 1:
+            return Stroms(case.brokers, self.stroms[name], self.place)
         return Strom(name, self.stroms[name], self.place, cpu, case.settings).start()
 
     def close(self):

@@ -1,7 +1,7 @@
 """The course of a run: the ceilings, the start, the cases, the ceilings again. After each step its figures are on the disk."""
 import os, shlex, subprocess, time
 
-from . import ceilings, results, rounds, tools
+from . import ceilings, memory, results, rounds, tools
 from .timetable import Timetable
 
 # Another broker may need seconds for each start.
@@ -22,10 +22,12 @@ class Course:
         timetable = Timetable(to_come, self.pace, self.known.names, hours)
         tools.say(timetable)
         holds = asked("ceilings") or any(case.twin for case in cases)
-        if holds:
-            self.step("ceilings", self.look)
+        self.backed = memory.keep_backed(self.pace.bytes * 3 // 2)
+        # Before the ceilings: where freed blocks are discarded, a sync soon after their files are deleted waits for that.
         if asked("start") and self.known.stroms and "start" not in self.result:
             self.step("start", self.start)
+        if holds:
+            self.step("ceilings", self.look)
         for case in to_come:
             self.step(case.key, lambda: self.case(case, timetable))
         if holds and to_come and self.pace.name != "check":
@@ -55,6 +57,7 @@ class Course:
     def start(self):
         """The starts of all builds stand side by side. The goals are of the one named strom, or else of the last."""
         starts = self.result["starts"] = {}
+        os.sync()
         for name, path in self.known.stroms.items():
             tools.say(f"{self.pace.starts} starts: {name}")
             starts[name] = tools.figures("start-probe", "--runs", self.pace.starts, "--in", self.known.place, "--",

@@ -2,10 +2,9 @@
 import dataclasses
 
 from .figures import least as cheapest, median, number
+from .workloads import PACED_PARTITIONS, PARTITIONED
 
 STRIPPED_MIB = 20
-# Echoed on one core where the goals were set: 100 bytes, one at a time on each of 256 connections.
-ECHOES_PER_SECOND = 155_000
 WRITES = "write 256 KiB, fdatasync every 4 MiB"
 MET, MISSED, UNKNOWN = "met", "**not met**", "not measured"
 
@@ -41,6 +40,9 @@ class Results:
         differ = max(abs(machine / own - 1), abs(twin_machine / twin - 1)) > 0.1
         return machine / twin_machine if differ else own / twin
 
+    def three_against_one(self, size):
+        return part(*(self.case(f"{count}-{size}", "per.broker_cpu_per_gib") for count in ("three", "one")))
+
 
 def part(a, b):
     return None if a is None or not b else a / b
@@ -56,23 +58,34 @@ def times(a, b):
 
 @dataclasses.dataclass(frozen=True)
 class Figure:
-    """A row of the table. `only` is what --only must name to measure it; the goal is an upper or a lower limit, or there is none."""
+    """A row of the table. `only` are the cases that measure it; the goal is an upper or a lower limit, or there is none.
+
+    `rule` says how the limit follows from other figures of the run.
+    """
     only: str
     what: str
     value: float | None
     form: str
     most: float | None = None
     least: float | None = None
+    rule: str = ""
+
+    @property
+    def needs(self):
+        """What --only must name for the figure and its goal."""
+        return f"ceilings,{self.only}" if "echo" in self.rule or "fdatasync" in self.rule else self.only
 
     @property
     def goal(self):
-        return "≤ " + self.form.format(self.most) if self.most else "≥ " + self.form.format(self.least) if self.least else "–"
+        limit = "≤ " + self.form.format(self.most) if self.most else "≥ " + self.form.format(self.least) if self.least else "–"
+        return f"{limit} ({self.rule})" if self.rule else limit
 
     @property
     def verdict(self):
-        if self.value is None:
+        has_limit = self.most or self.least
+        if self.value is None or self.rule and not has_limit:
             return UNKNOWN
-        if not self.most and not self.least:
+        if not has_limit:
             return ""
         return MET if (self.value <= self.most if self.most else self.value >= self.least) else MISSED
 
@@ -83,15 +96,20 @@ def figures(r):
     percent = lambda a, b: times(part(a, b), 100)
     of = lambda key, what, path, *form, **goal: Figure(key, what, r.case(key, path), *form, **goal)
     ms, us, mib, ratio, rate = "{:.1f} ms", "{:,.0f} µs", "{:.1f} MiB", "{:.2f} ×", "{:,.0f}/s"
+    echoes = r.ceiling("echo, one at a time", "per_second")
+    # A goal of time counts echoes or syncs of this machine; `unit` is the figure's, in a second.
+    as_echoes = lambda count, unit: {"most": part(count * unit, echoes), "rule": f"{count:,} echoes"}
+    as_syncs = lambda count: {"most": times(fdatasync[0], count / 1000), "rule": f"{count} × fdatasync"}
+    of_echoes = lambda share: {"least": times(echoes, share), "rule": f"{share:.2f} × the echo's rate"}
     return [
-        Figure("start", "start until it listens, median", r.start("exec to ready, ms", "median"), ms, 5),
-        Figure("start", "start until the first record is acknowledged, p99", r.start("exec to first ack, ms", "p99"), ms, 15),
+        Figure("start", "start until it listens, median", r.start("exec to ready, ms", "median"), ms, **as_syncs(36)),
+        Figure("start", "start until the first record is acknowledged, p99", r.start("exec to first ack, ms", "p99"), ms, **as_syncs(110)),
         Figure("start", "size of the stripped binary", r.result.get("stripped_mib"), mib, STRIPPED_MIB),
         Figure("start", "memory, idle", r.start("RSS idle, MiB", "median"), mib, 12),
         of("w3-100", "memory at 100 MB/s in and out, async", "cost.peak_mib", mib, 40),
         of("w15", "memory for 10,000 idle connections", "more_mib", mib, 60),
         of("w9", "memory with 4,000 producers of 1 KiB/s", "cost.peak_mib", mib, 128),
-        Figure("w2-small", "produce in batches of 16 KiB: CPU against the twin", r.twin("w2-small"), ratio, 1.6),
+        Figure("w2-small", "produce in batches of 16 KiB: CPU against the twin", r.twin("w2-small"), ratio, 1.3),
         Figure("w2-large", "produce in batches of 256 KiB: CPU against the twin", r.twin("w2-large"), ratio, 1.4),
         of("w2-large", "produce in batches of 256 KiB: CPU for each GiB", "per.broker_cpu_per_gib", "{:.2f} s"),
         Figure("w2-large", "produce in batches of 256 KiB: rate against the disk's",
@@ -100,54 +118,68 @@ def figures(r):
                percent(r.case("w2-large", "fetch.megabytes_per_second"), sendfile[0]), "{:.0f} %", least=80),
         Figure("w2-large", "fetch from the page cache: CPU against `sendfile`",
                part(r.case("w2-large", "fetch.per.broker_cpu_per_gib"), sendfile[1]), ratio, 1.4),
-        of("w4-256", "single records, 256 connections, one core, async: one in flight", "requests_per_second", rate, least=110_000),
-        of("w4-256-5", "single records, 256 connections, one core, async: five in flight", "requests_per_second", rate, least=300_000),
+        of("w4-256", "single records, 256 connections, one core, async: one in flight", "requests_per_second", rate, **of_echoes(0.71)),
+        of("w4-256-5", "single records, 256 connections, one core, async: five in flight", "requests_per_second", rate, **of_echoes(1.94)),
         Figure("w4-256-sync", "single records, 256 connections, one core: requests for each sync",
                part(r.case("w4-256-sync", "requests"), r.case("w4-256-sync", "cost.syncs")), "{:.0f}", least=64),
-        of("w4-1", "acknowledgement of 1 KiB, async: p50", "latency_us.p50", us, 60),
-        of("w4-1", "acknowledgement of 1 KiB, async: p99", "latency_us.p99", us, 250),
-        Figure("ceilings,w4-1-sync", "acknowledgement of 1 KiB: p50 (the goal is the disk's sync + 60 µs)",
-               r.case("w4-1-sync", "latency_us.p50"), us, plus(fdatasync[0], 60)),
-        of("rate", "10,000 requests/s of 1 KiB, async: p50", "latency_us.p50", us, 150),
-        of("rate", "10,000 requests/s of 1 KiB, async: p99", "latency_us.p99", us, 1000),
-        of("rate", "10,000 requests/s of 1 KiB, async: p99.9", "latency_us.p999", us, 3000),
-        Figure("ceilings,rate-sync", "10,000 requests/s of 1 KiB: p99 (the goal is 3 × that of the disk's sync)",
-               r.case("rate-sync", "latency_us.p99"), us, times(fdatasync[1], 3)),
-        of("pass", "from a producer to a waiting consumer, async: p50", "latency_us.p50", us, 120),
-        of("pass", "from a producer to a waiting consumer, async: p99", "latency_us.p99", us, 500),
+        of("w4-1", "acknowledgement of 1 KiB, async: p50", "latency_us.p50", us, **as_echoes(9, 1e6)),
+        of("w4-1", "acknowledgement of 1 KiB, async: p99", "latency_us.p99", us, **as_echoes(39, 1e6)),
+        Figure("w4-1-sync", "acknowledgement of 1 KiB: p50",
+               r.case("w4-1-sync", "latency_us.p50"), us, plus(fdatasync[0], part(9e6, echoes)), rule="fdatasync + 9 echoes"),
+        of("rate", "10,000 requests/s of 1 KiB, async: p50", "latency_us.p50", us, **as_echoes(23, 1e6)),
+        of("rate", "10,000 requests/s of 1 KiB, async: p99", "latency_us.p99", us, **as_echoes(155, 1e6)),
+        of("rate", "10,000 requests/s of 1 KiB, async: p99.9", "latency_us.p999", us, **as_echoes(465, 1e6)),
+        Figure("rate-sync", "10,000 requests/s of 1 KiB: p99",
+               r.case("rate-sync", "latency_us.p99"), us, times(fdatasync[1], 3), rule="3 × that of fdatasync"),
+        of("pass", "from a producer to a waiting consumer, async: p50", "latency_us.p50", us, **as_echoes(19, 1e6)),
+        of("pass", "from a producer to a waiting consumer, async: p99", "latency_us.p99", us, **as_echoes(78, 1e6)),
         of("w12-16", "transactions of 100 records, 16 producers", "per_second", rate),
-        of("w8", "100,000 partitions: creation", "create_seconds", "{:.1f} s", 10),
+        of("w8", "100,000 partitions: creation", "create_seconds", "{:.1f} s", **as_echoes(1_550_000, 1)),
         of("w8", "100,000 partitions: memory", "written.rss_mib", "{:.0f} MiB", 512),
-        of("w8", "100,000 partitions: idle CPU, of one core", "idle_percent", "{:.2f} %", 1),
-        of("w8", "100,000 partitions: start after kill -9", "ready_after_kill_seconds", "{:.2f} s", 3),
-        of("w8", "100,000 partitions: metadata of all", "metadata_ms", "{:.0f} ms", 150),
+        of("w8", "100,000 partitions: idle CPU, of one core", "idle_percent", "{:.2f} %", part(1550 * 100, echoes), rule="1,550 echoes a second"),
+        of("w8", "100,000 partitions: start after kill -9", "ready_after_kill_seconds", "{:.2f} s", **as_echoes(465_000, 1)),
+        of("w8", "100,000 partitions: metadata of all", "metadata_ms", "{:.0f} ms", **as_echoes(23_000, 1e3)),
+        *partitioned_figures(r, fdatasync[0]),
     ]
+
+
+def partitioned_figures(r, fdatasync):
+    """Synced records against those that are not, and three brokers against one."""
+    titles, ratio, us = {key: title for key, title, *_ in PARTITIONED}, "{:.2f} ×", "{:,.0f} µs"
+    rate = lambda key, broker=None: r.case(key, "megabytes_per_second", broker)
+    for key, of_kafka in ("one-single", 1), ("one-16k", None), ("three-single", 2), ("three-16k", 2):
+        yield Figure(f"{key},{key}-p", f"{titles[key]}: rate against async", times(part(rate(key), rate(f"{key}-p")), 100), "{:.0f} %", least=55)
+        if of_kafka and rate(f"{key}-p", "kafka"):
+            yield Figure(f"{key},{key}-p", f"{titles[key]}: rate against Kafka's, not synced", part(rate(key), rate(f"{key}-p", "kafka")), ratio, least=of_kafka)
+    for key in (f"paced-{count}" for count in PACED_PARTITIONS):
+        p50, p99 = (r.case(f"{key}-p", f"latency_us.{name}") for name in ("p50", "p99"))
+        yield Figure(f"{key},{key}-p", f"{titles[key]}: p50", r.case(key, "latency_us.p50"), us, plus(p50, times(fdatasync, 4)), rule="async + 4 × fdatasync")
+        yield Figure(f"{key},{key}-p", f"{titles[key]}: p99", r.case(key, "latency_us.p99"), us, p99 and max(3 * p99, 15_000), rule="3 × async, or 15 ms")
+    for size, batches in ("single", "one record"), ("16k", "16 KiB"):
+        for lane, name in ("", "synced"), ("-p", "async"):
+            yield Figure(f"one-{size}{lane},three-{size}{lane}", f"CPU of 3 brokers against 1, batches of {batches}, {name}", r.three_against_one(size + lane), ratio, 4)
+    yield Figure("failover", "gap of a librdkafka producer after kill -9 of its leader, slowest of 20", r.case("failover", "slowest_gap_ms"), "{:,.0f} ms", 300)
+    yield Figure("restart", "10,000 partitions that are written: ready after kill -9 against a clean stop",
+                 part(r.case("restart", "killed_seconds"), r.case("restart", "clean_seconds")), ratio, 2)
 
 
 def needed():
     """What a run must measure to fill the table."""
-    return list(dict.fromkeys(name for figure in figures(Results({"cases": {}})) for name in figure.only.split(",")))
+    return list(dict.fromkeys(name for figure in figures(Results({"cases": {}})) for name in figure.needs.split(",")))
 
 
 def rows(result):
-    return [(f.what, number(f.value, f.form), f.goal, f.verdict, f"`--only {f.only}`") for f in figures(Results(result))]
+    return [(f.what, number(f.value, f.form), f.goal, f.verdict, f"`--only {f.needs}`") for f in figures(Results(result))]
 
 
 def headlines(result):
     """The three figures of the README, with a column for each broker."""
     starts = result.get("starts", {})
     started = lambda name, figure: [starts[broker][name][figure] if broker in starts else None for broker in result["brokers"]]
-    cpu = [Results(result).case("w2-large", "per.broker_cpu_per_gib", broker) for broker in result["brokers"]]
+    # Beside another broker each has its defaults; Strom's are those of lane F.
+    key = "w2-large-h" if "w2-large-h" in result["cases"] else "w2-large"
+    cpu = [Results(result).case(key, "per.broker_cpu_per_gib", broker) for broker in result["brokers"]]
     return [(what, *(number(value, form) for value in values)) for what, form, values in (
-        ("start until the first record is acknowledged, p99", "{:,.1f} ms", started("exec to first ack, ms", "p99")),
+        ("start until the first record is acknowledged, median", "{:,.0f} ms", started("exec to first ack, ms", "median")),
         ("memory, idle", "{:,.1f} MiB", started("RSS idle, MiB", "median")),
-        ("CPU for each GiB produced and synced, in batches of 256 KiB", "{:.2f} s", cpu))]
-
-
-def handicap(result):
-    """How much slower than there this machine is, where that explains a goal that is not met; else None."""
-    echoes = Results(result).ceiling("echo, one at a time", "per_second")
-    if echoes is None or echoes >= ECHOES_PER_SECOND:
-        return None
-    return (f"The goals in seconds and per second were set on a machine of which a core echoes {ECHOES_PER_SECOND:,} requests a second, one at a time. "
-            f"Here it echoes {echoes:,.0f}.")
+        ("CPU for each GiB produced, in batches of 256 KiB", "{:.2f} s", cpu))]

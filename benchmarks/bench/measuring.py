@@ -25,40 +25,56 @@ class Measuring:
         self.topic = f"{case.key}-{os.getpid()}-{next(_numbers)}"
 
     @property
+    def settings(self):
+        """The settings of a topic in this lane."""
+        return ",".join(part for part in (self.broker.lanes[self.case.lane], self.case.config) if part)
+
+    @property
     def config(self):
-        """The settings of a topic in this lane, as the load takes them."""
-        parts = [part for part in (self.broker.lanes[self.case.lane], self.case.config) if part]
-        return ["--config", ",".join(parts)] if parts else []
+        """The same as the load takes them."""
+        return ["--config", self.settings] if self.settings else []
 
     @property
     def duration(self):
         return ["--warm-up", self.pace.warm_up, "--seconds", self.pace.seconds]
 
-    def start(self, command, *words, duration=True):
-        return Run("load", command, self.broker.address, *words, *(self.duration if duration else []), cpu=self.load_cpu,
+    def start(self, command, *words, duration=True, to=None):
+        return Run("load", command, to or self.broker.address, *words, *(self.duration if duration else []), cpu=self.load_cpu,
                    limit=self.pace.warm_up + self.pace.seconds + PATIENCE)
 
     def make_topic(self, partitions):
         run = Run("load", "create", self.broker.address, "--topic", self.topic, "--partitions", partitions, *self.config, cpu=self.load_cpu)
         run.figures()
 
-    def measure(self, main, *beside, counts_syncs=False):
-        """Waits for the measured part of the main load, and gives its figures with what they cost."""
-        load = [main.process.pid, *(run.process.pid for run in beside)]
+    def measure(self, main, *beside, more=(), counts_syncs=False):
+        """Waits for the measured part of the main load, and gives its figures with what they cost. `more` are further parts of it."""
+        load = [run.process.pid for run in (main, *more, *beside)]
+        pids = self.broker.pids
         main.await_line("begin")
         syncs = Syncs(self.broker.pid) if counts_syncs else None
-        proc.forget_peak(self.broker.pid)
-        before = proc.look(self.broker.pid, load)
+        for pid in pids:
+            proc.forget_peak(pid)
+        before = proc.look(pids, load)
         main.await_line("end")
-        after = proc.look(self.broker.pid, load)
-        memory = proc.memory(self.broker.pid)
+        after = proc.look(pids, load)
+        memory = proc.total([proc.memory(pid) for pid in pids])
         counted = syncs.count() if syncs else None
-        figures = main.figures()
+        figures = together([run.figures() for run in (main, *more)])
         others = [run.figures() for run in beside]
         cost = proc.between(before, after)
         cost["load_cpu_seconds"] = sum(f.get("load_cpu_seconds", 0) for f in [figures, *others])
         cost["syncs"] = counted
         return {**figures, "beside": others, "cost": {**cost, **memory}, "per": per(figures, cost), "marks": marks([figures, *others], cost)}
+
+
+def together(parts):
+    """Loads that ran side by side, as one: their rates add up, and the latencies are those of the slowest."""
+    if len(parts) == 1:
+        return parts[0]
+    seconds, slowest = parts[0]["seconds"], max(parts, key=lambda one: one["latency_us"]["p99"])
+    sums = {name: sum(one[name] for one in parts) for name in ("requests_per_second", "megabytes_per_second", "unanswered")}
+    amounts = {name: sum(one[name] / one["seconds"] for one in parts) * seconds for name in ("requests", "records", "bytes", "load_cpu_seconds")}
+    return {**slowest, **sums, **amounts, "seconds": seconds}
 
 
 def per(figures, cost):

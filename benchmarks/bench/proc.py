@@ -81,8 +81,7 @@ def _others(known):
     return total / TICKS
 
 
-def look(pid, load=()):
-    """What a broker and the machine have used until now; `load` are the processes that load it."""
+def _process(pid):
     fields = _stat(pid)
     voluntary = involuntary = 0
     for status, _ in _threads(pid):
@@ -92,10 +91,22 @@ def look(pid, load=()):
         moved = _named(_read(f"/proc/{pid}/io"))
     except OSError:
         moved = {}
+    return {"minor": int(fields[7]), "major": int(fields[9]), "voluntary": voluntary, "involuntary": involuntary,
+            "written": int(moved.get("write_bytes", 0)), "read": int(moved.get("read_bytes", 0))}
+
+
+def total(figures):
+    """The sum of each figure, of several processes."""
+    return {name: sum(each.get(name, 0) for each in figures) for name in figures[0]}
+
+
+def look(pids, load=()):
+    """What a broker, or a list of them together, and the machine have used until now; `load` are the processes that load them."""
+    pids = pids if isinstance(pids, list) else [pids]
+    used = total([_process(pid) for pid in pids])
     busy, stolen = _machine()
-    return {"time": time.monotonic(), "cpu": cpu_seconds(pid), "minor": int(fields[7]), "major": int(fields[9]),
-            "voluntary": voluntary, "involuntary": involuntary, "written": int(moved.get("write_bytes", 0)), "read": int(moved.get("read_bytes", 0)), "busy": busy, "stolen": stolen,
-            "others": _others({pid, *load})}
+    return {"time": time.monotonic(), "cpu": tuple(map(sum, zip(*map(cpu_seconds, pids)))), **used, "busy": busy, "stolen": stolen,
+            "others": _others({*pids, *load})}
 
 
 def between(before, after):

@@ -1,7 +1,7 @@
 """The page: goals, ceilings, the start, a table for each kind of workload, and two drawings."""
 import os
 
-from . import goals, plots
+from . import comparison, goals, plots
 from .figures import believed, number
 from .page import table
 from .tables import TABLES, Row
@@ -28,7 +28,7 @@ class Report:
     def text(self):
         tables = {name: one.text(self.rows) for name, one in TABLES.items()}
         costs = tables.pop("costs")
-        parts = [self.head() + self.legend(), self.goals(), self.machine(), self.start(), self.drawings(), *tables.values(), costs, self.notes()]
+        parts = [self.head() + self.legend(), self.goals(), comparison.text(self.result), self.machine(), self.start(), self.drawings(), *tables.values(), costs, self.notes()]
         return "\n\n".join(part for part in parts if part)
 
     def summary(self):
@@ -38,8 +38,8 @@ class Report:
     def headlines(self):
         """What the README keeps."""
         r = self.result
-        return (table(["", *(name.capitalize() for name in r["brokers"])], goals.headlines(r))
-                + f"\n\nMeasured at commit `{r['commit']}` on {r['machine'].partition(', load')[0]}.")
+        parts = [f"Measured at commit `{r['commit']}` on {r['machine'].partition(', load')[0]}.", r.get("remark")]
+        return table(["", *(name.capitalize() for name in r["brokers"])], goals.headlines(r)) + "\n\n" + "\n".join(filter(None, parts))
 
     def head(self):
         r, pace = self.result, self.result["pace"]
@@ -54,8 +54,7 @@ class Report:
     def goals(self):
         if "strom" not in self.result["brokers"]:
             return None
-        parts = ["### Goals", table(["what", "measured", "goal", "", "`benchmarks/run`"], goals.rows(self.result)), goals.handicap(self.result)]
-        return "\n\n".join(part for part in parts if part)
+        return "### Goals\n\n" + table(["what", "measured", "goal", "", "`benchmarks/run`"], goals.rows(self.result))
 
     def machine(self):
         """The ceilings."""

@@ -4,7 +4,7 @@ import dataclasses, os, shutil, time
 from . import tools
 from .figures import believed, variation
 from .measuring import Measuring, serving
-from .timetable import wanted
+from .timetable import paced, wanted
 
 
 @dataclasses.dataclass(frozen=True)
@@ -21,12 +21,14 @@ class Pace:
     idle: float
     starts: int
     ceiling_bytes: int
+    # The measured part on many partitions, whose background syncs come round less often.
+    partitioned_seconds: float
 
 
 PACES = {
-    "check": Pace("check", 0.05, 0.2, 1, 0, 64 << 20, 0.2, 2, 32 << 20),
-    "short": Pace("short", 2, 8, None, 0, 4 << 30, 6, 100, 1 << 30),
-    "full": Pace("full", 5, 60, 5, 3, min(8 << 30, tools.MEMORY // 4), 30, 200, 4 << 30),
+    "check": Pace("check", 0.05, 0.2, 1, 0, 64 << 20, 0.2, 2, 32 << 20, 0.2),
+    "short": Pace("short", 1, 3, None, 0, 2 << 30, 6, 100, 1 << 30, 6),
+    "full": Pace("full", 5, 60, 5, 3, min(8 << 30, tools.MEMORY // 4), 30, 200, 4 << 30, 60),
 }
 # How far the broker's CPU may vary from round to round, in percent, before there are more of them.
 VARIATION = 5
@@ -36,7 +38,7 @@ PATIENCE = 100
 
 def run_case(case, pace, known, timetable, pinned_always=False):
     """{broker: [rounds]}, and what went wrong: a round that fails is told, and the others go on."""
-    names = (["twin"] if case.twin else []) + known.names
+    names = (["twin"] if case.twin else []) + known.names_for(case)
     found, failures = {name: [] for name in names}, []
     timetable.begin(case)
     for round in range(wanted(case, pace) + pace.spare):
@@ -69,7 +71,7 @@ def run_round(case, pace, known, name, pinned):
     if pace.spare:
         drop_caches()
     with serving(known.get(name, case, pinned)) as broker:
-        run = Measuring(broker, case, pace, 1 if pinned else None)
+        run = Measuring(broker, case, paced(case, pace), 1 if pinned else None)
         return case.work(run)
 
 

@@ -86,7 +86,7 @@ def many_partitions(run):
     found["written"] = proc.memory(broker.pid)
     if broker.can_restart:
         for how, name in ((signal.SIGKILL, "kill"), (signal.SIGTERM, "stop")):
-            found[f"ready_after_{name}_seconds"] = _restart(broker, how)
+            found[f"ready_after_{name}_seconds"] = restart(broker, how)
             found[f"after_{name}"] = proc.memory(broker.pid)
     return found
 
@@ -106,9 +106,9 @@ def _idle(broker, seconds, settle=1):
     return 100 * used["broker_cpu_seconds"] / used["seconds"]
 
 
-def _restart(broker, how):
+def restart(broker, how):
     """Seconds from exec to ready."""
-    broker.end(how)
+    broker.end(how, seconds=120)
     begun = time.monotonic()
     broker.start()
     return time.monotonic() - begun

@@ -109,7 +109,7 @@ def is_paced(row):
 
 
 TABLES = {
-    "produce": Table("Produce, as fast as it goes", lambda row: row.case["id"] in ("W2", "W5", "W14") and not is_paced(row), [
+    "produce": Table("Produce, as fast as it goes", lambda row: row.case["id"] in ("W2", "W5", "W14", "W16") and not is_paced(row), [
         *NAMED, ("MB/s", of("megabytes_per_second")), ("records/s", lambda row: number(ratio(row.median("records"), row.median("seconds")), "{:,.0f}")),
         ("of the ceiling", of_writing),
         ("broker CPU-s per GiB", of("per.broker_cpu_per_gib", "{:.2f}")), ("× twin", per_twin("per.broker_cpu_per_gib")),

@@ -1,7 +1,7 @@
 """How long a run takes: reckoned beforehand, and kept to."""
-import time
+import dataclasses, time
 
-from . import steps
+from . import partitioned, steps
 
 # Seconds of a round beside its load: the broker starts and stops, what it wrote goes to the disk and is removed.
 AROUND = 1
@@ -16,9 +16,19 @@ def wanted(case, pace):
     return 1 if case.once else pace.rounds or max(case.short, 1)
 
 
+def paced(case, pace):
+    """The pace with the measured seconds of this case."""
+    return dataclasses.replace(pace, seconds=pace.partitioned_seconds) if case.id == "W16" else pace
+
+
 def lasts(case, pace, names):
     """About how many seconds a round takes, of all brokers together."""
-    if case.work is steps.many_partitions:
+    pace = paced(case, pace)
+    if case.work is partitioned.failover:
+        one = 2 * case.words[0]
+    elif case.work is partitioned.restart:
+        one = pace.seconds + 40
+    elif case.work is steps.many_partitions:
         one = 3 * pace.idle + 5
     elif case.work is steps.idle_connections:
         one = 1.5 * pace.idle + 3

@@ -2,7 +2,7 @@
 import dataclasses
 from typing import Callable
 
-from . import steps
+from . import partitioned, steps
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
 
@@ -14,7 +14,8 @@ class Case:
     lane: P acknowledges from the page cache, F from the disk, H as the broker does by itself.
     short: rounds in the short pass; 0 leaves it out. `twin`: the C twin takes its turn. `pinned`: broker on CPU 0, load on CPU 1.
     varies: the broker's CPU is another in each round by nature, and more rounds do not help. once: one round is enough, however many there are
-    of others. `small`: the words where only the tools are tried.
+    of others. `small`: the words where only the tools are tried. `brokers`: the size of the cluster. own: only for a Strom that the runner
+    starts itself.
     """
     key: str
     id: str
@@ -30,6 +31,8 @@ class Case:
     varies: bool = False
     once: bool = False
     small: tuple = ()
+    brokers: int = 1
+    own: bool = False
 
     def __post_init__(self):
         assert self.lane in ("P", "F", "H"), self.lane
@@ -61,6 +64,35 @@ def mixed(megabytes):
 
 FEW = (*MIXED, "--partitions", 8, "--rate", 500)
 
+SINGLES = unbatched("--record", 1024, "--partitions", 100, "--connections", 8, "--depth", 5, "--per-request", 12)
+BATCHES = ("--batch", 16 * KIB, "--record", 1024, "--partitions", 100, "--connections", 4, "--depth", 8)
+PACED_PARTITIONS = (4, 100, 1000)
+
+
+def paced(partitions):
+    return unbatched("--record", 1024, "--partitions", partitions, "--connections", 8, "--rate", 2000)
+
+
+# Each is measured synced and, with -p behind its key, async: key, title, words, brokers, step, rounds in the short pass.
+PARTITIONED = [
+    ("one-single", "1 broker, 100 partitions, batches of one record, 12 in a request", SINGLES, 1, partitioned.one_leader, 1),
+    ("one-16k", "1 broker, 100 partitions, batches of 16 KiB", BATCHES, 1, partitioned.one_leader, 1),
+    ("three-single", "3 brokers, 100 partitions, batches of one record, 12 in a request", SINGLES, 3, partitioned.one_leader, 1),
+    ("three-16k", "3 brokers, 100 partitions, batches of 16 KiB", BATCHES, 3, partitioned.one_leader, 1),
+    *((f"paced-{count}", f"3 brokers, 2,000 records/s on {count:,} partitions", paced(count), 3, partitioned.one_leader, 1) for count in PACED_PARTITIONS),
+    ("spread-single", "3 leaders, 100 partitions, batches of one record, 12 in a request", SINGLES, 3, partitioned.spread_leaders, 1),
+    ("spread-16k", "3 leaders, 100 partitions, batches of 16 KiB", BATCHES, 3, partitioned.spread_leaders, 0),
+    ("read-16k", "3 leaders and consumers, 100 partitions, batches of 16 KiB", BATCHES, 3, partitioned.spread_and_read, 1),
+    ("read-paced", "3 leaders and consumers, 2,000 records/s on 100 partitions", paced(100), 3, partitioned.spread_and_read, 0),
+]
+
+
+def in_both_lanes(key, title, words, brokers, work, short):
+    # Of an option that is there twice, the step takes the last.
+    small = (*words, "--partitions", 6, "--per-request", 2)
+    return [Case(key + suffix, "W16", title, lane, work, words, short=short, brokers=brokers, own=lane == "F", small=small)
+            for suffix, lane in (("", "F"), ("-p", "P"))]
+
 
 CASES = [
     produce("w1", "W1", "50,000 records/s of 1 KiB over 16 partitions, 1 producer, 1 consumer", "F", *TAIL_16, "--rate", 3125, work=steps.with_consumers),
@@ -71,7 +103,7 @@ CASES = [
     produce("w2-small-h", "W2", "100 B in 16 KiB, as each broker does by itself", "H", *SMALL, work=steps.produce_and_fetch, short=0, varies=True),
     produce("w2-large-h", "W2", "1 KiB in 256 KiB, as each broker does by itself", "H", *LARGE, work=steps.produce_and_fetch, short=0, varies=True),
     *(produce(f"w3-{rate}", "W3", f"{rate} MB/s mixed: 4 producers, 4 consumers, 100 partitions", "P", *mixed(rate), work=steps.with_consumers,
-              short=3 if rate == 100 else 0, small=FEW) for rate in (25, 50, 100, 200, 400)),
+              short=1 if rate == 100 else 0, small=FEW) for rate in (25, 50, 100, 200, 400)),
     produce("w4-256", "W4", "1 record a request, 256 connections, one at a time, broker on one core", "P",
             *unbatched("--connections", 256), short=3, pinned=True),
     produce("w4-256-5", "W4", "1 record a request, 256 connections, 5 in flight, broker on one core", "P",
@@ -110,4 +142,7 @@ CASES = [
             "--record", 100, "--batch", 16 * KIB, "--keys", 10_000, "--variants", 64,
             config="cleanup.policy=compact,segment.bytes=8388608,min.cleanable.dirty.ratio=0.1"),
     Case("w15", "W15", "10,000 idle connections", "P", steps.idle_connections, (10_000,), once=True, small=(100,)),
+    *(case for row in PARTITIONED for case in in_both_lanes(*row)),
+    Case("failover", "W17", "a librdkafka producer whose leader is killed", "F", partitioned.failover, (20,), once=True, small=(1,), brokers=3, own=True),
+    Case("restart", "W17", "kill -9 while 10,000 partitions are written", "F", partitioned.restart, (10_000,), once=True, small=(100,), own=True),
 ]

@@ -4,6 +4,7 @@ import random
 import shutil
 import signal
 import socket
+import tempfile
 import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -16,8 +17,8 @@ HELD: list[socket.socket] = []
 class Node(Broker):
     """A broker of a cluster. `arguments` stand behind `strom serve`."""
 
-    def __init__(self, settings: Sequence[str], arguments: Sequence[str] = (), port: int = 0):
-        super().__init__(settings, seconds=60)
+    def __init__(self, settings: Sequence[str], arguments: Sequence[str] = (), port: int = 0, place: str | None = None):
+        super().__init__(settings, seconds=60, keep=place and tempfile.mkdtemp(dir=place))
         self.arguments, self.port = list(arguments), port
 
     def command(self) -> list[str]:
@@ -52,12 +53,16 @@ class Cluster:
         return cluster
 
     @classmethod
-    def configured(cls, count: int, settings: Sequence[str] = ()) -> "Cluster":
-        """Starts new brokers at the same time, each with the addresses of all."""
+    def configured(
+        cls, count: int, settings: Sequence[str] = (), program: str | None = None, place: str | None = None
+    ) -> "Cluster":
+        """Starts new brokers at the same time, each with the addresses of all. Their directories are under `place`."""
         ports = list(free_ports(count))
         voters = ",".join(f"{number}@127.0.0.1:{port}" for number, port in enumerate(ports, 1))
         shared = [*settings, f"controller.quorum.voters={voters}"]
-        cluster = cls([Node([*shared, f"node.id={number}"], port=port) for number, port in enumerate(ports, 1)])
+        cluster = cls([Node([*shared, f"node.id={n}"], port=port, place=place) for n, port in enumerate(ports, 1)])
+        for node in cluster.nodes:
+            node.program = program
         cluster.start()
         return cluster
 

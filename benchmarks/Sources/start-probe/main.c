@@ -18,6 +18,7 @@
 extern char **environ;
 
 enum { LOOK_AT_EVERY = 10 };
+enum { UNKNOWN_TOPIC = 3, NOT_LEADER = 6 };
 
 static const char *fixed_address, *parent = "/tmp";
 static int runs = 50;
@@ -98,10 +99,16 @@ static int remove_one(const char *path, const struct stat *status, int type, str
 
 static void produce_one(int fd) {
     struct bytes b = {0};
-    add_produce(&b, "start-probe", 0, -1, &(struct shape){.record = 100, .size = 1});
-    send_all(fd, b.at, b.count);
-    receive_frame(fd, &b);
-    if (produce_error(&b)) die("Produce: error %d", produce_error(&b));
+    // Kafka names a leader in its metadata a moment before it leads.
+    for (uint64_t end = now_ns() + 20000000000u;; usleep(1000)) {
+        b.count = 0;
+        add_produce(&b, "start-probe", 0, -1, &(struct shape){.record = 100, .size = 1});
+        send_all(fd, b.at, b.count);
+        receive_frame(fd, &b);
+        int error = produce_error(&b);
+        if (!error) break;
+        if ((error != UNKNOWN_TOPIC && error != NOT_LEADER) || now_ns() > end) die("Produce: error %d", error);
+    }
     free(b.at);
 }
 

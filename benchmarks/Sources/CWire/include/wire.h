@@ -89,7 +89,7 @@ static inline int connect_to(const char *address, int patience_ms) {
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *found;
     int problem = getaddrinfo(host, colon + 1, &hints, &found);
     if (problem) die("%s: %s", address, gai_strerror(problem));
-    uint64_t end = now_ns() + (uint64_t)patience_ms * 1000000u;
+    uint64_t begun = now_ns(), end = begun + (uint64_t)patience_ms * 1000000u;
     for (;;) {
         int fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
         if (fd < 0) die("socket: %s", strerror(errno));
@@ -101,7 +101,8 @@ static inline int connect_to(const char *address, int patience_ms) {
         }
         close(fd);
         if (now_ns() >= end) die("%s: %s", address, strerror(errno));
-        usleep(200);
+        // A broker that starts slowly keeps the processors: the pause is a 500th of the time so far.
+        usleep(200 + (useconds_t)((now_ns() - begun) / 500000));
     }
 }
 
