@@ -1,4 +1,5 @@
 package import Bytes
+package import Syscalls
 
 /// What a data directory says of itself: the file `meta.properties`, with Kafka's keys.
 package struct MetaProperties: Equatable, Sendable {
@@ -11,6 +12,8 @@ package struct MetaProperties: Equatable, Sendable {
     package var formerIDs: [Uuid]
     /// Whether Apache Kafka has written the file, and the directory.
     package private(set) var isOfKafka = false
+    /// Whether the directory may have a ``Journal``, which versions that know only format 1 would not replay.
+    package var hasJournal = false
 
     package init(
         nodeID: Int32, clusterID: String, directoryID: Uuid, formerIDs: [Uuid] = []
@@ -25,8 +28,8 @@ package struct MetaProperties: Equatable, Sendable {
     package static let fileName = "meta.properties"
     /// The version of Kafka's file.
     private static let version = 1
-    /// The version of the files that Strom writes; a directory of a newer one is not opened.
-    package static let format = 1
+    /// The versions of the files that Strom writes; a directory of a newer one is not opened.
+    private static let (format, formatWithJournal) = (1, 2)
 
     private static let formerKey = "strom.former.directory.ids"
 
@@ -37,7 +40,7 @@ package struct MetaProperties: Equatable, Sendable {
             cluster.id=\(clusterID)
             directory.id=\(directoryID)
             node.id=\(nodeID)
-            strom.format=\(Self.format)
+            strom.format=\(hasJournal ? Self.formatWithJournal : Self.format)
             \(former.isEmpty ? "" : "\(Self.formerKey)=\(former)\n")version=\(Self.version)
 
             """
@@ -56,7 +59,8 @@ package struct MetaProperties: Equatable, Sendable {
         guard values["broker.id"] == nil else { throw .writtenWithZooKeeper }
         isOfKafka = values["strom.format"] == nil
         let format = values["strom.format"].map { Int($0) ?? .max } ?? 0
-        guard format <= Self.format else { throw .newerFormat(format) }
+        guard format <= Self.formatWithJournal else { throw .newerFormat(format) }
+        hasJournal = format == Self.formatWithJournal
         // Kafka before 3.7 gave directories no id.
         let directory = values["directory.id"].map { Uuid(String($0)) } ?? (isOfKafka ? .zero : nil)
         guard values["version"].map({ Int($0) == Self.version }) == true,
@@ -68,5 +72,28 @@ package struct MetaProperties: Equatable, Sendable {
         clusterID = String(cluster)
         directoryID = directory
         formerIDs = former.compactMap { Uuid(String($0)) }
+    }
+}
+
+extension MetaProperties {
+    /// The file of a directory; nil if there is none.
+    package static func load(from disk: any Disk) throws(Errno) -> MetaProperties? {
+        guard let bytes = try CheckpointFile.read(fileName, on: disk) else { return nil }
+        guard let properties = try? MetaProperties(String(decoding: bytes, as: UTF8.self)) else {
+            throw .invalidArgument
+        }
+        return properties
+    }
+
+    /// Raises the format of a directory before its journal begins, or lowers it when that is gone.
+    static func note(hasJournal: Bool, on disk: any Disk) throws(Errno) {
+        guard var properties = try load(from: disk), hasJournal || properties.hasJournal else {
+            return
+        }
+        // A process that was killed may have left the last change of either undone on the disk.
+        try disk.syncDirectory("")
+        guard properties.hasJournal != hasJournal else { return }
+        properties.hasJournal = hasJournal
+        try CheckpointFile.replace(fileName, with: Array(properties.text.utf8), on: disk)
     }
 }

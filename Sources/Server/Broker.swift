@@ -210,6 +210,7 @@ extension Broker {
                 host: nodeHost)
             // The rest is for sockets: see ConnectionLimits.
             environment.openFiles = max(min(Machine.raiseOpenFiles() / 2, 1024) - 128, 32)
+            environment.journalLimits.segments = Machine.raiseOpenFiles() / 8
             environment.connect(with: security)
             environment.controllerEndpoints = endpoints(
                 of: configuration.controllerListeners, configuration.advertisedControllerListeners,

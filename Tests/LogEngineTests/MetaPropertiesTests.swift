@@ -32,8 +32,8 @@ struct MetaPropertiesTests {
     }
 
     @Test func `a newer format is refused`() {
-        let text = properties.text.replacing("strom.format=1", with: "strom.format=2")
-        #expect(throws: DirectoryError.newerFormat(2)) { try MetaProperties(text) }
+        let text = properties.text.replacing("strom.format=1", with: "strom.format=3")
+        #expect(throws: DirectoryError.newerFormat(3)) { try MetaProperties(text) }
     }
 
     @Test(arguments: [

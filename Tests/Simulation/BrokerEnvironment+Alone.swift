@@ -3,6 +3,7 @@ package import ClusterBroker
 import ClusterMetadata
 import ClusterPeers
 internal import KafkaMessages
+package import LogEngine
 internal import Syscalls
 
 extension BrokerEnvironment {
@@ -10,13 +11,14 @@ extension BrokerEnvironment {
     ///
     /// It has no network and no timer: on their thread a broker that has crashed could write to the disk of the next one.
     package static func alone(
-        on disk: SimulatedDisk, wasStoppedClean: Bool, smallTail: Int = 64 << 10
+        on disk: SimulatedDisk, wasStoppedClean: Bool, smallTail: Int = 64 << 10, journal: Journal.Limits? = nil
     ) -> BrokerEnvironment {
         var environment = BrokerEnvironment(
             disk: disk, clusterID: "4L6g3nShT-eMCtK--X86sw", directoryID: Uuid(high: 7, low: 7),
             wasStoppedClean: wasStoppedClean,
             endpoints: [Endpoint(name: "PLAINTEXT", host: "", port: 9092, securityProtocol: 0)],
             smallTail: smallTail)
+        if let journal { environment.journalLimits = journal }
         environment.network = { _, _ in NoNetwork() }
         return environment
     }

@@ -11,7 +11,7 @@ import Testing
 /// Data directories that earlier formats wrote, in `Tests/Golden/<format>`, are opened by every build.
 ///
 /// Beside each lies what `strom log dump --json` said of it then. A new format adds a directory of
-/// its own (`WRITE_GOLDEN=1 swift test --filter GoldenFilesTests` writes the present one); those that
+/// its own (`WRITE_GOLDEN=1 swift test --filter GoldenFilesTests` writes that of format 1); those that
 /// are there are never written again.
 struct GoldenFilesTests {
     private static let format = "format-1"
@@ -53,6 +53,21 @@ struct GoldenFilesTests {
         let producer = try #require(log.producers.producers[ProducerID(rawValue: 7)])
         #expect(producer.batches.count == RecentBatches.capacity)
         #expect(try count(in: log) == end.rawValue)
+    }
+
+    /// Its segments lack the records that the journal has, as after a power loss.
+    @Test func `A journal of format 2 is replayed`() throws {
+        let disk = try Self.disk(holding: "format-2")
+        let journal = try Journal(
+            recovering: disk, limits: Journal.Limits(), random: SeededGenerator(seed: 1))
+        for directory in ["orders-0", "orders-1"] {
+            let log = try PartitionLog(
+                opening: directory, in: OpenFiles(on: disk, journal: journal),
+                configuration: Self.configuration, now: Self.now)
+            #expect(try count(in: log) == 6)
+        }
+        #expect(journal.close())
+        #expect(try MetaProperties.load(from: disk)?.hasJournal == false)
     }
 
     /// How many records the log has, each of them decompressed and looked at.

@@ -51,6 +51,8 @@ package struct BrokerEnvironment: Sendable {
     package var openFiles: Int
     /// How many bytes of a log the next start may read again, so that nothing beside it need be written.
     package var smallTail: Int
+    /// When the journals begin, and how many descriptors they keep; the settings limit their size too.
+    package var journalLimits = Journal.Limits()
     /// Bytes of the machine's memory; 0 where they are not known.
     package var memory: Int
     /// Files of the start that are written and not in their places; the broker puts them there

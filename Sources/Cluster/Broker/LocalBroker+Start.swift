@@ -118,7 +118,8 @@ extension LocalBroker {
         var environment = environment
         if environment.path.isEmpty { environment.path = configuration.dataDirectories.first ?? "" }
         do throws(Errno) {
-            let directories = try environment.directories(brokerLog: brokerLog)
+            let directories = try environment.directories(
+ journalBytes: configuration.logs.journalBytes, random: random, brokerLog: brokerLog)
             let context = ServiceContext(
                 configuration: configuration, clock: environment.clock,
                 files: directories[0].files, random: random,
@@ -128,7 +129,8 @@ extension LocalBroker {
             return try ReplicaReconciler(
                 directories, unusable: environment.unusableDirectories,
                 syncs: SyncQueue(
-                    disk: environment.disk, others: environment.otherDirectories.map(\.disk)),
+                    disk: environment.disk, others: environment.otherDirectories.map(\.disk),
+                    journals: directories.compactMap(\.files.journal)),
                 services: try environment.services.map { factory throws(Errno) in
                     try factory.make(context)
                 }.compactMap { $0 },

@@ -89,7 +89,9 @@ extension LocalBroker {
         cleaner.storeCleanedOffsets()
         trustedClock.store()
         core.member.peers.stop()
-        let isClean = Lock(quorum.close())
+        let journals = core.reconciler.directories.filter(\.isOnline).compactMap(\.files.journal)
+        let areEmptied = journals.map { $0.close(threads: threads) }.allSatisfy(\.self)
+        let isClean = Lock(quorum.close() && areEmptied)
         let replicas = replicas.all
         ThreadGroup.forEach(replicas.count, threads: threads, name: "strom-close") { index in
             if !replicas[index].close() { isClean.withLock { $0 = false } }

@@ -13,6 +13,10 @@ extension BrokerSettings {
             "strom.sync.threads", .int, "2", in: .between(1, 64),
             "Number of threads that sync logs to the disk."),
         Setting(
+            "strom.journal.bytes", .int, "67108864", in: .either(0, or: 1_048_576...1_073_741_824),
+            "Maximum size in bytes of each data directory's journal, which makes small appends to many partitions durable with one sync. 0 turns it off."
+        ),
+        Setting(
             "strom.memory.bytes", .long, "-1", in: .either(-1, or: 1_048_576...(.max)),
             "Maximum memory in bytes that requests and replies of all clients use together. The largest request is a quarter of it. -1 means a quarter of the machine's memory, but at least 64 MiB and no more than the largest request needs."
         ),

@@ -8,6 +8,8 @@ package struct LogConfiguration: Sendable, Equatable {
     /// For each data directory, as are ``syncThreads``.
     package var recoveryThreads: Int
     package var syncThreads: Int
+    /// The size of each data directory's journal; 0 for none.
+    package var journalBytes: Int
 
     init(_ values: SettingValues) {
         directoryFailureTimeoutMs = values.number("log.dir.failure.timeout.ms")
@@ -16,5 +18,6 @@ package struct LogConfiguration: Sendable, Equatable {
         checkpointIntervalMs = values.number("replica.high.watermark.checkpoint.interval.ms")
         recoveryThreads = values.number("num.recovery.threads.per.data.dir")
         syncThreads = values.number("strom.sync.threads")
+        journalBytes = values.number("strom.journal.bytes")
     }
 }

@@ -11,7 +11,7 @@ extension PartitionLog {
     package func compactableSegments(cleanedTo: Offset?, stableEnd: Offset) -> CompactableSegments?
     {
         guard isInService, configuration.cleanupPolicy.contains(.compact) else { return nil }
-        let limit = min(stableEnd, recoveryPoint)
+        let limit = min(stableEnd, recoveryPoint, endOfSyncedSegments)
         return CompactableSegments(
             segments: closed.drop { $0.endOffset <= startOffset }.prefix { $0.endOffset <= limit },
             firstDirty: firstDirty(cleanedTo), configuration: configuration)
@@ -66,6 +66,8 @@ extension PartitionLog {
             place(of: compacted.sources) != nil
         else { return false }
         do throws(Errno) {
+            // The entries of a source must not reach the file that gets its name.
+            if link.key != nil { try renewJournalKey() }
             let segment = compacted.segment
             let offered = OfferedSegment(baseOffset: segment.baseOffset, end: segment.endOffset)
             try segment.file.rename(to: path(offered.name))

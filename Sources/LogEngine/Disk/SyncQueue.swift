@@ -10,6 +10,9 @@ internal import KafkaProtocol
 /// tells each log how far it is durable. What is appended meanwhile waits for the next round, and
 /// shares its fdatasync. A log is with one thread at a time; the order is that of adding.
 ///
+/// Where the disk's ``Journal`` is on, the small appends of a round share one sync of it. One thread at a time
+/// takes a round then, and lets the next one begin before it syncs the other logs.
+///
 /// A log for which nobody waits may rest first, so that many appends share one sync
 /// (``add(_:restingMs:)``); ``tick(now:)`` tells it the time.
 ///
@@ -41,6 +44,10 @@ package final class SyncQueue: Sendable {
     fileprivate struct Line {
         var waiting: [any Syncable] = []
         var idleThreads = 0
+        /// Whether a thread has a round that it has not given to the journal yet.
+        var isTaken = false
+
+        var needsThread: Bool { !waiting.isEmpty && !isTaken }
     }
 
     fileprivate struct State {
@@ -54,6 +61,8 @@ package final class SyncQueue: Sendable {
     }
 
     private let disks: [any Disk]
+    /// For each line.
+    private let journals: [Journal?]
     private let state: Lock<State>
     /// For each line, counts the calls for its idle threads.
     private let wakings: [Monitor<Int>]
@@ -61,8 +70,9 @@ package final class SyncQueue: Sendable {
     private let finished = Monitor(0)
     private let threads = ThreadGroup()
 
-    package init(disk: any Disk, others: [any Disk] = []) {
+    package init(disk: any Disk, others: [any Disk] = [], journals: [Journal] = []) {
         disks = [disk] + others
+        self.journals = disks.map { disk in journals.first { $0.disk === disk } }
         state = Lock(State(lines: disks.map { _ in Line() }))
         wakings = disks.map { _ in Monitor(0) }
     }
@@ -73,7 +83,7 @@ package final class SyncQueue: Sendable {
     package func start(threads count: Int) throws(Errno) {
         for number in 0..<count * disks.count {
             try threads.start(name: "strom-sync-\(number)") { [self] in
-                while run(waitForShare(in: number / count)) {}
+                while runShare(of: number / count) {}
             }
         }
     }
@@ -131,6 +141,18 @@ package final class SyncQueue: Sendable {
 
     /// Queues the logs whose delay is over; called every few hundred milliseconds.
     package func tick(now: Instant) {
+        for line in journals.indices {
+            journals[line]?.tick(now: now)
+            addJournalIfDue(of: line)
+        }
+        endRests(now: now)
+    }
+
+    private func addJournalIfDue(of line: Int) {
+        if let journal = journals[line], journal.takeIsDue() { add(journal) }
+    }
+
+    private func endRests(now: Instant) {
         let mustWake = state.withLock { state in
             guard !state.idle.isEmpty else { return false }
             let idle = state.idle
@@ -156,12 +178,11 @@ package final class SyncQueue: Sendable {
     /// - Returns: whether anything waited.
     @discardableResult
     package func runRound() -> Bool {
-        let logs = state.withLock { state in
-            var logs = state.takeShare(of: 0)
-            for line in 1..<state.lines.count { logs += state.takeShare(of: line) }
-            return logs
+        let shares = state.withLock { state in state.lines.indices.map { state.takeShare(of: $0) } }
+        for (line, logs) in shares.enumerated() where !logs.isEmpty {
+            sync(journal(logs, in: line), in: line)
         }
-        return run(logs)
+        return shares.contains { !$0.isEmpty }
     }
 
     /// Runs `body` while no thread syncs the log.
@@ -193,7 +214,7 @@ package final class SyncQueue: Sendable {
 
     /// Syncs all that waits or rests, then ends the threads; returns when they have ended.
     package func stop() {
-        tick(now: .distantFuture)
+        endRests(now: .distantFuture)
         state.withLock { $0.isStopping = true }
         wakeAll()
         threads.join()
@@ -202,37 +223,78 @@ package final class SyncQueue: Sendable {
 
     // MARK: A round
 
-    private func run(_ logs: [any Syncable]) -> Bool {
-        guard !logs.isEmpty else { return false }
-        let works = logs.map { $0.takeSyncWork() }
-        startWriteBack(works)
-        for (log, work) in zip(logs, works) {
-            if let work { log.synced(sync(work)) }
-            finish(log)
+    private typealias Job = (log: any Syncable, work: SyncWork?)
+
+    /// - Returns: false when the queue stops.
+    private func runShare(of line: Int) -> Bool {
+        let (logs, hasTaken) = waitForShare(in: line)
+        let rest = journal(logs, in: line)
+        if hasTaken {
+            let needsThread = state.withLock { state in
+                state.lines[line].isTaken = false
+                return state.lines[line].needsThread && state.lines[line].idleThreads > 0
+            }
+            // Without other work this thread takes the next round itself.
+            if needsThread, !rest.isEmpty { wakeOne(of: line) }
         }
-        return true
+        sync(rest, in: line)
+        return !logs.isEmpty
     }
 
     /// Waits until there is something to do; nothing is given when the queue stops.
-    private func waitForShare(in line: Int) -> [any Syncable] {
+    private func waitForShare(in line: Int) -> (logs: [any Syncable], hasTaken: Bool) {
         state.withLock { $0.lines[line].idleThreads += 1 }
         while true {
             let count = wakings[line].withLock { $0 }
-            let share = state.withLock { state -> [any Syncable]? in
-                guard !state.lines[line].waiting.isEmpty || state.isStopping else { return nil }
+            let isJournalOn = journals[line]?.isOn == true
+            let share = state.withLock { state -> ([any Syncable], Bool)? in
+                guard state.lines[line].needsThread || state.isStopping else { return nil }
                 state.lines[line].idleThreads -= 1
-                return state.takeShare(of: line)
+                let takes = isJournalOn && !state.isStopping
+                if takes { state.lines[line].isTaken = true }
+                return (state.takeShare(of: line), takes)
             }
             if let share { return share }
             wakings[line].wait { $0 == count ? nil : () }
         }
     }
 
+    /// Asks the logs for their work, and gives the journal what it takes.
+    ///
+    /// - Returns: the rest.
+    private func journal(_ logs: [any Syncable], in line: Int) -> [Job] {
+        let jobs: [Job] = logs.map { ($0, $0.takeSyncWork()) }
+        let growths = jobs.compactMap { $0.work?.growth }
+        guard !growths.isEmpty, var taken = journals[line]?.append(growths) else { return jobs }
+        var rest: [Job] = []
+        for job in jobs {
+            if let work = job.work {
+                guard work.growth != nil, taken > 0 else {
+                    rest.append(job)
+                    continue
+                }
+                taken -= 1
+                job.log.synced(SyncResult(work))
+            }
+            finish(job.log)
+        }
+        return rest
+    }
+
+    private func sync(_ jobs: [Job], in line: Int) {
+        startWriteBack(jobs)
+        for (log, work) in jobs {
+            if let work { log.synced(sync(work)) }
+            finish(log)
+        }
+        addJournalIfDue(of: line)
+    }
+
     /// Lets the kernel write all files at once, so that each fdatasync finds little to do.
     ///
     /// What it refuses here shows when the file is synced.
-    private func startWriteBack(_ works: [SyncWork?]) {
-        let files = works.flatMap { $0?.files ?? [] }
+    private func startWriteBack(_ jobs: [Job]) {
+        let files = jobs.flatMap { $0.work?.dirtyFiles ?? [] }
         guard files.count > 1 else { return }
         for file in files { try? file.startWriteBack() }
     }
@@ -261,7 +323,7 @@ package final class SyncQueue: Sendable {
 extension SyncQueue.State {
     /// Takes the logs of a line that wait longest; a part of them where other threads are idle.
     fileprivate mutating func takeShare(of line: Int) -> [any Syncable] {
-        let sharers = 1 + lines[line].idleThreads
+        let sharers = lines[line].isTaken ? 1 : 1 + lines[line].idleThreads
         let count = (lines[line].waiting.count + sharers - 1) / sharers
         let share = Array(lines[line].waiting.prefix(count))
         lines[line].waiting.removeFirst(count)
@@ -303,7 +365,7 @@ extension SyncQueue.State {
     fileprivate mutating func enlist(_ log: any Syncable, in line: Int) -> Bool {
         standings[ObjectIdentifier(log)] = .waiting
         lines[line].waiting.append(log)
-        return lines[line].idleThreads > 0
+        return lines[line].idleThreads > 0 && !lines[line].isTaken
     }
 
     fileprivate mutating func rest(_ log: any Syncable, milliseconds: Int64, in line: Int) {

@@ -33,6 +33,10 @@ package struct SyncWork: Sendable {
     package let directories: [String]
     /// The disk with these directories; nil for that of the queue.
     private let disk: (any Disk)?
+    /// Segments that may have bytes which only the journal makes durable.
+    var journaled: [JournaledSegment] = []
+    /// What the journal may take in the place of all this work.
+    var growth: SegmentGrowth?
 
     package init(
         end: Offset, generation: Int, files: [any DiskFile], directories: [String] = [],
@@ -45,9 +49,14 @@ package struct SyncWork: Sendable {
         self.directories = directories
     }
 
-    /// Makes all of it durable.
+    /// The files with pages to write.
+    var dirtyFiles: [any DiskFile] { files.isEmpty ? journaled.compactMap(\.unsyncedFile) : files }
+
+    /// Makes all of it durable, without the journal.
     package func run(on disk: any Disk) throws(Errno) {
-        for file in files { try file.syncWithoutTimeout() }
+        var done: (any DiskFile)?
+        for segment in journaled { done = try segment.sync(withTimeout: false) }
+        for file in files where file !== done { try file.syncWithoutTimeout() }
         for directory in directories {
             try (self.disk ?? disk).syncDirectoryWithoutTimeout(directory)
         }

@@ -12,6 +12,8 @@ struct LogFiles {
     var hasGaps = false
     /// What compaction has purged; there is one mark, unless a rename was interrupted.
     var purges: [PurgeMark] = []
+    /// At most one, unless somebody has copied files into the directory.
+    var journalKeys: [JournalKey] = []
     /// Names of files that a crash has left and nobody needs.
     var leftovers: [String] = []
     /// Compacted segments that were to take the place of others, ascending.
@@ -35,6 +37,7 @@ struct LogFiles {
             .union(parsed.filter { $0.kind == .transactionIndex }.map(\.baseOffset))
         hasGaps = names.contains(PartitionLog.gapsFileName)
         purges = names.compactMap(PurgeMark.init(fileName:))
+        journalKeys = names.compactMap(JournalKey.init(fileName:))
         leftovers = names.filter(isLeftover)
         swaps = names.compactMap(OfferedSegment.init).sorted { $0.baseOffset < $1.baseOffset }
         retired = names.filter { $0.hasSuffix(SegmentName.deletedSuffix) }.compactMap(Self.retired)

@@ -44,6 +44,10 @@ extension PartitionLog {
         if tailByteCount > 0, tailByteCount <= files.smallTail, isKnownOnDisk(plan) {
             return segment
         }
+        if isInJournal(segment) {
+            (segment.syncedTo, link.durableSize) = (segment.size, segment.size)
+            return segment
+        }
         // An empty one may be all that is left of one that was cut.
         if endOffset > plan.recoveryPoint || segment.isEmpty && !plan.isClean {
             if let doubtful, !plan.isClean {

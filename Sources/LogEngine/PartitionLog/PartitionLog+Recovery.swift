@@ -15,6 +15,7 @@ extension PartitionLog {
             guard plan.promised == .zero else { throw damage(in: .zero, plan) }
             return
         }
+        do throws(Errno) { try takeJournalKey(in: found) } catch { throw .disk(error) }
         transactionIndexes = found.transactionIndexes
         hasGaps = found.hasGaps
         storedPurge = found.purges.first

@@ -48,6 +48,7 @@ extension PartitionLog {
     func endHere(without bases: [Offset]) throws(LogError) {
         wasPutRight = true
         do throws(Errno) {
+            try voidJournalEntries()
             guard let segment = active else { return try drop(bases) }
             let file = try segment.file.opened()
             let size = max(try file.size(), segment.size)

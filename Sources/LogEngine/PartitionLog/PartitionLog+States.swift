@@ -118,8 +118,10 @@ extension PartitionLog {
 
     /// Whether the log goes on as it was found: with a tail that the next start reads again.
     private func canStay(_ plan: RecoveryPlan) -> Bool {
-        tailByteCount > 0 && hasSmallTail && isKnownOnDisk(plan) && !wasPutRight
-            && unsynced.isEmpty && newFiles.isEmpty
+        guard let active, tailByteCount > 0, !wasPutRight, unsynced.isEmpty, newFiles.isEmpty else {
+            return false
+        }
+        return hasSmallTail && isKnownOnDisk(plan) || hasPlainTail && isInJournal(active)
     }
 
     /// Makes durable what was found.

@@ -14,7 +14,8 @@ extension PartitionLog {
         // What the disk does not take is in a later work.
         try? writeHeld()
         guard isInService, isDirty else { return nil }
-        writeAhead()
+        let usesJournal = prepareJournal(forSyncOf: countSync())
+        if !usesJournal { writeAhead() }
         do throws(Errno) {
             var dirty: [any DiskFile] = []
             for segment in unsynced { dirty.append(try segment.file.opened()) }
@@ -23,9 +24,11 @@ extension PartitionLog {
             workNames = newNames.count
             var directories: [String] = []
             for name in newNames where !directories.contains(name) { directories.append(name) }
-            return SyncWork(
+            var work = SyncWork(
                 end: writtenEnd, generation: generation, files: newFiles + dirty,
                 directories: directories, of: disk)
+            addJournal(to: &work, isWanted: usesJournal)
+            return work
         } catch {
             // Dirty files are kept open, so this is a shortage that passes; it is tried again.
             return nil
@@ -47,6 +50,7 @@ extension PartitionLog {
         workFiles = 0
         workNames = 0
         syncedEnd = max(syncedEnd, work.end)
+        (link.durableSize, link.isGrowing) = (link.syncingSize, false)
         while let oldest = unsynced.first, end(of: oldest) <= work.end, !oldest.wasCut {
             oldest.file.unpin()
             unsynced.removeFirst()
@@ -61,6 +65,7 @@ extension PartitionLog {
 
     /// Notes that the active segment was cut back to its last batch, also while a sync is under way.
     func markCut() {
+        (link.durableSize, link.syncingSize) = (nil, nil)
         markDirty()
         guard let last = unsynced.indices.last else { return }
         unsynced[last].wasCut = true
@@ -80,6 +85,7 @@ extension PartitionLog {
     /// Syncs all that is dirty, on the caller's thread.
     func syncAll() throws(Errno) {
         guard isDirty else { return }
+        try link.segment?.sync(withTimeout: true)
         for file in newFiles { try file.sync() }
         for segment in unsynced { try segment.file.opened().sync() }
         for name in newNames { try disk.syncDirectory(name) }
@@ -199,6 +205,8 @@ extension PartitionLog {
     /// - Returns: nil where nothing has changed since the last one, or the disk refuses.
     package func takeCheckpoint() -> LogCheckpoint? {
         guard isInService, held.isEmpty else { return nil }
+        // The sync that this asks for takes the log out of service.
+        if link.segment?.hasFailed == true { newNames.append(directory) }
         defer { endAtCheckpoint = endOffset }
         guard syncedEnd > recoveryPoint, !hasSmallTail else {
             giveBackIdle()
@@ -258,10 +266,12 @@ extension PartitionLog {
 extension PartitionLog {
     /// Whether what stands beside the log need not be written: a start soon finds it out from the batches
     /// behind the recovery point.
-    var hasSmallTail: Bool {
+    var hasSmallTail: Bool { tailByteCount <= files.smallTail && hasPlainTail }
+
+    /// Whether the batches behind the recovery point tell all that is not written, and lie in one segment.
+    var hasPlainTail: Bool {
         guard let active, active.storedAbortedRows == active.aborted.count else { return false }
-        return tailByteCount <= files.smallTail && unsyncedIndexes.isEmpty
-            && active.baseOffset <= recoveryPoint
+        return unsyncedIndexes.isEmpty && active.baseOffset <= recoveryPoint
             && active.abortedAreUnknownFrom ?? recoveryPoint >= recoveryPoint
     }
 

@@ -75,6 +75,7 @@ extension PartitionLog {
         isInService = false
         do throws(Errno) {
             try syncAll()
+            try voidJournalEntries()
             try body()
             try syncAll()
             syncedEnd = endOffset

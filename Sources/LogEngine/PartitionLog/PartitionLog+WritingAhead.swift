@@ -24,7 +24,6 @@ extension PartitionLog {
     /// Writes zeros for a sync that is about to begin, where more small ones are expected and those of
     /// before are used up.
     func writeAhead() {
-        countSync()
         guard configuration.durability == .sync, smallSyncs > Self.fewSyncs, held.isEmpty,
             let size = active?.size, let aheadTo = active?.aheadTo,
             aheadTo - size < Self.smallSync
@@ -32,12 +31,16 @@ extension PartitionLog {
         writeZeros(from: max(aheadTo, size), behind: size)
     }
 
-    private func countSync() {
+    /// Notes that a sync is about to begin.
+    ///
+    /// - Returns: how many bytes the active segment has got since the last one.
+    func countSync() -> Int {
         guard let size = active?.size, let syncedTo = active?.syncedTo, size > syncedTo else {
-            return
+            return 0
         }
         active?.syncedTo = size
         smallSyncs = size - syncedTo <= Self.smallSync ? smallSyncs + 1 : 0
+        return size - syncedTo
     }
 
     /// Writes zeros behind the last batch; where the disk refuses, they are tried again later.

@@ -15,6 +15,7 @@ package import Syscalls
 /// - `PartitionLog+Copying`: what a follower appends
 /// - `PartitionLog+Holding`: small batches that share a write
 /// - `PartitionLog+WritingAhead`: room for small syncs
+/// - `PartitionLog+Journal`: small syncs that share one with other logs
 /// - `PartitionLog+Rolling`: segments begin and end
 /// - `PartitionLog+Sync`: what is dirty, checkpoints, closing
 /// - `PartitionLog+Retention`: the start of the log
@@ -37,6 +38,9 @@ package final class PartitionLog {
 
     let disk: any Disk
     let files: OpenFiles
+    /// Nil for the metadata log, which has secrets, and which commands read without a replay.
+    let journal: Journal?
+    var link = JournalLink()
 
     /// Oldest first; each begins where the one before ends, unless the log is compacted.
     var closed: [ClosedSegment] = []
@@ -128,6 +132,7 @@ package final class PartitionLog {
         self.configuration = configuration
         self.files = files
         disk = files.disk
+        journal = PrivateFiles.contain(directory) ? nil : files.journal
         self.startOffset = startOffset
         endOffset = startOffset
         recoveryPoint = startOffset

@@ -10,6 +10,8 @@ package final class OpenFiles: Sendable {
     package let disk: any Disk
     /// How many bytes a file can have.
     package let largestFile: Int
+    /// What makes small appends of the disk's logs durable together.
+    package let journal: Journal?
     /// What logs of the disk hold of their files' ends.
     let buffers = WriteBuffers()
     /// Up to so many bytes behind its recovery point a log keeps nothing else on the disk: a start reads them
@@ -56,7 +58,8 @@ package final class OpenFiles: Sendable {
         weak var file: SegmentFile?
     }
 
-    package init(on disk: any Disk, limit: Int = 1024, smallTail: Int = 0) {
+    package init(on disk: any Disk, limit: Int = 1024, smallTail: Int = 0, journal: Journal? = nil) {
+        self.journal = journal
         self.disk = disk
         largestFile = disk.largestFile
         self.smallTail = smallTail

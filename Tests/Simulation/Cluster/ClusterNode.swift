@@ -124,6 +124,7 @@ final class ClusterNode {
         let node = try Node(startup, directories, now: stage.wallTime(at: index), threads: false) {
             environment in
             equip(&environment, on: stage)
+            if let journal = world.journal { environment.journalLimits = journal }
             environment.services = Services.all(store: world.store, segmentsInPage: 3)
         }
         life = try SimulatedProcess(

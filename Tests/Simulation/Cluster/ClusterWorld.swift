@@ -1,5 +1,6 @@
 internal import Bytes
 internal import ClusterBroker
+internal import LogEngine
 internal import Syscalls
 
 /// A cluster of whole brokers in one thread: their quorum, controllers, logs and snapshots are those of
@@ -53,6 +54,7 @@ package final class ClusterWorld: SeededWorld {
     var renewedIDs: Set<Uuid> = []
     /// Where the topic of ``clients`` keeps its closed segments, with some seeds.
     let store: SimulatedStore?
+    let journal: Journal.Limits?
     let hasKeys: Bool
     var keys: (topic: SharedTopic, writer: SimulatedKeyWriter)?
     let hasGroups: Bool
@@ -76,6 +78,7 @@ package final class ClusterWorld: SeededWorld {
         hasRenewedTopic = workload.happens(0.3)
         let store = workload.happens(0.4) ? SimulatedStore(seed: workload.next()) : nil
         self.store = store
+        journal = Journal.Limits(forSeed: seed)
         hasKeys = workload.happens(0.3)
         refusals = workload.happens(0.3) ? workload : nil
         var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)

@@ -8,6 +8,7 @@ extension CompactionWorld {
 
     func closeAndReopen() throws {
         note("close")
+        try journal.stop()
         try log.close()
         acknowledged = end
         try checkpoint()
@@ -19,7 +20,7 @@ extension CompactionWorld {
         plan = RecoveryPlan(
             isClean: isClean, recoveryPoint: point,
             promised: max(point, try load(.highWatermark) ?? .zero))
-        let files = OpenFiles(on: disk, limit: random.pick([1, 3, 1024]))
+        let files = OpenFiles(on: disk, limit: random.pick([1, 3, 1024]), journal: try journal.start())
         log = try PartitionLog(
             opening: Self.directory, in: files, configuration: configuration, recovery: plan,
             now: timestamp)
@@ -41,7 +42,8 @@ extension CompactionWorld {
         repeat {
             disk.restart()
             armCrashOfStart(powerLoss: 0.7, within: 20)
-            if attempts == 0, random.happens(0.2) { left.flipped = flipBit() }
+            // A replay would put some bits right.
+            if attempts == 0, random.happens(0.2), !journal.isUsed { left.flipped = flipBit() }
             attempts += 1
             if let flipped = left.flipped, isUndone(flipped) { left.flipped = nil }
         } while try !start(&left, &reads)

@@ -75,7 +75,7 @@ extension CompactionWorld {
     func sync() throws {
         defer { if random.happens(0.7) { committed = max(committed, acknowledged) } }
         guard let work = log.takeSyncWork() else { return }
-        try work.run(on: disk)
+        try journal.run(work)
         if log.synced(work) { acknowledged = max(acknowledged, work.end.rawValue) }
         note("synced up to \(work.end)")
     }

@@ -25,6 +25,7 @@ package final class CompactionWorld: LogHolder, LogCrashWorld {
     let disk: SimulatedDisk
     var random: SeededGenerator
     var configuration: TopicConfiguration
+    let journal: SeededJournal
     var log: PartitionLog
     var now: Int64 = 1_700_000_000_000
     var epoch: Int32 = 0
@@ -101,8 +102,9 @@ package final class CompactionWorld: LogHolder, LogCrashWorld {
         configuration.deleteRetentionMs = random.pick([0, 500, 5_000, 86_400_000])
         configuration.minCompactionLagMs = random.pick([0, 0, 3_000])
         configuration.fileDeleteDelayMs = random.pick([0, 2_000])
+        journal = SeededJournal(on: disk, seed: seed)
         log = try PartitionLog(
-            opening: Self.directory, on: disk, configuration: configuration,
+            opening: Self.directory, in: OpenFiles(on: disk, journal: try journal.start()), configuration: configuration,
             now: Timestamp(rawValue: now))
         log.assignEpoch(LeaderEpoch(rawValue: epoch))
     }
@@ -120,7 +122,10 @@ package final class CompactionWorld: LogHolder, LogCrashWorld {
     package func run(steps: Int) throws {
         for _ in 0..<steps {
             now += Int64(random.number(in: 0..<400))
-            try attempt { try step() }
+            try attempt {
+                try step()
+                journal.pass()
+            }
             guard isWhole else { return note("the log has lost its beginning") }
         }
         disk.disarm()

@@ -68,7 +68,8 @@ extension LogWorld {
     func cope(with error: any Error) throws {
         guard !disk.isDown else { return }
         note("refused: \(error)")
-        try hold("ST4", isFaulty, "\(error), though the disk refused nothing")
+        // The log learns later of a sync that has failed in the background.
+        try hold("ST4", isFaulty || journal.isUsed && disk.hasFailedSync, "\(error), though the disk refused nothing")
         if let error = error as? LogError, !error.isFinal, log.isInService {
             model.pending = nil
             return
@@ -87,6 +88,7 @@ extension LogWorld {
         try endCheckpoint()
         note("close")
         syncUnderWay = nil
+        try journal.stop()
         try log.close()
         model.acknowledged = model.end
         try store(.recoveryPoint, log.recoveryPoint.rawValue)
@@ -114,7 +116,7 @@ extension LogWorld {
             promised: max(point, try load(.highWatermark) ?? .zero),
             logStart: try load(.logStart) ?? .zero)
         let files = OpenFiles(
-            on: disk, limit: random.pick([1, 3, 1024]), smallTail: smallTail)
+            on: disk, limit: random.pick([1, 3, 1024]), smallTail: smallTail, journal: try journal.start())
         log = try PartitionLog(
             opening: Self.directory, in: files, configuration: configuration, recovery: plan,
             now: timestamp)
@@ -184,7 +186,8 @@ extension LogWorld {
             if attempts < 3 { armCrashOfStart(powerLoss: 0.5, within: 30) }
             attempts += 1
             if random.happens(0.3) { damageDerivedFile() }
-            if attempts == 1, random.happens(0.3) { left.flipped = flipBit() }
+            // A replay would put some bits right.
+            if attempts == 1, random.happens(0.3), !journal.isUsed { left.flipped = flipBit() }
             if let flipped = left.flipped, isUndone(flipped) { left.flipped = nil }
         } while try !start(&left, &wasCut)
         note("restarted: \(log.startOffset)..<\(log.endOffset), required \(left.required)")

@@ -144,7 +144,7 @@ extension LogWorld {
         guard let work = syncUnderWay else { return }
         syncUnderWay = nil
         do throws(Errno) {
-            try work.run(on: disk)
+            try journal.run(work)
         } catch {
             note("the sync was refused: \(error)")
             if SyncResult(work, failure: error).isPostponed { return }

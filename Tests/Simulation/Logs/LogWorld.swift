@@ -24,6 +24,7 @@ package final class LogWorld: LogCrashWorld {
     var configuration: TopicConfiguration
     /// How much of the log a start may read again, so that nothing beside it is written.
     let smallTail: Int
+    let journal: SeededJournal
     var log: PartitionLog
     var model = LogModel()
     var now: Int64 = 1_700_000_000_000
@@ -58,8 +59,9 @@ package final class LogWorld: LogCrashWorld {
         largestFile = random.pick([.max, .max, .max, 6_000])
         disk.limitFiles(to: largestFile)
         smallTail = random.pick([0, 0, 500, 4_000])
+        journal = SeededJournal(on: disk, seed: seed)
         log = try PartitionLog(
-            opening: Self.directory, in: OpenFiles(on: disk, smallTail: smallTail),
+            opening: Self.directory, in: OpenFiles(on: disk, smallTail: smallTail, journal: try journal.start()),
             configuration: configuration,
             now: Timestamp(rawValue: now))
         log.assignEpoch(LeaderEpoch(rawValue: epoch))
@@ -87,6 +89,7 @@ package final class LogWorld: LogCrashWorld {
             now += Int64(random.number(in: 0..<400))
             disk.tell(timestamp)
             try attempt(try step())
+            if journal.isUsed { try attempt(journal.pass()) }
         }
         note("the end")
         heal()

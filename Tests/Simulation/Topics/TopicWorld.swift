@@ -27,6 +27,7 @@ package final class TopicWorld: CrashWorld {
     var clock: MachineClock
     /// How much of a log a start reads again.
     let smallTail: Int
+    let journal: Journal.Limits?
     var histories: [String: NameHistory] = [:]
     /// How many producers there were: each topic has one of its own.
     var producers: Int64 = 0
@@ -43,8 +44,9 @@ package final class TopicWorld: CrashWorld {
         configuration.metadataLog.maxBytesBetweenSnapshots = random.pick([500, 2_000])
         configuration.transactions.producerExpirationMs = 365 * Self.day
         smallTail = random.pick([0, 300, 64 << 10])
+        journal = Journal.Limits(forSeed: seed)
         broker = try Self.start(
-            disk, configuration, random.next(), clock.wall, smallTail: smallTail)
+            disk, configuration, random.next(), clock.wall, smallTail: smallTail, journal: journal)
         for name in Self.names { histories[name] = NameHistory() }
         // The broker notes the time soon after its start.
         for _ in 0..<2 { tick() }
@@ -52,10 +54,10 @@ package final class TopicWorld: CrashWorld {
 
     static func start(
         _ disk: SimulatedDisk, _ configuration: BrokerConfiguration, _ seed: UInt64,
-        _ now: Timestamp, smallTail: Int, clean: Bool = false
+        _ now: Timestamp, smallTail: Int, journal: Journal.Limits?, clean: Bool = false
     ) throws -> LocalBroker {
         try LocalBroker.start(
-            BrokerEnvironment.alone(on: disk, wasStoppedClean: clean, smallTail: smallTail),
+            BrokerEnvironment.alone(on: disk, wasStoppedClean: clean, smallTail: smallTail, journal: journal),
             configuration: configuration, random: SeededGenerator(seed: seed), now: now,
             threads: false)
     }

@@ -76,7 +76,7 @@ extension TransactionWorld {
             if attempts < 3 { armCrashOfStart(powerLoss: 0.5, within: 60) }
             attempts += 1
             do {
-                gateway = try Self.start(disk, configuration, random.next(), wall)
+                gateway = try Self.start(disk, configuration, journal, random.next(), wall)
                 // Loads transactions and groups.
                 broker.scheduler.tick(now: instant, wallTime: now)
             } catch {
@@ -99,14 +99,14 @@ extension TransactionWorld {
     }
 
     static func start(
-        _ disk: SimulatedDisk, _ configuration: BrokerConfiguration, _ seed: UInt64, _ wall: Int64
+        _ disk: SimulatedDisk, _ configuration: BrokerConfiguration, _ journal: Journal.Limits?, _ seed: UInt64, _ wall: Int64
     ) throws -> SimulatedGateway {
         let broker = try LocalBroker.start(
             BrokerEnvironment.alone(
                 on: disk, wasStoppedClean: false,
                 // The same in all incarnations of a world.
                 smallTail: configuration.logs.checkpointIntervalMs == 500
-                    ? 0 : 64 << 10),
+                    ? 0 : 64 << 10, journal: journal),
             configuration: configuration, random: SeededGenerator(seed: seed),
             now: Timestamp(rawValue: wall), threads: false)
         return try SimulatedGateway(for: broker, seed: seed)

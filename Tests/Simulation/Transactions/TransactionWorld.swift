@@ -36,6 +36,7 @@ package final class TransactionWorld: CrashWorld {
         topic: "source", partition: PartitionIndex(rawValue: 0))
 
     let disk: SimulatedDisk
+    let journal: Journal.Limits?
     var random: SeededGenerator
     var configuration = BrokerConfiguration()
     var gateway: SimulatedGateway
@@ -71,6 +72,7 @@ package final class TransactionWorld: CrashWorld {
     package init(seed: UInt64, unrest: Double? = nil) throws {
         random = SeededGenerator(seed: seed)
         disk = SimulatedDisk(seed: random.next())
+        journal = Journal.Limits(forSeed: seed)
         let drawn = random.pick([0, 0.01, 0.05, 0.2])
         self.unrest = unrest ?? drawn
         isForgetful = random.happens(0.25)
@@ -85,7 +87,7 @@ package final class TransactionWorld: CrashWorld {
         configuration.offsets.partitionCount = 1
         configuration.transactions.partitionCount = 1
         configuration.logs.checkpointIntervalMs = random.pick([500, 5_000])
-        gateway = try Self.start(disk, configuration, random.next(), wall)
+        gateway = try Self.start(disk, configuration, journal, random.next(), wall)
         try makeTopics()
         if unrest == nil, random.happens(0.2) { try useUpEpochs() }
     }

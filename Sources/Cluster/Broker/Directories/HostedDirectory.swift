@@ -35,11 +35,11 @@ final class HostedDirectory: Sendable {
 
     init(
         _ environment: LogDirectoryInfo, takesPartitions: Bool, openFiles: Int, smallTail: Int,
-        brokerLog: BrokerLog
+        journal: Journal, brokerLog: BrokerLog
     ) throws(Errno) {
         path = environment.path
         self.takesPartitions = takesPartitions
-        files = OpenFiles(on: environment.disk, limit: openFiles, smallTail: smallTail)
+        files = OpenFiles(on: environment.disk, limit: openFiles, smallTail: smallTail, journal: journal)
         retired = RetiredDirectories(on: environment.disk, brokerLog: brokerLog)
         retirements = Retirements(on: environment.disk, retired)
         copies = MarkedCopies(on: environment.disk, retired)

@@ -47,15 +47,24 @@ extension BrokerEnvironment {
     var registeredDirectories: [Uuid] { partitionDirectories.map(\.id) }
 
     /// All directories that can be used, that with the metadata log first.
-    func directories(brokerLog: BrokerLog) throws(Errno) -> [HostedDirectory] {
+    ///
+    /// Their journals are replayed.
+    func directories(
+        journalBytes: Int, random: any RandomNumberGenerator & Sendable, brokerLog: BrokerLog
+    ) throws(Errno) -> [HostedDirectory] {
         let all = [firstDirectory] + otherDirectories
         var directories: [HostedDirectory] = []
+        var limits = journalLimits
+        limits.fileBytes = min(limits.fileBytes, journalBytes / 2)
+        limits.segments = max(limits.segments / all.count, 2)
         for directory in all {
+            let journal = try Journal(
+                recovering: directory.disk, limits: limits, random: random, log: brokerLog.log)
             directories.append(
                 try HostedDirectory(
                     directory, takesPartitions: holdsPartitions || !directories.isEmpty,
                     openFiles: max(openFiles / all.count, 16), smallTail: smallTail,
-                    brokerLog: brokerLog))
+                    journal: journal, brokerLog: brokerLog))
         }
         return directories
     }

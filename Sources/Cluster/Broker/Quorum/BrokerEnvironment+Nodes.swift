@@ -45,9 +45,10 @@ extension BrokerEnvironment {
             formerIDs.append(directoryID)
             directoryID = .random(using: &random)
             (isNew, formsQuorum) = (true, false)
-            let properties = MetaProperties(
+            var properties = MetaProperties(
                 nodeID: configuration.nodeID, clusterID: clusterID, directoryID: directoryID,
                 formerIDs: formerIDs)
+            properties.hasJournal = try MetaProperties.load(from: disk)?.hasJournal == true
             try files.add(MetaProperties.fileName, Array(properties.text.utf8))
         } catch {
             throw .storage("The data directory cannot be written: \(error)")

@@ -1,0 +1,53 @@
+/// The files of a journal that take no more entries, and are used again when their segments are synced.
+struct FullJournalFiles: Sendable {
+    private var files: [Full] = []
+    /// How many segments of the oldest file the sync that is under way covers.
+    private var syncing = 0
+
+    private struct Full {
+        let file: JournalFile
+        let segments: [JournalKey: JournaledSegment]
+        /// Those that are still to be synced.
+        var pending: [JournaledSegment]
+    }
+
+    /// So many segments are synced at a time, so that the disk has time for the journal in between.
+    private static let share = 32
+
+    var isEmpty: Bool { files.isEmpty }
+
+    var pending: [JournaledSegment] { files.flatMap(\.pending) }
+
+    func segment(with key: JournalKey) -> JournaledSegment? {
+        files.lazy.compactMap { $0.segments[key] }.first
+    }
+
+    mutating func add(_ file: JournalFile, with segments: [JournalKey: JournaledSegment]) {
+        let pending = segments.values.sorted { $0.key < $1.key }
+        files.append(Full(file: file, segments: segments, pending: pending))
+    }
+
+    /// The segments to sync next.
+    mutating func beginSync() -> [JournaledSegment] {
+        let next = Array(files.first?.pending.suffix(Self.share) ?? [])
+        syncing = next.count
+        return next
+    }
+
+    /// Notes that they are synced.
+    ///
+    /// - Returns: the oldest file, if these were its last ones.
+    mutating func endSync() -> JournalFile? {
+        guard !files.isEmpty else { return nil }
+        files[0].pending.removeLast(syncing)
+        syncing = 0
+        return files[0].pending.isEmpty ? files.removeFirst().file : nil
+    }
+
+    /// Gives up segments that cannot be synced.
+    mutating func remove(_ failed: [JournaledSegment]) {
+        for index in files.indices {
+            files[index].pending.removeAll { segment in failed.contains { $0 === segment } }
+        }
+    }
+}

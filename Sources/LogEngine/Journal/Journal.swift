@@ -1,0 +1,370 @@
+internal import Bytes
+internal import KafkaProtocol
+internal import Scheduling
+package import Syscalls
+package import Telemetry
+
+/// Makes the small appends of all logs of a data directory durable with one sync (decision 14).
+///
+/// The logs write their segments as always. In the place of a sync of each, the ``SyncQueue`` has the new bytes
+/// copied into one of two files, and syncs that. When the file is full, its segments are synced in the background
+/// while the other file takes the entries. Only a start after a crash reads the entries.
+///
+/// The journal begins when several logs need many small syncs. Whatever it cannot take is synced in its segment.
+package final class Journal: Sendable {
+    /// When a journal is used, and how much it holds.
+    package struct Limits: Sendable {
+        /// The largest size of each of its two files; with 0 it is not used.
+        package var fileBytes = 512 << 20
+        /// How many segments may have entries in a file: each keeps a descriptor.
+        package var segments = 1024
+        /// More bytes of a segment cost less to sync there than to write twice.
+        package var largestEntry = 128 << 10
+        /// It begins with so many small syncs in a second, each of another log than the one before.
+        package var smallSyncs = 100
+
+        package init() {}
+    }
+
+    /// What it has written since the start.
+    package struct Counts: Sendable {
+        package var syncs: Int64 = 0
+        package var bytes: Int64 = 0
+    }
+
+    private enum Mode {
+        case waiting, on
+        /// The disk has refused it, or it was closed.
+        case off
+    }
+
+    private struct State {
+        var mode = Mode.waiting
+        var random: any RandomNumberGenerator & Sendable
+        var hasFiles = false
+        /// The segments with entries in the file that is being written.
+        var segments: [JournalKey: JournaledSegment] = [:]
+        var full = FullJournalFiles()
+        var free: [JournalFile] = []
+        /// What the start has replayed, until its log is opened, and the segments that cannot be synced.
+        var others: [JournalKey: JournaledSegment] = [:]
+        /// What the disk has refused at the start.
+        var unreplayed: [JournalKey: JournalReplay] = [:]
+        /// Whether the next start needs the files, whatever is synced until then.
+        var keepsFiles = false
+        /// Whether there is background work for the queue.
+        var isDue = false
+        var demand = JournalDemand()
+        var counts = Counts()
+    }
+
+    /// What belongs to the thread that writes; it waits for the disk with this lock.
+    private struct Writer: ~Copyable {
+        var file: JournalFile?
+        var buffer = ByteBuffer()
+        /// The names that have no file yet.
+        var names = JournalFile.names
+        var hasRaisedFormat = false
+    }
+
+    let disk: any Disk
+    private let limits: Limits
+    private let log: Log
+    private let state: Lock<State>
+    private let writer = Lock(Writer())
+
+    // MARK: Start and stop
+
+    /// Replays what a crash has left, into the page cache; no log of the disk may be open yet.
+    ///
+    /// The entries stay until their segments are synced in the background. A log whose entries the disk refuses
+    /// cannot be opened, and does not hold up the others.
+    package init(
+        recovering disk: any Disk, limits: Limits, random: any RandomNumberGenerator & Sendable,
+        log: Log = Logs.silent
+    ) throws(Errno) {
+        var limits = limits
+        limits.fileBytes = min(limits.fileBytes, disk.largestFile)
+        limits.largestEntry = min(limits.largestEntry, limits.fileBytes / 4)
+        var state = State(mode: limits.fileBytes >= 4096 ? .waiting : .off, random: random)
+        var replays: [JournalKey: JournalReplay] = [:]
+        for name in JournalFile.names {
+            guard var file = try JournalFile(opening: name, on: disk) else { continue }
+            let segments = try JournalReplay.read(&file, into: &replays)
+            state.full.add(file, with: segments)
+            (state.hasFiles, state.isDue) = (true, true)
+            writer.withLock { $0.names.removeAll { $0 == name } }
+        }
+        // A process that was killed may have left a name that is not durable.
+        if state.hasFiles { try disk.syncDirectory("") }
+        if state.hasFiles, state.mode == .waiting { state.mode = .on }
+        for (index, replay) in replays.values.sorted(by: { $0.key < $1.key }).enumerated() {
+            do throws(Errno) {
+                try replay.run(on: disk)
+                if index >= 2 * limits.segments { try replay.segment.sync(withTimeout: false) }
+                state.others[replay.key] = replay.segment
+            } catch {
+                state.unreplayed[replay.key] = replay
+                (state.mode, state.keepsFiles) = (.off, true)
+                log.error(
+                    "cannot replay the journal into a segment",
+                    ["file": replay.segment.path, "reason": "\(error)"])
+            }
+        }
+        (self.disk, self.limits, self.log) = (disk, limits, log)
+        self.state = Lock(state)
+    }
+
+    /// The segment that has entries with the key in a log's directory; nil if none needs any.
+    ///
+    /// - Throws: why the segment lacks bytes of its entries.
+    func segment(with key: JournalKey) throws(Errno) -> JournaledSegment? {
+        if let replay = state.withLock({ $0.unreplayed[key] }) {
+            try replay.run(on: disk)
+            state.withLock { ($0.unreplayed[key], $0.others[key]) = (nil, replay.segment) }
+        }
+        let segment = state.withLock { state in
+            let other = state.keepsFiles ? state.others[key] : state.others.removeValue(forKey: key)
+            return other ?? state.segments[key] ?? state.full.segment(with: key)
+        }
+        guard segment?.hasFailed != true else { throw .inputOutput }
+        return segment
+    }
+
+    /// Syncs all segments and removes the files, after the queue has stopped.
+    ///
+    /// - Returns: whether the directory is without a journal, as versions before it need it.
+    package func close(threads: Int = 1) -> Bool {
+        state.withLock { $0.mode = .off }
+        writer.withLock { seal(&$0) }
+        let (segments, hasFiles, keepsFiles) = state.withLock {
+            ($0.full.pending, $0.hasFiles, $0.keepsFiles)
+        }
+        for segment in segments { try? segment.unsyncedFile?.startWriteBack() }
+        ThreadGroup.forEach(segments.count, threads: threads, name: "strom-close") { index in
+            _ = try? segments[index].sync(withTimeout: true)
+        }
+        guard !keepsFiles, segments.allSatisfy(\.isSynced) else { return false }
+        state.withLock { ($0.full, $0.free) = (FullJournalFiles(), []) }
+        do throws(Errno) {
+            if hasFiles {
+                for name in JournalFile.names { try disk.remove(name) }
+                try disk.syncDirectory("")
+            }
+            try MetaProperties.note(hasJournal: false, on: disk)
+            return true
+        } catch {
+            return false
+        }
+    }
+
+    // MARK: For the logs
+
+    /// Whether a sync of so many bytes should go through the journal.
+    ///
+    /// Only syncs that somebody waits for let it begin.
+    func wantsSync(of byteCount: Int, by owner: ObjectIdentifier, isAwaited: Bool) -> Bool {
+        guard takes(byteCount) else { return false }
+        return state.withLock { state in
+            if state.mode == .waiting, isAwaited,
+                state.demand.countSync(of: owner) >= limits.smallSyncs
+            {
+                state.mode = .on
+            }
+            return state.mode == .on
+        }
+    }
+
+    /// Whether so many bytes of a segment may be one entry.
+    func takes(_ byteCount: Int) -> Bool { byteCount <= limits.largestEntry }
+
+    func makeKey() -> JournalKey { JournalKey(rawValue: state.withLock { $0.random.next() }) }
+
+    package var counts: Counts { state.withLock { $0.counts } }
+
+    // MARK: For the queue
+
+    var isOn: Bool { state.withLock { $0.mode == .on } }
+
+    /// Tells the time; a journal to which nothing is written has its segments synced.
+    func tick(now: Instant) {
+        state.withLock { state in
+            state.demand.tick(now: now, writes: state.counts.syncs)
+            state.isDue = !state.full.isEmpty || state.demand.isIdle && !state.segments.isEmpty
+        }
+    }
+
+    /// Whether it has got background work since the last call.
+    func takeIsDue() -> Bool {
+        state.withLock { state in
+            defer { state.isDue = false }
+            return state.isDue
+        }
+    }
+
+    /// Makes what segments have got durable.
+    ///
+    /// - Returns: how many of them it has taken, from the first on.
+    func append(_ growths: [SegmentGrowth]) -> Int {
+        writer.withLock { writer in
+            var count = 0
+            do throws(Errno) {
+                while count < growths.count, try makeRoom(for: growths[count], &writer) {
+                    let written = try write(growths[count...], &writer)
+                    guard written > 0 else { break }
+                    count += written
+                }
+            } catch {
+                if error != .inProgress { pause(because: error, &writer) }
+            }
+            return count
+        }
+    }
+
+    // MARK: Writing
+
+    /// - Returns: false if no file can take the entry now.
+    private func makeRoom(for growth: SegmentGrowth, _ writer: inout Writer) throws(Errno) -> Bool {
+        let (isOn, segmentCount) = state.withLock { ($0.mode == .on, $0.segments.count) }
+        guard isOn else { return false }
+        let end = (writer.file?.position ?? 0) + JournalEntry.byteCount(for: growth)
+        if end > limits.fileBytes || segmentCount >= limits.segments { seal(&writer) }
+        if writer.file == nil { writer.file = try nextFile(&writer) }
+        return writer.file != nil
+    }
+
+    private func nextFile(_ writer: inout Writer) throws(Errno) -> JournalFile? {
+        if !writer.hasRaisedFormat {
+            try checkSpace()
+            try MetaProperties.note(hasJournal: true, on: disk)
+            writer.hasRaisedFormat = true
+        }
+        var file = state.withLock { $0.free.popLast() }
+        if file == nil, let name = writer.names.first {
+            state.withLock { $0.hasFiles = true }
+            file = try JournalFile(creating: name, on: disk)
+            writer.names.removeFirst()
+        }
+        file?.begin(lap: state.withLock { $0.random.next() })
+        return file
+    }
+
+    /// Writes and syncs as many entries as fit into one write.
+    ///
+    /// - Returns: how many; none if the first segment cannot be read.
+    private func write(
+        _ growths: ArraySlice<SegmentGrowth>, _ writer: inout Writer
+    ) throws(Errno) -> Int {
+        guard var file = writer.file else { return 0 }
+        file.prepare(&writer.buffer)
+        let room = min(limits.fileBytes - file.position, JournalFile.largestWrite)
+        var count = 0
+        for growth in growths {
+            guard writer.buffer.count + JournalEntry.byteCount(for: growth) <= room,
+                (try? JournalEntry.append(for: growth, lap: file.lap, to: &writer.buffer)) != nil
+            else { break }
+            count += 1
+        }
+        guard count > 0 else { return 0 }
+        let byteCount = writer.buffer.count
+        if file.grows(by: byteCount) { try checkSpace() }
+        try file.write(writer.buffer.bytes, limit: limits.fileBytes)
+        try sync(file)
+        file.advance(by: byteCount)
+        writer.file = file
+        let written = growths.prefix(count)
+        for growth in written {
+            growth.segment.noteEntry(endingAt: growth.range.upperBound, in: growth.file)
+        }
+        state.withLock { state in
+            for growth in written { state.segments[growth.segment.key] = growth.segment }
+            state.counts.syncs += 1
+            state.counts.bytes += Int64(byteCount)
+        }
+        return count
+    }
+
+    /// After a failed sync the file's pages look clean and may be on no disk, so it is never used again (ST3).
+    private func sync(_ file: JournalFile) throws(Errno) {
+        do throws(Errno) {
+            try file.file.syncWithoutTimeout()
+        } catch {
+            throw error == .inProgress ? error : .inputOutput
+        }
+    }
+
+    /// The journal must not take the last room from the logs.
+    private func checkSpace() throws(Errno) {
+        guard try disk.space().available >= 4 * limits.fileBytes else { throw .noSpace }
+    }
+
+    /// Ends the file's lap.
+    private func seal(_ writer: inout Writer) {
+        guard let file = writer.file.take() else { return }
+        state.withLock { state in
+            state.full.add(file, with: state.segments)
+            (state.segments, state.isDue) = ([:], true)
+        }
+    }
+
+    /// After a shortage the journal begins again when the logs need it; after another error it does not.
+    private func pause(because error: Errno, _ writer: inout Writer) {
+        seal(&writer)
+        let passes = error.passes || error.isFullDisk
+        state.withLock { state in
+            if state.mode == .on { state.mode = passes ? .waiting : .off }
+            state.demand = JournalDemand()
+        }
+        guard !passes else { return }
+        log.error(
+            "cannot write the journal; each log is synced by itself until the next start",
+            ["reason": "\(error)"])
+    }
+}
+
+// MARK: - Background work
+
+extension Journal: Syncable {
+    package var syncedDisk: (any Disk)? { disk }
+
+    /// Some of the segments with entries in a full file.
+    package func takeSyncWork() -> SyncWork? {
+        if state.withLock({ $0.demand.isIdle && !$0.segments.isEmpty }) {
+            writer.withLock { seal(&$0) }
+        }
+        return state.withLock { state in
+            guard !state.full.isEmpty else { return nil }
+            var work = SyncWork(end: .zero, generation: 0, files: [], of: disk)
+            work.journaled = state.full.beginSync()
+            return work
+        }
+    }
+
+    /// Frees a file whose segments are all synced; what is postponed waits for the next ``tick(now:)``.
+    package func synced(_ result: SyncResult) {
+        guard !result.isPostponed else { return }
+        guard let failure = result.failure else { return endSync() }
+        let failed = state.withLock { $0.full }.pending.filter(\.hasFailed)
+        state.withLock { state in
+            state.full.remove(failed)
+            for segment in failed { state.others[segment.key] = segment }
+            (state.mode, state.keepsFiles, state.isDue) = (.off, true, true)
+        }
+        for segment in failed {
+            log.error(
+                "cannot sync a segment; the journal keeps its records for the next start",
+                ["file": segment.path, "reason": "\(failure)"])
+        }
+    }
+
+    private func endSync() {
+        let emptied = state.withLock { state in
+            let file = state.full.endSync()
+            state.isDue = !state.full.isEmpty
+            return state.keepsFiles ? nil : file
+        }
+        guard let emptied else { return }
+        emptied.eraseHeader()
+        state.withLock { $0.free.append(emptied) }
+    }
+}

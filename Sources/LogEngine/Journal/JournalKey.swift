@@ -1,0 +1,25 @@
+/// What lets a journal's entries apply to a segment.
+///
+/// An empty file in the log's directory holds it, and an entry counts only while that file is there. So entries
+/// never reach a log that was truncated, compacted, moved, or deleted and created again.
+struct JournalKey: Hashable, Comparable, Sendable {
+    let rawValue: UInt64
+
+    private static let prefix = "strom.journal-key."
+
+    init(rawValue: UInt64) {
+        self.rawValue = rawValue
+    }
+
+    /// Nil for the name of another file.
+    init?(fileName: String) {
+        guard fileName.hasPrefix(Self.prefix),
+            let number = UInt64(fileName.dropFirst(Self.prefix.count))
+        else { return nil }
+        rawValue = number
+    }
+
+    var fileName: String { "\(Self.prefix)\(rawValue)" }
+
+    static func < (left: JournalKey, right: JournalKey) -> Bool { left.rawValue < right.rawValue }
+}

@@ -1,0 +1,108 @@
+internal import Configuration
+import KafkaProtocol
+import Syscalls
+
+/// What a log knows of its entries in the journal.
+struct JournalLink {
+    /// The key in the log's directory.
+    var key: JournalKey?
+    /// The segment that the key is for; nil for a key of an earlier start that no entry needs.
+    var segment: JournaledSegment?
+    /// How many bytes of that segment are durable; nil while the next sync has more to do than to add to them.
+    var durableSize: Int?
+    /// What ``durableSize`` is after the sync that is under way.
+    var syncingSize: Int?
+    /// Whether that sync may add an entry.
+    var isGrowing = false
+}
+
+/// Small syncs that go through the ``Journal``.
+///
+/// The journal takes only what the active segment has got, and only when all else is durable: names, older segments
+/// and the key. A segment is never cut or replaced while its key is in the directory.
+extension PartitionLog {
+    /// Whether a sync of so many new bytes should go through the journal; the log gets a key for it.
+    func prepareJournal(forSyncOf byteCount: Int) -> Bool {
+        (link.syncingSize, link.isGrowing) = (nil, false)
+        let isAwaited = configuration.durability == .sync
+        guard let journal,
+            journal.wantsSync(of: byteCount, by: ObjectIdentifier(self), isAwaited: isAwaited)
+        else { return false }
+        // Without a key the segment is synced by itself.
+        try? renewJournalKey()
+        return true
+    }
+
+    /// Tells the work of a sync what the journal has of the log, and what it may take.
+    func addJournal(to work: inout SyncWork, isWanted: Bool) {
+        guard let segment = link.segment else { return }
+        work.journaled = [segment]
+        guard segment.baseOffset == active?.baseOffset, let activeSize = active?.size else {
+            return
+        }
+        let size = held.isEmpty ? activeSize : held.position
+        link.syncingSize = size
+        guard isWanted, let start = link.durableSize, start < size,
+            journal?.takes(size - start) == true, work.files.count == 1, work.directories.isEmpty,
+            unsynced.first?.baseOffset == segment.baseOffset, !segment.hasFailed
+        else { return }
+        work.growth = SegmentGrowth(segment: segment, file: work.files[0], range: start..<size)
+        link.isGrowing = true
+    }
+
+    /// Gives the active segment a key, unless it has one or a closed segment still needs its entries.
+    ///
+    /// The next sync of the directory makes it durable.
+    func renewJournalKey() throws(Errno) {
+        let base = active?.baseOffset ?? endOffset
+        guard let journal, link.segment?.baseOffset != base, !link.isGrowing,
+            link.segment?.isSynced != false
+        else { return }
+        let segment = JournaledSegment(
+            key: journal.makeKey(), directory: directory, baseOffset: base)
+        if let old = link.key {
+            try disk.rename(path(old.fileName), to: segment.keyPath)
+        } else {
+            newFiles.append(try files.open(segment.keyPath, .create))
+        }
+        newNames.append(directory)
+        link = JournalLink(key: segment.key, segment: segment)
+    }
+
+    /// Syncs the segment that has entries, and makes sure that no start replays them; durable on return.
+    func voidJournalEntries() throws(Errno) {
+        guard journal != nil, link.key != nil || segmentCount > 0 else { return }
+        try link.segment?.sync(withTimeout: true)
+        if let key = link.key { try disk.remove(path(key.fileName)) }
+        link = JournalLink()
+        // Also without a key: a process that was killed may have removed it just before.
+        try disk.syncDirectory(directory)
+    }
+
+    /// Where the closed segments end that need no entries, and may be replaced.
+    var endOfSyncedSegments: Offset {
+        guard let segment = link.segment, !segment.isSynced else { return endOffset }
+        return segment.baseOffset
+    }
+
+    // MARK: Opening
+
+    /// Takes over the key that the directory has.
+    func takeJournalKey(in found: LogFiles) throws(Errno) {
+        guard let journal else { return }
+        link.key = found.journalKeys.first
+        for key in found.journalKeys {
+            guard let segment = try journal.segment(with: key) else { continue }
+            link = JournalLink(key: key, segment: segment)
+        }
+        // If somebody has removed the segment, the log may make another one with its name.
+        guard let base = link.segment?.baseOffset, !found.segments.contains(base) else { return }
+        try voidJournalEntries()
+    }
+
+    /// Whether the entries reach to the end of a segment, so that all of it is durable.
+    func isInJournal(_ segment: ActiveSegment) -> Bool {
+        guard let journaled = link.segment, !segment.isEmpty else { return false }
+        return journaled.baseOffset == segment.baseOffset && journaled.size == segment.size
+    }
+}

@@ -1,0 +1,151 @@
+import KafkaProtocol
+import LogEngine
+import Simulation
+import Syscalls
+import Testing
+
+struct JournalTests {
+    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    func `One sync makes the appends of all logs survive a power loss`(seed: UInt64) throws {
+        let test = try JournaledLogs(5, seed: seed)
+        test.disk.refuse(Refusal(of: [.sync], with: .inputOutput, suffix: ".log"))
+        try test.appendToAll(rounds: 3)
+        #expect(test.members.allSatisfy { $0.failure == nil && !$0.log.isDirty })
+        #expect(test.journal.counts.syncs == 3)
+        try test.crash(.powerLoss) { test.disk.heal() }
+        #expect(try test.reopen() == [4, 4, 4, 4, 4])
+    }
+
+    @Test(arguments: [(1, false), (2, true)])
+    func `It begins only when several logs need small syncs`(logs: Int, begins: Bool) throws {
+        let test = try JournaledLogs(logs) { $0.smallSyncs = 10 }
+        try test.appendToAll(rounds: 20)
+        #expect(test.fileSizes.isEmpty != begins)
+        #expect(try test.hasRaisedFormat == begins)
+    }
+
+    @Test func `A large append is synced in its segment`() throws {
+        let test = try JournaledLogs(1)
+        try test.append(to: 0, bytes: 5_000)
+        test.queue.runRound()
+        #expect(test.journal.counts.syncs == 0)
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == [2])
+    }
+
+    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    func `The two files are used again and again, and keep their size`(seed: UInt64) throws {
+        let test = try JournaledLogs(3, seed: seed) { $0.fileBytes = 4_096 }
+        try test.appendToAll(rounds: 100)
+        #expect(test.journal.counts.bytes > 10 * 4_096)
+        #expect(test.fileSizes == [4_096, 4_096])
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == [101, 101, 101])
+    }
+
+    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    func `A stop leaves a directory of format 1 with all records`(seed: UInt64) throws {
+        let test = try JournaledLogs(2, seed: seed)
+        try test.appendToAll()
+        #expect(try test.hasRaisedFormat)
+        #expect(test.journal.close())
+        try test.crash(.powerLoss)
+        #expect(test.fileSizes.isEmpty)
+        #expect(try !test.hasRaisedFormat)
+        #expect(try test.reopen() == [2, 2])
+    }
+
+    @Test func `A start after a kill syncs no log, and the next power loss takes nothing`() throws {
+        let test = try JournaledLogs(3)
+        try test.appendToAll(rounds: 2)
+        try test.crash(.kill)
+        test.disk.refuse(Refusal(of: [.sync, .syncDirectory], with: .inputOutput))
+        #expect(try test.reopen() == [3, 3, 3])
+        try test.crash(.powerLoss) { test.disk.heal() }
+        #expect(try test.reopen() == [3, 3, 3])
+    }
+
+    @Test func `An idle journal has its segments synced`() throws {
+        let test = try JournaledLogs(40)
+        try test.appendToAll()
+        test.rest()
+        try test.crash(.powerLoss) { try test.disk.remove("strom.journal.0") }
+        #expect(try test.reopen() == Array(repeating: 2, count: 40))
+    }
+
+    @Test func `Entries do not bring truncated records back`() throws {
+        let test = try JournaledLogs(2)
+        try test.appendToAll(rounds: 3)
+        try test.members[0].log.truncate(to: Offset(rawValue: 2), now: JournaledLogs.now)
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == [2, 4])
+    }
+
+    @Test func `Entries do not reach a later log with the same name and topic`() throws {
+        let test = try JournaledLogs(1)
+        try test.appendToAll(rounds: 3)
+        try test.disk.rename("orders-0", to: "orders-0.old-delete")
+        test.members = [JournaledLogs.Member(try test.open(0))]
+        try test.appendToAll()
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == [1])
+    }
+
+    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    func `ST3 The entries of a segment whose sync fails stay for the next start`(seed: UInt64) throws {
+        let test = try JournaledLogs(2, seed: seed)
+        try test.appendToAll(rounds: 3)
+        test.disk.refuse(
+            Refusal(of: [.sync], with: .inputOutput, suffix: JournaledLogs.segment(0), count: 1))
+        test.rest()
+        try test.appendToAll()
+        #expect(test.members.map(\.failure) == [.inputOutput, nil])
+        #expect(!test.journal.close())
+        try test.crash(.powerLoss)
+        let ends = try test.reopen()
+        #expect(ends[0] >= 4 && ends[1] == 5)
+    }
+
+    @Test(arguments: [DiskCall.write, .sync])
+    func `Logs are synced by themselves when the disk refuses the journal`(call: DiskCall) throws {
+        let test = try JournaledLogs(2)
+        try test.appendToAll()
+        test.disk.refuse(Refusal(of: [call], with: .inputOutput, suffix: "journal.0", count: 1))
+        try test.appendToAll(rounds: 2)
+        #expect(test.members.allSatisfy { $0.failure == nil })
+        #expect(test.journal.counts.syncs == 1)
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == [4, 4])
+    }
+
+    @Test func `ST4 The journal leaves the last room to the logs`() throws {
+        let test = try JournaledLogs(2)
+        test.disk.limit(to: test.disk.used + 40_000)
+        try test.appendToAll(rounds: 3)
+        #expect(test.members.allSatisfy { $0.failure == nil })
+        #expect(test.fileSizes.isEmpty)
+    }
+
+    @Test func `ST4 A log whose replay finds no room waits for it, and the others open`() throws {
+        let test = try JournaledLogs(2)
+        try test.appendToAll(rounds: 2)
+        try test.crash(.powerLoss) {
+            test.disk.refuse(Refusal(of: [.write], with: .noSpace, suffix: JournaledLogs.segment(0)))
+        }
+        #expect(throws: LogError.disk(.noSpace)) { try test.open(0) }
+        #expect(try test.open(1).endOffset == Offset(rawValue: 3))
+        test.rest()
+        test.disk.heal()
+        #expect(try test.open(0).endOffset == Offset(rawValue: 3))
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == [3, 3])
+    }
+
+    @Test func `A file of a later version stops the start`() throws {
+        let test = try JournaledLogs(1)
+        try test.appendToAll()
+        #expect(throws: Errno.notSupported) {
+            try test.crash(.kill) { test.disk.corrupt("strom.journal.0") { $0[7] = 2 } }
+        }
+    }
+}
