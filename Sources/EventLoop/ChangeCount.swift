@@ -13,4 +13,15 @@ package final class ChangeCount: Sendable {
 
     /// Notes changes; the caller holds the lock, if there is one.
     package func note(_ count: Int = 1) { changes.add(count, ordering: .releasing) }
+
+    /// The first of these places at which a count differs from the value that was `seen`.
+    ///
+    /// Each place costs two loads: here the count is neither retained nor called.
+    package static func firstChanged(
+        of counts: [ChangeCount], since seen: [Int], in places: Range<Int>
+    ) -> Int? {
+        let (counts, seen) = (counts.span, seen.span)
+        for place in places where counts[place].value != seen[place] { return place }
+        return nil
+    }
 }

@@ -1,3 +1,4 @@
+internal import Synchronization
 package import Syscalls
 
 /// Events to a loop, in the order in which they were posted.
@@ -8,6 +9,8 @@ package final class Mailbox<Event: Sendable>: Sendable {
     /// What wakes the loop that reads the events.
     package let waker: Waker
     private let events = Lock<[Event]>([])
+    /// Changed under the lock, and read without it: in most turns of a loop there is no event.
+    private let hasEvents = Atomic(false)
 
     /// Makes a mailbox with a waker of its own.
     package convenience init() throws(Errno) {
@@ -21,8 +24,15 @@ package final class Mailbox<Event: Sendable>: Sendable {
 
     /// Puts an event at the end, and wakes the loop where it sleeps.
     package func post(_ event: Event) {
-        events.withLock { $0.append(event) }
+        append(event)
         waker.wake()
+    }
+
+    private func append(_ event: Event) {
+        events.withLock { events in
+            events.append(event)
+            hasEvents.store(true, ordering: .sequentiallyConsistent)
+        }
     }
 
     /// Puts the same event into several mailboxes, and wakes the loops only then.
@@ -30,13 +40,13 @@ package final class Mailbox<Event: Sendable>: Sendable {
     /// One that it wakes finds the others told. One that is awake may read it a moment before the last
     /// mailbox has it.
     package static func post(_ event: Event, to mailboxes: [Mailbox]) {
-        for mailbox in mailboxes { mailbox.events.withLock { $0.append(event) } }
+        for mailbox in mailboxes { mailbox.append(event) }
         for mailbox in mailboxes { mailbox.waker.wake() }
     }
 
     /// Whether nothing lies there.
     package var isEmpty: Bool {
-        events.withLock { $0.isEmpty }
+        !hasEvents.load(ordering: .sequentiallyConsistent)
     }
 
     /// Waits until an event lies there: for a thread that has no loop.
@@ -49,8 +59,9 @@ package final class Mailbox<Event: Sendable>: Sendable {
 
     /// Takes all events that lie there.
     package func drain() -> [Event] {
-        events.withLock { events in
-            guard !events.isEmpty else { return [] }
+        guard !isEmpty else { return [] }
+        return events.withLock { events in
+            hasEvents.store(false, ordering: .sequentiallyConsistent)
             let taken = events
             events = []
             return taken

@@ -25,6 +25,9 @@ struct IncomingFrames {
 
     var capacity: Int { bytes.count }
 
+    /// Whether the last ``fill(_:)`` has used all the room that it offered.
+    var isFull: Bool { unread.upperBound == capacity }
+
     /// Calls `receive` to append more bytes to those that have come, and returns what it returns.
     mutating func fill(
         _ receive: (inout MutableRawSpan) throws(Errno) -> Int?

@@ -38,9 +38,12 @@ final class PeerLoop {
     }
 
     private func run() {
-        loop.run(hasEvents: { !inbox.isEmpty }, readEvents: { inbox.drain().forEach(read) })
+        // The request that follows a response leaves in the same turn.
+        loop.run(hasEvents: { !inbox.isEmpty }, readEvents: readInbox, atEnd: readInbox)
         for connection in Array(connections.values) { connection.close(.disconnected) }
     }
+
+    private func readInbox() { inbox.drain().forEach(read) }
 
     private func read(_ event: PeerCommand) {
         switch event {

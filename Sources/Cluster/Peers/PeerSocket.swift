@@ -149,7 +149,10 @@ final class PeerSocket: Channel {
             }
             guard let received else { return }
             guard received > 0 else { return end(.closed(nil)) }
+            // A socket that leaves room has no more; the loop tells when it has.
+            let isDrained = session == nil && !incoming.isFull
             takeFrames()
+            if isDrained { return }
         }
         // The kernel does not tell of bytes that the session holds already.
         guard token != nil, let session, session.holdsMore else { return }

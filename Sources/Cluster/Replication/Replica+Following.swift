@@ -108,6 +108,7 @@ extension Replica.State {
         copyOf batches: RawSpan, now: Timestamp
     ) throws(ReplicaError) -> Offset {
         guard let log else { throw .log(.outOfService) }
+        usage.begin()
         do throws(LogError) {
             try log.append(copiesOf: batches, now: now)
             isFull = false

@@ -92,6 +92,7 @@ extension Replica.State {
             throw .notEnoughReplicas
         }
         guard let log else { throw .log(.outOfService) }
+        usage.begin()
         do throws(LogError) {
             let appended = try log.append(
                 &frame, batchAt: range, header: header, leaderEpoch: leaderEpoch, now: now,

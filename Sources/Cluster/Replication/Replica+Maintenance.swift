@@ -113,8 +113,14 @@ extension Replica.State {
 extension Replica {
     /// Whether a round of periodic tasks may find something to do here, or to tell the operator.
     package var isInUse: Bool {
+        state.withLock { $0.isInUse }
+    }
+
+    /// Counts in `changes` when the replica comes into use, and each of its faults.
+    func reportUsage(to changes: ChangeCount) {
         state.withLock { state in
-            state.hasPast || state.fault != state.reportedFault
+            if state.isInUse { state.usage.begin() }
+            state.usage.changes = changes
         }
     }
 
@@ -132,6 +138,7 @@ extension Replica {
     ///
     /// - Returns: whether a call after the next sync has more to remove.
     package func applyRetention(now: Timestamp) -> Bool {
+        assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         let ground = state.withLock { state in
             state.isOnline
                 ? state.log.map {
@@ -182,7 +189,8 @@ extension Replica {
     ///
     /// - Returns: whether the next start may trust the log without looking through it.
     package func close() -> Bool {
-        state.withLock { state in
+        assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
+        return state.withLock { state in
             guard let log = state.log else { return state.isOnline }
             guard state.isOnline else { return false }
             guard state.extent != state.opened || log.isDirty || log.recoveryPoint < log.endOffset
@@ -248,6 +256,11 @@ extension Replica {
 }
 
 extension Replica.State {
+    fileprivate var isInUse: Bool { hasPast || fault != reportedFault }
+
+    /// Whether ``Replicas`` knows that the replica is in use, if it is; debug builds check that.
+    fileprivate var missesNoTask: Bool { usage.hasBegun || usage.changes == nil || !isInUse }
+
     fileprivate var fault: Replica.Fault? {
         if let error = service.failure { return .outOfService(error) }
         if isFull { return .full }

@@ -62,6 +62,7 @@ extension Replica.State {
         guard configuration.isMirror else { throw .policyViolation }
         guard inSync.members.count >= minInsyncReplicas else { throw .notEnoughReplicas }
         guard let log else { throw .log(.outOfService) }
+        usage.begin()
         var position = range.lowerBound
         do throws(LogError) {
             while position < range.upperBound {

@@ -111,6 +111,7 @@ extension Replica {
             do throws(Errno) { try giveUp() } catch { throw .disk(error) }
             log.abandon()
             state.log = copy.log
+            state.usage.begin()
             state.configure(state.configuration)
             state.files = copy.files
             state.cleanedTo = copy.cleanedTo

@@ -138,7 +138,9 @@ extension Replica {
         var progress: Int
         var divergingEpoch: EpochEnd?
         var purge: PurgeMark
-        /// Nil for a log that has no record yet.
+        /// All that a follower lacks, if the log knows without a search where that lies.
+        var tail: FileSlice?
+        /// Nil where there is nothing to search for.
         var view: LogView?
         /// Where the offset is to be read, if it lies before the log.
         var tiered: TieredRange?
@@ -169,6 +171,7 @@ extension ReadResult {
         }
         let end = request.end(readSnapshot)
         awaitsSync = request.awaitsSync(at: offset, readSnapshot)
+        slice = readSnapshot.tail
         guard offset < end, let view = readSnapshot.view else { return }
         let found = try view.slice(
             from: offset, upTo: end, maxBytes: request.maxBytes,
@@ -216,13 +219,16 @@ extension Replica.State {
     ) throws(ReplicaError) -> Replica.ReadSnapshot {
         if request.allowsFollower { try checkService() } else { try checkLeading() }
         try check(request.currentLeaderEpoch)
+        let isCopied = request.replicaID >= 0
+        let tail = isCopied ? log?.tail(from: offset, maxBytes: request.maxBytes) : nil
+        let needsView = !isCopied || tail == nil && offset < endOffset
         return Replica.ReadSnapshot(
             highWatermark: highWatermark, lastStableOffset: lastStableOffset,
             startOffset: startOffset, endOffset: endOffset, isFollower: isFollowing,
             endAfterSync: endAfterSync,
             progress: progress.total,
             divergingEpoch: try divergence(of: request, at: offset),
-            purge: log?.purge ?? .none, view: log?.view(),
+            purge: log?.purge ?? .none, tail: tail, view: needsView ? log?.view() : nil,
             tiered: tier?.range(holding: offset, before: localStart(for: request)))
     }
 

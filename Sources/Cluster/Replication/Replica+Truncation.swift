@@ -120,6 +120,7 @@ extension Replica {
         try syncs.pausing(self) { () throws(LogError) in
             loops = try state.withLock { state throws(LogError) in
                 guard state.isOnline, let log = state.log else { throw .outOfService }
+                state.usage.begin()
                 do throws(LogError) {
                     try body(&state, log)
                 } catch {

@@ -47,10 +47,10 @@ package final class Replica: Sendable {
         /// What was known of a log that failed to open; the checkpoints go on saying it.
         var unopened: LogHistory?
         /// The partition's part in the object store; nil where it has none.
-        var tier: ReplicaTier?
+        var tier: ReplicaTier? { didSet { if tier?.log == nil { usage.begin() } } }
         /// Records before it were deleted, as the checkpoint says or clients have asked for since.
         var recordedStart = Offset.zero
-        package var service = Service.online
+        package var service = Service.online { didSet { usage.noteFault() } }
         /// A checkpoint is writing to the log's directory, without the lock.
         package var isBeingWritten = false
         var role = Role.following(leader: -1, epoch: .none)
@@ -88,9 +88,9 @@ package final class Replica: Sendable {
         /// Whether the last append found no room on the disk.
         var isFull = false
         /// Whether one has found none since ``DiskWatch`` has looked.
-        package var wasRefused = false
+        package var wasRefused = false { didSet { if wasRefused { usage.noteFault() } } }
         /// The first error of a reader who came to a batch that cannot be read; nil where nobody has.
-        var unreadable: LogError?
+        var unreadable: LogError? { didSet { if unreadable != nil { usage.begin() } } }
         /// What the operator was told last.
         var reportedFault: Fault?
         /// How far the log was compacted; nil where it never was.
@@ -111,6 +111,8 @@ package final class Replica: Sendable {
         var checkpointLimits: (promise: Offset, start: Offset)?
         /// What was appended as the leader, since the broker started.
         var appended = Appended()
+        /// Whether periodic tasks have to look at it.
+        var usage = ReplicaUsage()
         /// Learns of every sync.
         weak var observer: (any ReplicaObserver)?
     }

@@ -1,4 +1,5 @@
 package import Bytes
+import EventLoop
 import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -6,18 +7,31 @@ import Syscalls
 /// The replicas that this broker holds, by topic and partition.
 package final class Replicas: Sendable {
     private let table = Lock(Table())
+    /// Counts the changes of ``ReplicaUsage`` in all replicas.
+    private let usageChanges = ChangeCount()
 
     private struct Table {
         var byTopic: [Uuid: [Int32: Replica]] = [:]
         /// All of them in ascending order; nil where that is not known.
         var inOrder: [Replica]?
+        /// Nil where it is not known.
+        var selection: Selection?
         /// How often the table was changed.
         var version = 0
 
         mutating func noteChange() {
             inOrder = nil
+            selection = nil
             version += 1
         }
+    }
+
+    /// The replicas that periodic tasks look at, in ascending order.
+    private struct Selection {
+        /// What ``usageChanges`` was before they were selected.
+        let changes: Int
+        var used: [Replica] = []
+        var faulty: [Replica] = []
     }
 
     package init() {}
@@ -47,7 +61,29 @@ package final class Replicas: Sendable {
 
     /// Those that rounds of periodic tasks must look at, in the same order: most partitions of a large
     /// cluster were never written to, and have nothing to keep.
-    package var inUse: [Replica] { all.filter(\.isInUse) }
+    package var inUse: [Replica] { selection.used.filter(\.isInUse) }
+
+    /// Those whose logs are out of service or have found no room, in the same order; some may have recovered.
+    package var faulty: [Replica] { selection.faulty }
+
+    /// It takes the locks of all replicas, but only after the table or the usage of one has changed.
+    private var selection: Selection {
+        let changes = usageChanges.value
+        let (known, version) = table.withLock { ($0.selection, $0.version) }
+        if let known, known.changes == changes { return known }
+        var new = Selection(changes: changes)
+        for replica in all {
+            let (isUsed, isFaulty) = replica.state.withLock { state in
+                (state.usage.hasBegun, state.wasRefused || state.service.failure != nil)
+            }
+            if isUsed { new.used.append(replica) }
+            if isFaulty { new.faulty.append(replica) }
+        }
+        table.withLock { [new] table in
+            if table.version == version { table.selection = new }
+        }
+        return new
+    }
 
     /// How many there are.
     package var count: Int {
@@ -56,6 +92,7 @@ package final class Replicas: Sendable {
 
     /// Adds a replica, in the place of an earlier one of its partition.
     package func add(_ replica: Replica) {
+        replica.reportUsage(to: usageChanges)
         table.withLock { table in
             table.byTopic[replica.topicID, default: [:]][replica.partition.partition.rawValue] =
                 replica

@@ -55,8 +55,11 @@ final class CopiedPartitions {
     // MARK: Requests
 
     /// Takes over which partitions a request names, and which it names no more.
+    ///
+    /// `replicas` has the replica of each one that is named, or nil if this broker does not lead it.
     func change(
-        _ named: [FetchTarget], without forgotten: [(RequestedTopic, Int32)], in loop: LoopContext
+        _ named: [FetchTarget], ledAs replicas: [Replica?],
+        without forgotten: [(RequestedTopic, Int32)]
     ) {
         for (topic, partition) in forgotten {
             remove(PartitionID(topic: topic, partition: partition))
@@ -66,10 +69,10 @@ final class CopiedPartitions {
             unwatched = Array(partitions.indices)
             untold = partitions.indices.filter { partitions[$0].untold != nil }
         }
-        for target in named {
+        for (target, replica) in zip(named, replicas) {
             let id = PartitionID(topic: target.topic, partition: target.partition)
-            let copied = Copied(target: target, replica: loop.replica(of: target))
-            let change = copied.replica?.changeCount ?? ChangeCount()
+            let copied = Copied(target: target, replica: replica)
+            let change = replica?.changeCount ?? ChangeCount()
             if !outside.isEmpty { outside.remove(id) }
             if let place = places[id] {
                 partitions[place] = copied
@@ -186,17 +189,21 @@ final class CopiedPartitions {
     private func takeChanged() -> [Int] {
         var changed: [Int] = []
         let start = min(first, seen.count)
-        for turn in seen.indices {
-            let place = turn < seen.count - start ? start + turn : turn - (seen.count - start)
-            let count = changes[place].value
-            guard count != seen[place] else { continue }
-            seen[place] = count
-            changed.append(place)
-        }
+        takeChanged(in: start..<seen.count, into: &changed)
+        takeChanged(in: 0..<start, into: &changed)
         unwatched += changed
         // The fetches of a busy follower never wait.
         if unwatched.count > 2 * seen.count { unwatched = Array(seen.indices) }
         return changed
+    }
+
+    private func takeChanged(in places: Range<Int>, into changed: inout [Int]) {
+        var rest = places
+        while let place = ChangeCount.firstChanged(of: changes, since: seen, in: rest) {
+            seen[place] = changes[place].value
+            changed.append(place)
+            rest = place + 1..<places.upperBound
+        }
     }
 
     /// Takes what the follower was not told of partitions without records.

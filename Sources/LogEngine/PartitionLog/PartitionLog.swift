@@ -13,6 +13,7 @@ package import Syscalls
 ///
 /// - `PartitionLog+Append`: offsets, the one write
 /// - `PartitionLog+Copying`: what a follower appends
+/// - `PartitionLog+Tail`: what a follower that keeps up is given
 /// - `PartitionLog+Holding`: small batches that share a write
 /// - `PartitionLog+WritingAhead`: room for small syncs
 /// - `PartitionLog+Journal`: small syncs that share one with other logs

@@ -15,6 +15,8 @@ package struct ActiveSegment: Sendable {
     var timeIndex = GrowingList<TimeIndexEntry>()
     /// The transactions whose markers it holds, and which were aborted.
     var aborted = GrowingList<AbortedTransaction>()
+    /// Where it ended when followers read last.
+    var recentEnds = RecentEnds()
     /// From which offset on ``aborted`` does not tell all, since its file is bad.
     var abortedAreUnknownFrom: Offset?
 

@@ -26,6 +26,21 @@ import Testing
         return world
     }
 
+    @Test func `a follower that keeps up gets its batches without a read of the file`() throws {
+        let world = try BrokerWorld()
+        try world.create("t")
+        let replica = try world.replica("t")
+        var request = ReadRequest()
+        request.replicaID = 2
+        try world.append(["one"], to: replica)
+        let first = try #require(replica.read(at: .zero, request).slice)
+        try world.append(["two"], to: replica)
+        world.disk.refuse(Refusal(of: [.read], with: .inputOutput, suffix: ".log"))
+        let result = replica.read(at: Offset(rawValue: 1), request)
+        #expect(result.slice?.offset == first.count && result.slice?.count == first.count)
+        #expect(!result.hasMore && result.error == nil)
+    }
+
     private static func retain(_ replica: Replica, on disk: SimulatedDisk, _ now: Timestamp) {
         _ = replica.applyRetention(now: now)
         replica.removeExpiredFiles(now: now, from: disk)

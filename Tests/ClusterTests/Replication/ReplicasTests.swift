@@ -1,7 +1,11 @@
 import ClusterBroker
 import ClusterController
-import ClusterReplication
+import LogEngine
+import Simulation
+import Syscalls
 import Testing
+
+@testable import ClusterReplication
 
 @Suite struct ReplicasTests {
     private func names(_ replicas: [Replica]) -> [String] {
@@ -34,5 +38,30 @@ import Testing
         try world.append(["two"], to: world.replica("t", 1))
         #expect(names(world.broker.replicas.inUse) == ["t-1", "t-3"])
         #expect(world.broker.replicas.count == 5)
+    }
+
+    @Test func `nobody looks at a replica that was never used`() throws {
+        let world = try BrokerWorld()
+        try world.create("t", partitions: 2)
+        #expect(world.broker.replicas.inUse.isEmpty)
+        // Only a look at the state would show this.
+        let idle = try world.replica("t", 1)
+        idle.state.withLock { $0.isFull = true }
+        #expect(idle.isInUse && world.broker.replicas.inUse.isEmpty)
+        idle.state.withLock { $0.isFull = false }
+    }
+
+    @Test func `a fault shows at once, also in a replica without records`() throws {
+        let world = try BrokerWorld()
+        let replicas = world.broker.replicas
+        try world.create("t", partitions: 4)
+        try world.append(["one"], to: world.replica("t", 0))
+        #expect(replicas.faulty.isEmpty)
+        try world.replica("t", 2).fail(.disk(.inputOutput))
+        #expect(names(replicas.faulty) == ["t-2"])
+        #expect(names(replicas.inUse) == ["t-0", "t-2"])
+        world.disk.refuse(Refusal(of: [.write], with: .noSpace, suffix: ".log"))
+        #expect(throws: (any Error).self) { try world.append(["two"], to: world.replica("t", 0)) }
+        #expect(names(replicas.faulty) == ["t-0", "t-2"])
     }
 }

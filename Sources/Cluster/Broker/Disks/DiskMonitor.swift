@@ -46,7 +46,7 @@ package final class DiskMonitor: Sendable {
                 directory.files.disk.enableSyncTimeouts(sparing: MetadataLog.directory)
             }
         }
-        core.reconciler.disks.survey(core.replicas.all, of: core.reconciler, at: now)
+        core.reconciler.disks.survey(core.replicas.faulty, of: core.reconciler, at: now)
         if let since = core.quorum.state.withLock({ $0.refusedSince }) {
             core.reconciler.disks.noteFullMetadataLog(since: since, at: now)
         }

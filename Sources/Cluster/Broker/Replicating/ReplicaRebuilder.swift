@@ -41,7 +41,7 @@ final class ReplicaRebuilder: Sendable {
         var mayProbe = true
         var questions = LeaderStarts()
         let hasAbandoned = broker.reconciler.abandonedHistory.isPending
-        for replica in broker.replicas.all
+        for replica in hasAbandoned ? broker.replicas.all : broker.replicas.faulty
         where replica.failure != nil || hasAbandoned && replica.isOfAbandonedHistory {
             if replica.failure != nil { broker.reconciler.fetchers.leaveOut(replica) }
             let key = PartitionKey(replica)

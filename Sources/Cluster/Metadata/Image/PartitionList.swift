@@ -16,6 +16,20 @@ package struct PartitionList: RandomAccessCollection, MutableCollection, Sendabl
         set { pages[index / Self.pageSize][index % Self.pageSize] = newValue }
     }
 
+    /// The leader of a partition, or nil if there is no such partition; the subscript would copy all its lists.
+    package func leader(of partition: Int32) -> Int32? {
+        let index = Int(partition)
+        guard indices.contains(index) else { return nil }
+        return pages[index / Self.pageSize][index % Self.pageSize].leader
+    }
+
+    /// The in-sync set of a partition, as ``leader(of:)``.
+    package func isr(of partition: Int32) -> [Int32]? {
+        let index = Int(partition)
+        guard indices.contains(index) else { return nil }
+        return pages[index / Self.pageSize][index % Self.pageSize].isr
+    }
+
     /// The numbers of the partitions that an earlier list lacks or has otherwise; all of them for nil.
     ///
     /// Pages that both lists share are not looked into.

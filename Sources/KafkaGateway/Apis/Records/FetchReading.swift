@@ -59,7 +59,7 @@ struct FetchReading {
 
         /// Whether ``catchUpBytes`` applies to a partition.
         fileprivate func throttles(_ topic: TopicImage, _ partition: Int32) -> Bool {
-            catchUpBytes < .max && topic.partition(partition)?.isr.contains(replicaID) == false
+            catchUpBytes < .max && topic.partitions.isr(of: partition)?.contains(replicaID) == false
         }
     }
 

@@ -54,10 +54,12 @@ struct FollowerFetch: Waiting {
         let forgotten = request.forgottenTopicsData.flatMap { topic in
             topic.partitions.map { (RequestedTopic.id(topic.topicId), $0) }
         }
-        copied.change(named, without: forgotten, in: context.loop)
-        context.note(named, of: request, storedBy: follower)
+        let replicas = named.map { context.loop.replica(of: $0) }
+        copied.change(named, ledAs: replicas, without: forgotten)
+        context.note(named, ledAs: replicas, of: request, storedBy: follower)
         for target in copied.takeIdle(at: context.loop.now) {
-            context.note(target, storedBy: follower)
+            guard let replica = context.loop.replica(of: target) else { continue }
+            context.note(target, of: replica, storedBy: follower)
         }
         var fetch = FollowerFetch(request, by: follower, copied, in: context)
         return fetch.finish(in: context.loop).map(Outcome.reply) ?? .wait(fetch)
@@ -105,26 +107,23 @@ struct FollowerFetch: Waiting {
 extension RequestContext {
     /// Notes how far a follower has copied partitions; that may commit records.
     fileprivate func note(
-        _ targets: [FetchTarget], of request: FetchRequest, storedBy follower: Follower
+        _ targets: [FetchTarget], ledAs replicas: [Replica?], of request: FetchRequest,
+        storedBy follower: Follower
     ) {
-        for (target, asked) in zip(targets, request.topics.lazy.flatMap(\.partitions)) {
-            guard let replica = note(target, storedBy: follower), asked.logStartOffset > 0 else {
-                continue
-            }
+        for (place, asked) in zip(targets.indices, request.topics.lazy.flatMap(\.partitions)) {
+            guard let replica = replicas[place] else { continue }
+            note(targets[place], of: replica, storedBy: follower)
+            guard asked.logStartOffset > 0 else { continue }
             replica.note(start: Offset(rawValue: asked.logStartOffset), of: follower.id)
         }
     }
 
-    /// - Returns: the replica, if this broker leads the partition.
-    @discardableResult
-    fileprivate func note(_ target: FetchTarget, storedBy follower: Follower) -> Replica? {
-        guard let replica = loop.replica(of: target) else { return nil }
+    fileprivate func note(_ target: FetchTarget, of replica: Replica, storedBy follower: Follower) {
         var read = ReadRequest()
         read.currentLeaderEpoch = target.currentLeaderEpoch
         read.lastFetchedEpoch = target.lastFetchedEpoch
         broker.inSync.note(
             fetchBy: follower.id, brokerEpoch: follower.brokerEpoch, of: replica,
             at: target.offset, read, in: loop.image, now: loop.now)
-        return replica
     }
 }

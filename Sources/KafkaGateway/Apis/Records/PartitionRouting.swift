@@ -35,10 +35,10 @@ extension LoopContext {
     func route(
         _ topic: TopicImage?, _ partition: Int32, allowsFollower: Bool = false
     ) -> Route {
-        guard let topic, let image = topic.partition(partition) else {
+        guard let topic, let leader = topic.partitions.leader(of: partition) else {
             return .refused(.unknownTopicOrPartition)
         }
-        guard !isStale, image.leader == broker.nodeID || allowsFollower,
+        guard !isStale, leader == broker.nodeID || allowsFollower,
             let replica = broker.replica(of: topic.id, partition)
         else { return .refused(.notLeaderOrFollower) }
         return .here(replica)

@@ -5,7 +5,7 @@ internal import Syscalls
 internal import TLS
 internal import Telemetry
 
-/// Writing: replies leave in the order of their requests, memory by writev, files by sendfile.
+/// Writing: replies leave in the order of their requests.
 extension ClientConnection {
     /// Bytes of replies in memory at which no further request is begun: a client that does not
     /// read its answers is not read, either.
@@ -60,7 +60,7 @@ extension ClientConnection {
                 if let session, !session.kernelEncrypts {
                     try outgoing.flush(into: session, pool: &loop.pool)
                 } else {
-                    try outgoing.flush(into: client.socket, gather: &loop.gather)
+                    try outgoing.flush(into: client.socket, gather: &loop.gather, pool: &loop.pool)
                 }
             if outgoing.sentByteCount != sentBefore { lastActive = loop.events.now }
             if case .broken = progress { close(because: .file) }

@@ -1,6 +1,5 @@
 internal import Bytes
 internal import KafkaGateway
-internal import LogEngine
 internal import Syscalls
 internal import TLS
 
@@ -30,55 +29,11 @@ extension Outgoing {
         while !isEmpty {
             guard budget > 0 else { return .yielded }
             copy.removeAll()
-            guard try copyNext(into: &copy) else { return .broken }
+            guard try copyNext(into: &copy) != .broken else { return .broken }
             guard let count = try session.send(copy.bytes) else { return .blocked }
             advance(count)
             budget -= count
         }
         return .done
-    }
-
-    /// Copies the bytes that are sent next, as many as there is room for.
-    ///
-    /// - Returns: false where a file ended before its part did.
-    private func copyNext(into copy: inout ByteBuffer) throws(Errno) -> Bool {
-        var (index, piece, skipped) = (first, piece, sent)
-        while index < replies.count, let reply = replies[index], copy.spareCount > 0 {
-            let count = min(reply.byteCount(ofPiece: piece) - skipped, copy.spareCount)
-            if piece % 2 == 1 {
-                let slice = reply.slices[piece / 2]
-                let before = copy.count
-                try copy.append(upTo: count) { room throws(Errno) in
-                    try slice.file.read(into: &room, at: slice.offset + skipped)
-                }
-                guard copy.count - before == count else { return false }
-            } else {
-                let start = reply.memory(ofPiece: piece).lowerBound + skipped
-                reply.copy(start..<start + count, to: &copy)
-            }
-            skipped += count
-            guard skipped == reply.byteCount(ofPiece: piece) else { break }
-            skipped = 0
-            if piece == reply.lastPiece {
-                index += 1
-                piece = 0
-            } else {
-                piece += 1
-            }
-        }
-        return true
-    }
-}
-
-extension Reply {
-    fileprivate func copy(_ range: Range<Int>, to copy: inout ByteBuffer) {
-        Self.copy(range, of: bytes, to: &copy)
-    }
-
-    /// A span of a class's property has no name; one of an argument has.
-    private static func copy(
-        _ range: Range<Int>, of buffer: borrowing ByteBuffer, to copy: inout ByteBuffer
-    ) {
-        copy.append(buffer.bytes.extracting(range))
     }
 }

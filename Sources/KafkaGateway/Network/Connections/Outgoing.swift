@@ -6,7 +6,8 @@ internal import Syscalls
 /// Replies on their way into a socket, and how far they have come.
 ///
 /// A reply is a row of pieces: memory, and parts of files in between. What lies in memory is
-/// written many pieces at a time; the kernel brings the parts of files by itself (sendfile).
+/// written many pieces at a time. The kernel brings large parts of files by itself (sendfile); small ones are
+/// copied, so that many share a call.
 struct Outgoing: ~Copyable {
     /// Those before `first` are sent.
     private(set) var replies: [Reply?] = []
@@ -22,6 +23,8 @@ struct Outgoing: ~Copyable {
 
     /// Pieces of memory in one call.
     private static let mostVectors = 64
+    /// Up to this size a copy costs less than a call of sendfile and a TCP segment of its own.
+    private static let largestCopied = 20 << 10
     /// Bytes in one turn, so that one fast reader does not keep its loop from the others.
     static let mostPerTurn = 4 << 20
 
@@ -48,11 +51,18 @@ struct Outgoing: ~Copyable {
 
     /// Sends as much as goes without waiting.
     mutating func flush(
-        into socket: borrowing Socket, gather: inout Gather
+        into socket: borrowing Socket, gather: inout Gather, pool: inout BufferPool
     ) throws(Errno) -> Progress {
         var budget = Self.mostPerTurn
         while first < replies.count, let reply = replies[first] {
             guard budget > 0 else { return .yielded }
+            if piece < reply.lastPiece, Self.isCopied(reply.slices[piece / 2]) {
+                let before = sentByteCount
+                let progress = try sendCopy(into: socket, pool: &pool)
+                guard case .done = progress else { return progress }
+                budget -= sentByteCount - before
+                continue
+            }
             let count: Int?
             if piece % 2 == 1 {
                 count = try sendSlice(reply.slices[piece / 2], into: socket, atMost: budget)
@@ -65,6 +75,11 @@ struct Outgoing: ~Copyable {
             budget -= count
         }
         return .done
+    }
+
+    /// Whether a part of a file is small, or has no kernel behind it.
+    private static func isCopied(_ slice: FileSlice) -> Bool {
+        slice.count <= largestCopied || slice.file.descriptor == nil
     }
 
     /// Writes the pieces of memory from here to the next part of a file.
@@ -91,23 +106,24 @@ struct Outgoing: ~Copyable {
     private func sendSlice(
         _ slice: FileSlice, into socket: borrowing Socket, atMost budget: Int
     ) throws(Errno) -> Int? {
-        let count = min(slice.count - sent, budget)
-        guard let file = slice.file.descriptor else {
-            return try copySlice(slice, into: socket, count: min(count, 64 << 10))
-        }
-        return try socket.send(file: file, at: slice.offset + sent, count: count)
+        guard let file = slice.file.descriptor else { preconditionFailure("it is to be copied") }
+        return try socket.send(
+            file: file, at: slice.offset + sent, count: min(slice.count - sent, budget))
     }
 
-    /// Sends from a file behind which there is no kernel.
-    private func copySlice(
-        _ slice: FileSlice, into socket: borrowing Socket, count: Int
-    ) throws(Errno) -> Int? {
-        var copy = ByteBuffer(capacity: count)
-        try copy.append(upTo: count) { room throws(Errno) in
-            try slice.file.read(into: &room, at: slice.offset + sent)
-        }
-        guard !copy.isEmpty else { return 0 }
-        return try socket.send(copy.bytes)
+    /// Writes one buffer of the pieces from here to the next part of a file that is not copied.
+    private mutating func sendCopy(
+        into socket: borrowing Socket, pool: inout BufferPool
+    ) throws(Errno) -> Progress {
+        var copy = pool.take()
+        let copied = try copyNext(into: &copy, while: Self.isCopied)
+        guard copied != .broken else { return .broken }
+        let count = try socket.send(copy.bytes, more: copied == .part) ?? 0
+        let isWhole = count == copy.count
+        pool.give(copy)
+        advance(count)
+        // Another try would read the files again for nothing.
+        return isWhole ? .done : .blocked
     }
 
     /// Notes that so many bytes are sent, and lets go of the replies that are sent whole.

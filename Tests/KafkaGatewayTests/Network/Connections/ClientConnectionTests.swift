@@ -167,10 +167,28 @@ import Testing
         #expect(try client.answer()?.code == 9)
     }
 
-    @Test func `a file that ends before its part closes the connection`() throws {
+    @Test func `small and large parts of files arrive in order, also through a full socket`() throws
+    {
         let gateway = try TestGateway()
         let client = try gateway.client()
-        try client.send(.listOffsets, generation: Int32(TestFile.size + 1), member: "descriptor")
+        // More than the buffers of the sockets hold; the small parts of several replies share a call.
+        let counts = (0..<40).flatMap { _ in [1, 900, 20_480, 20_480, 7, 20_481, 17_000, 70_000] }
+        try client.send(
+            counts.flatMap {
+                client.frame(.listOffsets, generation: Int32($0), member: "descriptor")
+            })
+        for count in counts {
+            let frame = try #require(try client.receive())
+            let expected = [0, 5].map { TestFile.pattern[$0...].prefix(count) }
+            #expect(frame.split(of: count) == expected)
+        }
+    }
+
+    @Test(arguments: ["descriptor", "memory"])
+    func `a file that ends before its part closes the connection`(way: String) throws {
+        let gateway = try TestGateway()
+        let client = try gateway.client()
+        try client.send(.listOffsets, generation: Int32(TestFile.size + 1), member: way)
         #expect(try client.receive() == nil)
     }
 
