@@ -1,6 +1,7 @@
 import ClusterPeers
 import KafkaMessages
 import KafkaProtocol
+import Text
 
 // What ApiVersions tells of the table, which depends on who asks: clients are not told of what brokers and
 // controllers ask each other.
@@ -52,4 +53,9 @@ extension ConnectionInfo {
     var isFromPeer: Bool { clientSoftwareName == Peers.softwareName }
 
     var isFromStrom: Bool { isFromPeer || clientSoftwareName == "strom" }
+
+    /// Whether the client is librdkafka, under its own name or that of a binding.
+    var isFromLibrdkafka: Bool {
+        clientSoftwareName.contains("rdkafka") || clientSoftwareName.hasPrefix("confluent-kafka-")
+    }
 }

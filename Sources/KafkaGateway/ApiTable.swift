@@ -75,7 +75,8 @@ package struct ApiTable: Sendable {
                         Served.Request.self, frame.bytes, position, context.version,
                         context.loop.memory),
                     context.loop.memory.take(
-                        forWork: parts.multipliedReportingOverflow(by: partByteCount).partialValue)
+                        forWork: parts.multipliedReportingOverflow(by: ApiTable.partByteCount)
+                            .partialValue)
                 else { return .close }
                 if Served.isForController(request), !context.broker.controller.isActive,
                     !Served.isRefusedByBroker(request, in: context)
@@ -148,9 +149,11 @@ extension ApiTable {
     }
 }
 
-/// What it takes to answer an element of a request, while the answer is put together and encoded; an API
-/// that takes more asks for it itself.
-private let partByteCount = 400
+extension ApiTable {
+    /// What it takes to answer an element of a request, while the answer is put together and encoded; an API
+    /// that takes more asks for it itself.
+    static let partByteCount = 400
+}
 
 /// Decodes a body, and says how many elements its arrays have; nil where it is malformed, or takes more
 /// memory than there is for it.

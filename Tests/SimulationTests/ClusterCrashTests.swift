@@ -17,4 +17,13 @@ struct ClusterCrashTests {
             try ClusterWorld(seed: seed)
         }
     }
+
+    @Test(arguments: [false, true], 0..<4 as Range<UInt64>)
+    func `The first answer after a kill names the new leader`(ofController: Bool, seed: UInt64)
+        throws
+    {
+        let answer = try ClusterWorld(seed: seed).askAfterKill(ofController: ofController)
+        #expect(answer.namesNewLeader)
+        #expect(answer.ms <= 300)
+    }
 }

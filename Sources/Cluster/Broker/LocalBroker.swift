@@ -46,6 +46,7 @@ package final class LocalBroker: Sendable {
     package let quorumServer: QuorumServer
     package let growth: ClusterGrowth
     package let fencing: BrokerFencing
+    package let liveness: BrokerLiveness
     package let forwarder: RequestForwarder
     package let topicCreator: AutoTopicCreator
     let admission: NodeAdmission
@@ -113,12 +114,14 @@ package final class LocalBroker: Sendable {
         snapshotter = MetadataSnapshotter(core)
         nodesWriter = ClusterNodesWriter(core)
         fencing = BrokerFencing(core)
+        liveness = BrokerLiveness(core)
         forwarder = RequestForwarder(core)
         topicCreator = AutoTopicCreator(core)
         quorumServer = QuorumServer(
             core, admission: admission, growth: growth, snapshotter: snapshotter)
         quorumListener = QuorumListener(
-            core, admission: admission, fencing: fencing, inSync: inSync, elections: elections)
+            core, admission: admission, fencing: fencing, liveness: liveness, inSync: inSync,
+            elections: elections)
 
         producerIDs = ProducerIDAllocator(core)
         groupDriver = GroupDriver(core)

@@ -48,6 +48,8 @@ package struct ConnectionKey: Hashable, Sendable {
         ///
         /// The question needs no login, which a node that is only a controller may lack.
         case brokerProbe(usesTLS: Bool)
+        /// Asks whether a broker runs while clients wait for the answer; the connection stays open.
+        case liveness
         /// Copies of damaged batches.
         case copies
         /// Fetches of partitions that this broker follows: one at a time, as for ``quorum``.
@@ -58,7 +60,7 @@ package struct ConnectionKey: Hashable, Sendable {
             switch self {
             case .quorum, .replication: true
             case .controller, .forwarding, .markers, .verification, .heartbeats, .incarnation,
-                .brokerProbe, .copies:
+                .brokerProbe, .liveness, .copies:
                 false
             }
         }

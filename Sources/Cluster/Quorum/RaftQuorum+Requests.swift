@@ -18,7 +18,11 @@ extension RaftQuorum {
     /// Sends a request of the node, and passes the reply to it.
     func send(_ request: OutgoingRequest) {
         transport.send(request) { [weak self] answer in
-            self?.receive(answer, to: request.id)
+            guard let self else { return }
+            receive(answer, to: request.id)
+            if case .disconnected = answer, case .node(let node) = request.receiver {
+                state.withLock { $0.observer }?.quorumMisses(node.rawValue)
+            }
         }
     }
 

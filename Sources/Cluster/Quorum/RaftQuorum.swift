@@ -182,6 +182,9 @@ package protocol QuorumObserver: AnyObject, Sendable {
     /// More records are committed, or there is another leader.
     func quorumAdvanced()
 
+    /// A request to a node has got no reply; this call comes from any thread, and must not wait.
+    func quorumMisses(_ node: Int32)
+
     /// This node hands over the leadership, because its log cannot be written.
     func quorumMakesWay(because reason: String)
 

@@ -24,6 +24,7 @@ package final class LoopContext {
     package let mailbox: Mailbox<LoopEvent>
     /// The image in force, as this loop was last told.
     package internal(set) var image: MetadataImage
+    private(set) var recentlyFenced = RecentlyFenced()
     /// Whether the broker has begun to take part in the cluster.
     private var hasJoined: Bool
     /// Whether ``image`` has the cluster's users and ACLs, and not only those of the node's last run.
@@ -153,6 +154,7 @@ package final class LoopContext {
         if !hasJoined { hasJoined = broker.isServing }
         guard later.offset >= image.offset else { return false }
         let areOthers = settings(in: later) != settings(in: image)
+        if hasMetadata { recentlyFenced.note(from: image, to: later, at: now) }
         image = later
         if !hasMetadata { hasMetadata = broker.isCaughtUp(in: later) }
         if areOthers { configuration = broker.core.settings.configuration(in: later) }

@@ -1,6 +1,7 @@
 import Bytes
 import ClusterBroker
 import ClusterMetadata
+import ClusterPeers
 import Configuration
 import EventLoop
 import KafkaMessages
@@ -29,12 +30,14 @@ final class ApiWorld {
     private let storeWork = Lock<[@Sendable () -> Void]>([])
 
     init(
-        store: SimulatedStore? = nil, _ configure: (inout BrokerConfiguration) -> Void = { _ in }
+        store: SimulatedStore? = nil, network: (any PeerNetwork)? = nil,
+        _ configure: (inout BrokerConfiguration) -> Void = { _ in }
     ) throws {
         var configuration = BrokerConfiguration()
         configuration.dataDirectories = ["/data"]
         configure(&configuration)
-        broker = try LocalBroker.onSimulatedDisk(configuration, store: store) { [storeWork] work in
+        broker = try LocalBroker.onSimulatedDisk(configuration, store: store, network: network) {
+            [storeWork] work in
             storeWork.withLock { $0.append(work) }
         }
         mailbox = try Mailbox()
@@ -298,7 +301,8 @@ extension LocalBroker {
     /// A broker that has just begun, with two listeners; it has no threads.
     static func onSimulatedDisk(
         _ configuration: BrokerConfiguration, _ disk: SimulatedDisk = SimulatedDisk(seed: 1),
-        memory: Int = 0, store: SimulatedStore? = nil, storeWork: Execution.Scheduler? = nil
+        memory: Int = 0, store: SimulatedStore? = nil, network: (any PeerNetwork)? = nil,
+        storeWork: Execution.Scheduler? = nil
     ) throws -> LocalBroker {
         var environment = BrokerEnvironment(
             disk: disk, clusterID: "4L6g3nShT-eMCtK--X86sw",
@@ -311,6 +315,7 @@ extension LocalBroker {
             name: "PLAINTEXT", host: "one.example", port: 9092, securityProtocol: 0)
         environment.services = Services.all(store: store)
         environment.serviceWork = storeWork
+        if let network { environment.network = { _, _ in network } }
         return try LocalBroker.start(
             environment,
             configuration: configuration, random: SeededGenerator(seed: 1),

@@ -137,6 +137,18 @@ extension ClusterWorld {
         while !outcome.isSettled { try pass(1) }
         return outcome.answer
     }
+
+    /// The same over a connection that stays open.
+    func ask<Request: RequestMessage>(
+        _ request: Request, over connection: SimulatedConnection
+    ) throws -> Request.Response? {
+        let outcome = Outcome<Request.Response>()
+        connection.send(EncodedRequest(request) { $0.response }, timeoutMs: 5_000) {
+            outcome.settle(try? $0.get())
+        }
+        while !outcome.isSettled { try pass(1) }
+        return outcome.answer
+    }
 }
 
 /// What has become of a request.

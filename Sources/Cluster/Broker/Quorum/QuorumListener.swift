@@ -18,16 +18,18 @@ final class QuorumListener: QuorumObserver {
     private let core: BrokerCore
     private let admission: NodeAdmission
     private let fencing: BrokerFencing
+    private let liveness: BrokerLiveness
     private let inSync: InSyncProposer
     private let elections: ElectionReporter
 
     init(
         _ core: BrokerCore, admission: NodeAdmission, fencing: BrokerFencing,
-        inSync: InSyncProposer, elections: ElectionReporter
+        liveness: BrokerLiveness, inSync: InSyncProposer, elections: ElectionReporter
     ) {
         self.core = core
         self.admission = admission
         self.fencing = fencing
+        self.liveness = liveness
         self.inSync = inSync
         self.elections = elections
     }
@@ -65,6 +67,8 @@ final class QuorumListener: QuorumObserver {
         inSync.admitFollowers()
         elections.answerController()
     }
+
+    func quorumMisses(_ node: Int32) { liveness.suspect(node) }
 
     func quorumMakesWay(because reason: String) {
         core.brokerLog.handsOverQuorum(because: reason)

@@ -22,10 +22,16 @@ package enum Metadata: Api {
     package static func begin(
         _ request: MetadataRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
+        if let failover = AwaitedFailover(request, in: context) { return .wait(failover) }
+        return .reply(reply(to: request, in: context))
+    }
+
+    static func reply(to request: MetadataRequest, in context: RequestContext) -> Reply {
         var response = MetadataResponse()
         response.clusterId = context.image.clusterID
         response.controllerId = context.controllerID
-        response.brokers = context.addresses.map { address in
+        response.topics = topics(request, in: context)
+        response.brokers = addresses(for: request, response.topics, in: context).map { address in
             var broker = MetadataResponse.Brokers()
             broker.nodeId = address.id
             broker.host = address.host
@@ -33,7 +39,6 @@ package enum Metadata: Api {
             broker.rack = address.rack
             return broker
         }
-        response.topics = topics(request, in: context)
         if request.includeClusterAuthorizedOperations {
             response.clusterAuthorizedOperations = context.authorizedOperations(on: .cluster)
         }
@@ -43,7 +48,28 @@ package enum Metadata: Api {
                     on: .topic, response.topics[index].name ?? "")
             }
         }
-        return .reply(context.reply(response))
+        return context.reply(response)
+    }
+
+    /// The brokers that take part; for librdkafka also those of the named topics that were fenced a moment ago.
+    ///
+    /// Since 2.10, which asks in version 12 or later, it drops a broker that an answer lacks. That also drops the new
+    /// leaders which the same answer names for that broker's partitions, until its next scan.
+    private static func addresses(
+        for request: MetadataRequest, _ topics: [Entry], in context: RequestContext
+    ) -> [NodeAddress] {
+        let live = context.addresses
+        let fenced = context.loop.recentlyFenced.brokers(in: context.image, at: context.loop.now)
+        guard !fenced.isEmpty, request.topics != nil, context.version >= 12,
+            context.connection.isFromLibrdkafka
+        else { return live }
+        let kept = fenced.filter { broker in
+            !live.contains { $0.id == broker.id }
+                && topics.contains {
+                    $0.partitions.contains { $0.replicaNodes.contains(broker.id) }
+                }
+        }
+        return (live + kept.compactMap { context.address(of: $0) }).sorted { $0.id < $1.id }
     }
 
     private static func topics(_ request: MetadataRequest, in context: RequestContext) -> [Entry] {
