@@ -11,7 +11,8 @@ extension BrokerEnvironment {
     ///
     /// It has no network and no timer: on their thread a broker that has crashed could write to the disk of the next one.
     package static func alone(
-        on disk: SimulatedDisk, wasStoppedClean: Bool, smallTail: Int = 64 << 10, journal: Journal.Limits? = nil
+        on disk: SimulatedDisk, wasStoppedClean: Bool, smallTail: Int = 64 << 10,
+        journal: Journal.Limits? = nil
     ) -> BrokerEnvironment {
         var environment = BrokerEnvironment(
             disk: disk, clusterID: "4L6g3nShT-eMCtK--X86sw", directoryID: Uuid(high: 7, low: 7),

@@ -119,7 +119,7 @@ extension LocalBroker {
         if environment.path.isEmpty { environment.path = configuration.dataDirectories.first ?? "" }
         do throws(Errno) {
             let directories = try environment.directories(
- journalBytes: configuration.logs.journalBytes, random: random, brokerLog: brokerLog)
+                journalBytes: configuration.logs.journalBytes, random: random, brokerLog: brokerLog)
             let context = ServiceContext(
                 configuration: configuration, clock: environment.clock,
                 files: directories[0].files, random: random,

@@ -17,8 +17,5 @@ struct RecentlyFenced {
         }
     }
 
-    /// Those that are still registered and fenced.
-    func brokers(in image: MetadataImage, at now: Instant) -> [BrokerImage] {
-        ends.compactMap { id, end in now < end ? image.brokers[id] : nil }.filter(\.isFenced)
-    }
+    func contains(_ id: Int32, at now: Instant) -> Bool { ends[id].map { now < $0 } ?? false }
 }

@@ -58,7 +58,8 @@ package final class OpenFiles: Sendable {
         weak var file: SegmentFile?
     }
 
-    package init(on disk: any Disk, limit: Int = 1024, smallTail: Int = 0, journal: Journal? = nil) {
+    package init(on disk: any Disk, limit: Int = 1024, smallTail: Int = 0, journal: Journal? = nil)
+    {
         self.journal = journal
         self.disk = disk
         largestFile = disk.largestFile

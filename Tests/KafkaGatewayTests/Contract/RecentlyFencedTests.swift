@@ -1,6 +1,7 @@
 import KafkaMessages
 import Testing
 
+@testable import ClusterBroker
 @testable import KafkaGateway
 
 @Suite struct RecentlyFencedTests {
@@ -24,6 +25,14 @@ import Testing
         #expect(answer.topics[0].partitions[0].offlineReplicas == [2])
         world.api.pass(milliseconds: 1)
         #expect(brokers(try world.ask()) == [1])
+    }
+
+    @Test func `a broker that stops takes no broker from librdkafka`() throws {
+        world.api.pass(milliseconds: 60_000)
+        world.api.broker.core.hasJoined = false
+        #expect(brokers(try world.ask(["here"])) == [1, 2])
+        #expect(brokers(try world.ask([])) == [1])
+        #expect(brokers(try world.ask(as: FailoverWorld.java)) == [1])
     }
 
     @Test func `other clients and other requests do not find it`() throws {

@@ -92,7 +92,9 @@ struct JournalTests {
     }
 
     @Test(arguments: 1...10 as ClosedRange<UInt64>)
-    func `ST3 The entries of a segment whose sync fails stay for the next start`(seed: UInt64) throws {
+    func `ST3 The entries of a segment whose sync fails stay for the next start`(seed: UInt64)
+        throws
+    {
         let test = try JournaledLogs(2, seed: seed)
         try test.appendToAll(rounds: 3)
         test.disk.refuse(
@@ -130,7 +132,8 @@ struct JournalTests {
         let test = try JournaledLogs(2)
         try test.appendToAll(rounds: 2)
         try test.crash(.powerLoss) {
-            test.disk.refuse(Refusal(of: [.write], with: .noSpace, suffix: JournaledLogs.segment(0)))
+            test.disk.refuse(
+                Refusal(of: [.write], with: .noSpace, suffix: JournaledLogs.segment(0)))
         }
         #expect(throws: LogError.disk(.noSpace)) { try test.open(0) }
         #expect(try test.open(1).endOffset == Offset(rawValue: 3))

@@ -33,7 +33,8 @@ final class JournaledLogs {
     var members: [Member] = []
 
     /// So many logs with one record each, whose next syncs go through the journal unless the limits say otherwise.
-    init(_ count: Int, seed: UInt64 = 1, _ limit: (inout Journal.Limits) -> Void = { _ in }) throws {
+    init(_ count: Int, seed: UInt64 = 1, _ limit: (inout Journal.Limits) -> Void = { _ in }) throws
+    {
         disk = SimulatedDisk(seed: seed)
         (limits.fileBytes, limits.smallSyncs) = (16 << 10, 0)
         limit(&limits)

@@ -20,7 +20,8 @@ extension CompactionWorld {
         plan = RecoveryPlan(
             isClean: isClean, recoveryPoint: point,
             promised: max(point, try load(.highWatermark) ?? .zero))
-        let files = OpenFiles(on: disk, limit: random.pick([1, 3, 1024]), journal: try journal.start())
+        let files = OpenFiles(
+            on: disk, limit: random.pick([1, 3, 1024]), journal: try journal.start())
         log = try PartitionLog(
             opening: Self.directory, in: files, configuration: configuration, recovery: plan,
             now: timestamp)

@@ -104,7 +104,8 @@ package final class CompactionWorld: LogHolder, LogCrashWorld {
         configuration.fileDeleteDelayMs = random.pick([0, 2_000])
         journal = SeededJournal(on: disk, seed: seed)
         log = try PartitionLog(
-            opening: Self.directory, in: OpenFiles(on: disk, journal: try journal.start()), configuration: configuration,
+            opening: Self.directory, in: OpenFiles(on: disk, journal: try journal.start()),
+            configuration: configuration,
             now: Timestamp(rawValue: now))
         log.assignEpoch(LeaderEpoch(rawValue: epoch))
     }

@@ -69,7 +69,9 @@ extension LogWorld {
         guard !disk.isDown else { return }
         note("refused: \(error)")
         // The log learns later of a sync that has failed in the background.
-        try hold("ST4", isFaulty || journal.isUsed && disk.hasFailedSync, "\(error), though the disk refused nothing")
+        try hold(
+            "ST4", isFaulty || journal.isUsed && disk.hasFailedSync,
+            "\(error), though the disk refused nothing")
         if let error = error as? LogError, !error.isFinal, log.isInService {
             model.pending = nil
             return
@@ -116,7 +118,8 @@ extension LogWorld {
             promised: max(point, try load(.highWatermark) ?? .zero),
             logStart: try load(.logStart) ?? .zero)
         let files = OpenFiles(
-            on: disk, limit: random.pick([1, 3, 1024]), smallTail: smallTail, journal: try journal.start())
+            on: disk, limit: random.pick([1, 3, 1024]), smallTail: smallTail,
+            journal: try journal.start())
         log = try PartitionLog(
             opening: Self.directory, in: files, configuration: configuration, recovery: plan,
             now: timestamp)

@@ -61,7 +61,8 @@ package final class LogWorld: LogCrashWorld {
         smallTail = random.pick([0, 0, 500, 4_000])
         journal = SeededJournal(on: disk, seed: seed)
         log = try PartitionLog(
-            opening: Self.directory, in: OpenFiles(on: disk, smallTail: smallTail, journal: try journal.start()),
+            opening: Self.directory,
+            in: OpenFiles(on: disk, smallTail: smallTail, journal: try journal.start()),
             configuration: configuration,
             now: Timestamp(rawValue: now))
         log.assignEpoch(LeaderEpoch(rawValue: epoch))

@@ -42,7 +42,8 @@ extension TopicWorld {
     private func begin(clean: Bool) throws {
         do {
             broker = try Self.start(
-                disk, configuration, random.next(), clock.wall, smallTail: smallTail, journal: journal, clean: clean)
+                disk, configuration, random.next(), clock.wall, smallTail: smallTail,
+                journal: journal, clean: clean)
         } catch {
             try hold("ST1", disk.isDown, "the broker cannot start: \(error)")
         }

@@ -57,7 +57,8 @@ package final class TopicWorld: CrashWorld {
         _ now: Timestamp, smallTail: Int, journal: Journal.Limits?, clean: Bool = false
     ) throws -> LocalBroker {
         try LocalBroker.start(
-            BrokerEnvironment.alone(on: disk, wasStoppedClean: clean, smallTail: smallTail, journal: journal),
+            BrokerEnvironment.alone(
+                on: disk, wasStoppedClean: clean, smallTail: smallTail, journal: journal),
             configuration: configuration, random: SeededGenerator(seed: seed), now: now,
             threads: false)
     }

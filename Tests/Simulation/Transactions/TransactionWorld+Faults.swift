@@ -99,7 +99,8 @@ extension TransactionWorld {
     }
 
     static func start(
-        _ disk: SimulatedDisk, _ configuration: BrokerConfiguration, _ journal: Journal.Limits?, _ seed: UInt64, _ wall: Int64
+        _ disk: SimulatedDisk, _ configuration: BrokerConfiguration, _ journal: Journal.Limits?,
+        _ seed: UInt64, _ wall: Int64
     ) throws -> SimulatedGateway {
         let broker = try LocalBroker.start(
             BrokerEnvironment.alone(

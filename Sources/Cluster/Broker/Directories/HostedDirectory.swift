@@ -39,7 +39,8 @@ final class HostedDirectory: Sendable {
     ) throws(Errno) {
         path = environment.path
         self.takesPartitions = takesPartitions
-        files = OpenFiles(on: environment.disk, limit: openFiles, smallTail: smallTail, journal: journal)
+        files = OpenFiles(
+            on: environment.disk, limit: openFiles, smallTail: smallTail, journal: journal)
         retired = RetiredDirectories(on: environment.disk, brokerLog: brokerLog)
         retirements = Retirements(on: environment.disk, retired)
         copies = MarkedCopies(on: environment.disk, retired)

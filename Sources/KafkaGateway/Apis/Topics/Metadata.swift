@@ -51,24 +51,28 @@ package enum Metadata: Api {
         return context.reply(response)
     }
 
-    /// The brokers that take part; for librdkafka also those of the named topics that were fenced a moment ago.
+    /// The brokers that take part; for librdkafka also some fenced ones, and all while this one stops (decision 14).
     ///
     /// Since 2.10, which asks in version 12 or later, it drops a broker that an answer lacks. That also drops the new
-    /// leaders which the same answer names for that broker's partitions, until its next scan.
+    /// leaders which the same answer names for that broker's partitions, until its next scan. And if the brokers that
+    /// it keeps have ended meanwhile, it never returns to its bootstrap servers.
     private static func addresses(
         for request: MetadataRequest, _ topics: [Entry], in context: RequestContext
     ) -> [NodeAddress] {
         let live = context.addresses
-        let fenced = context.loop.recentlyFenced.brokers(in: context.image, at: context.loop.now)
-        guard !fenced.isEmpty, request.topics != nil, context.version >= 12,
-            context.connection.isFromLibrdkafka
+        guard live.count < context.image.brokers.count, request.topics?.isEmpty == false,
+            context.version >= 12, context.connection.isFromLibrdkafka
         else { return live }
-        let kept = fenced.filter { broker in
-            !live.contains { $0.id == broker.id }
-                && topics.contains {
-                    $0.partitions.contains { $0.replicaNodes.contains(broker.id) }
-                }
+        var kept = context.image.brokers.values.filter(\.isFenced)
+        if context.broker.isServing {
+            kept = kept.filter { broker in
+                context.loop.recentlyFenced.contains(broker.id, at: context.loop.now)
+                    && topics.contains {
+                        $0.partitions.contains { $0.replicaNodes.contains(broker.id) }
+                    }
+            }
         }
+        kept.removeAll { broker in live.contains { $0.id == broker.id } }
         return (live + kept.compactMap { context.address(of: $0) }).sorted { $0.id < $1.id }
     }
 
