@@ -104,6 +104,7 @@ upgrade: $(PROGRAM) $(if $(STROM_BEFORE),,.build-$(RELEASED)/strom) ## Upgrades 
 	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/operator/upgrade $(ARGS)
 	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/operator/runbooks
 	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/tier/run --only upgraded
+	STROM_BEFORE=$(or $(STROM_BEFORE),$<) compat-tests/.venv/bin/python3 compat-tests/journal/run
 
 .build-$(RELEASED)/strom:
 	mkdir -p $(@D)/source

@@ -111,6 +111,11 @@ package struct AdminPages: Sendable {
         var syncTimes = Histogram()
         for disk in disks { syncTimes.add(disk.syncTimes) }
         page.sample(histogram: syncTimes)
+        let journals = broker.directories.journals.map(\.counts)
+        page.begin(Metrics.journalSyncs)
+        page.sample(value: journals.reduce(0) { $0 + $1.syncs })
+        page.begin(Metrics.journalBytes)
+        page.sample(value: journals.reduce(0) { $0 + $1.bytes })
         page.begin(Metrics.diskFault)
         let faults = broker.disks.diskFaults
         for (path, fault) in faults {

@@ -80,6 +80,11 @@ package enum Metrics {
         "process_max_fds", .gauge, help: "Upper limit of open files and connections.")
     static let syncSeconds = Metric(
         "strom_fdatasync_seconds", .histogram, help: "Time that each fdatasync of a log takes.")
+    static let journalSyncs = Metric(
+        "strom_journal_syncs_total", .counter,
+        help: "Syncs of the journals, each in the place of the syncs of several logs.")
+    static let journalBytes = Metric(
+        "strom_journal_bytes_total", .counter, help: "Bytes written to the journals.")
     static let diskTotal = Metric(
         "strom_disk_bytes", .gauge,
         help: "Size of the file system of the data directory; of several the one with the least "
@@ -164,8 +169,8 @@ package enum Metrics {
             clientThrottleSeconds,
             connections, connectionsOpened,
             memory, memoryCeiling, memoryStateCeiling, memoryInFlight, memoryLimit, residentMemory,
-            processorSeconds, startTime, openFiles, mostOpenFiles, syncSeconds, diskFault,
-            diskTotal,
+            processorSeconds, startTime, openFiles, mostOpenFiles, syncSeconds, journalSyncs,
+            journalBytes, diskFault, diskTotal,
             diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
             fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
             underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,

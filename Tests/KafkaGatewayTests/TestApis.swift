@@ -244,29 +244,31 @@ final class Gate: Sendable {
 
 /// A file of some 6 MB whose byte at each position is the position's remainder by 251.
 final class TestFile: DiskFile {
-    private let file: FileDescriptor
     private let isKernels: Bool
     static let size = pattern.count
     static let pattern = [UInt8]((0...250).map { UInt8($0) }).repeated(4096 * 6)
 
-    init(isKernels: Bool) {
+    /// All of them share it.
+    private static let file: FileDescriptor = {
         do {
             let path = "/tmp/strom-gateway-tests-\(RandomBytes.integer())"
-            file = try .open(path, [.write, .create])
-            try file.write(unsafe Self.pattern.span.bytes, at: 0)
+            let file = try FileDescriptor.open(path, [.write, .create])
+            try file.write(unsafe pattern.span.bytes, at: 0)
             try FileSystem.remove(path)
+            return file
         } catch {
             preconditionFailure("\(error)")
         }
-        self.isKernels = isKernels
-    }
+    }()
 
-    var descriptor: CInt? { isKernels ? file.rawValue : nil }
+    init(isKernels: Bool) { self.isKernels = isKernels }
+
+    var descriptor: CInt? { isKernels ? Self.file.rawValue : nil }
     func status() throws(Errno) -> FileStatus {
         FileStatus(size: Self.size, allocated: Self.size, modified: Timestamp(rawValue: 0))
     }
     func read(into buffer: inout MutableRawSpan, at offset: Int) throws(Errno) -> Int {
-        try file.read(into: &buffer, at: offset)
+        try Self.file.read(into: &buffer, at: offset)
     }
     func write(_ bytes: RawSpan, at offset: Int) throws(Errno) {}
     func truncate(to size: Int) throws(Errno) {}

@@ -75,6 +75,7 @@ PROCESSES = [
     Part("churn", f"compat-tests/groups/churn --seconds 10 {SEED}"),
     Part("containers", f"{PYTHON} compat-tests/containers/run"),
     Part("container-clusters", f"{PYTHON} compat-tests/containers/clusters"),
+    Part("journal", f"{PYTHON} compat-tests/journal/run"),
     Part("dump", "compat-tests/dump/run"),
     Part("values", f"compat-tests/fuzz/values --requests 5000 {SEED}"),
     Part("golden", "compat-tests/operator/golden"),

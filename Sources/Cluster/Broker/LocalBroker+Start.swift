@@ -33,8 +33,12 @@ extension LocalBroker {
         let others = environment.otherDirectories.map { Reserve(on: $0.disk) }
             .filter { $0.giveBackIfNeeded() }
         let incarnation = Uuid.random(using: &random)
+        // The replay of a journal does without the room that it does not find; what comes after cannot.
+        let lent = others + (isLent ? [reserve] : [])
+        for reserve in lent { reserve.take(Reserve.byteCount / 4) }
         let reconciler = try reconciler(
             environment, configuration, random: random, threads: threads, now: now)
+        for reserve in lent { reserve.giveBackIfNeeded() }
         reconciler.awaitedIncarnation.withLock { $0 = incarnation }
         // What is refused is refused before anything is written.
         var formatted =
@@ -68,7 +72,7 @@ extension LocalBroker {
         let isAlone = opened.epoch != nil
         if isAlone {
             try reconciler.sortOut(against: opened.image, deleted: opened.deleted)
-            // The recovery of logs does without the room that it does not find; what comes after cannot.
+            // The same holds for the recovery of logs.
             if isLent { reserve.take(Reserve.byteCount / 4) }
             reconciler.openAll(
                 of: opened.image, threads: threads ? configuration.logs.recoveryThreads : 1)

@@ -264,12 +264,14 @@ package final class SyncQueue: Sendable {
     /// - Returns: the rest.
     private func journal(_ logs: [any Syncable], in line: Int) -> [Job] {
         let jobs: [Job] = logs.map { ($0, $0.takeSyncWork()) }
-        let growths = jobs.compactMap { $0.work?.growth }
-        guard !growths.isEmpty, var taken = journals[line]?.append(growths) else { return jobs }
+        guard let journal = journals[line] else { return jobs }
+        let growths = jobs.compactMap { $0.work?.growth(for: journal) }
+        guard !growths.isEmpty else { return jobs }
+        var taken = journal.append(growths)
         var rest: [Job] = []
         for job in jobs {
             if let work = job.work {
-                guard work.growth != nil, taken > 0 else {
+                guard taken > 0, work.growth(for: journal) != nil else {
                     rest.append(job)
                     continue
                 }

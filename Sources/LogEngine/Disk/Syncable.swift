@@ -49,6 +49,9 @@ package struct SyncWork: Sendable {
         self.directories = directories
     }
 
+    /// What a journal may take; a log that has moved may still wait in the line of its former disk.
+    func growth(for journal: Journal) -> SegmentGrowth? { disk === journal.disk ? growth : nil }
+
     /// The files with pages to write.
     var dirtyFiles: [any DiskFile] { files.isEmpty ? journaled.compactMap(\.unsyncedFile) : files }
 

@@ -50,12 +50,19 @@ package final class Journal: Sendable {
         var others: [JournalKey: JournaledSegment] = [:]
         /// What the disk has refused at the start.
         var unreplayed: [JournalKey: JournalReplay] = [:]
+        /// Whether the start could not read the files, or not make them durable.
+        var isUnreadable = false
         /// Whether the next start needs the files, whatever is synced until then.
         var keepsFiles = false
         /// Whether there is background work for the queue.
         var isDue = false
+        /// Whether somebody needs the descriptors of ``segments`` to be closed.
+        var isReleasing = false
         var demand = JournalDemand()
         var counts = Counts()
+
+        /// Whether the lap should end before the file is full.
+        var endsLap: Bool { (demand.isIdle || isReleasing) && !segments.isEmpty }
     }
 
     /// What belongs to the thread that writes; it waits for the disk with this lock.
@@ -75,28 +82,43 @@ package final class Journal: Sendable {
 
     // MARK: Start and stop
 
+    /// Whether a data directory has a journal: its broker runs, or has not stopped in order.
+    package static func exists(on disk: any Disk) -> Bool {
+        JournalFile.names.contains { (try? disk.open($0, .read)) != nil }
+    }
+
     /// Replays what a crash has left, into the page cache; no log of the disk may be open yet.
     ///
     /// The entries stay until their segments are synced in the background. A log whose entries the disk refuses
-    /// cannot be opened, and does not hold up the others.
+    /// cannot be opened, and does not hold up the others. If the disk refuses the journal's files, that is every log
+    /// with a key.
     package init(
-        recovering disk: any Disk, limits: Limits, random: any RandomNumberGenerator & Sendable,
-        log: Log = Logs.silent
+        recovering disk: any Disk, at path: String = "", limits: Limits,
+        random: any RandomNumberGenerator & Sendable, log: Log = Logs.silent
     ) throws(Errno) {
         var limits = limits
         limits.fileBytes = min(limits.fileBytes, disk.largestFile)
         limits.largestEntry = min(limits.largestEntry, limits.fileBytes / 4)
         var state = State(mode: limits.fileBytes >= 4096 ? .waiting : .off, random: random)
         var replays: [JournalKey: JournalReplay] = [:]
-        for name in JournalFile.names {
-            guard var file = try JournalFile(opening: name, on: disk) else { continue }
-            let segments = try JournalReplay.read(&file, into: &replays)
-            state.full.add(file, with: segments)
-            (state.hasFiles, state.isDue) = (true, true)
-            writer.withLock { $0.names.removeAll { $0 == name } }
+        do throws(Errno) {
+            for name in JournalFile.names {
+                guard var file = try JournalFile(opening: name, on: disk) else { continue }
+                let segments = try JournalReplay.read(&file, into: &replays)
+                state.full.add(file, with: segments)
+                (state.hasFiles, state.isDue) = (true, true)
+                writer.withLock { $0.names.removeAll { $0 == name } }
+            }
+            // A process that was killed may have left a name that is not durable.
+            if state.hasFiles { try disk.syncDirectory("") }
+        } catch {
+            guard error != .notSupported, !error.passes else { throw error }
+            (state, replays) = (State(mode: .off, random: random), [:])
+            (state.isUnreadable, state.keepsFiles) = (true, true)
+            log.error(
+                "cannot read the journal; the partitions that may need it are offline",
+                ["directory": path, "reason": "\(error)"])
         }
-        // A process that was killed may have left a name that is not durable.
-        if state.hasFiles { try disk.syncDirectory("") }
         if state.hasFiles, state.mode == .waiting { state.mode = .on }
         for (index, replay) in replays.values.sorted(by: { $0.key < $1.key }).enumerated() {
             do throws(Errno) {
@@ -119,6 +141,7 @@ package final class Journal: Sendable {
     ///
     /// - Throws: why the segment lacks bytes of its entries.
     func segment(with key: JournalKey) throws(Errno) -> JournaledSegment? {
+        guard !state.withLock({ $0.isUnreadable }) else { throw .inputOutput }
         if let replay = state.withLock({ $0.unreplayed[key] }) {
             try replay.run(on: disk)
             state.withLock { ($0.unreplayed[key], $0.others[key]) = (nil, replay.segment) }
@@ -180,6 +203,9 @@ package final class Journal: Sendable {
 
     func makeKey() -> JournalKey { JournalKey(rawValue: state.withLock { $0.random.next() }) }
 
+    /// Has its segments synced and closed soon: a deleted file keeps its room while it is open.
+    func releaseSegments() { state.withLock { $0.isReleasing = !$0.segments.isEmpty } }
+
     package var counts: Counts { state.withLock { $0.counts } }
 
     // MARK: For the queue
@@ -190,7 +216,7 @@ package final class Journal: Sendable {
     func tick(now: Instant) {
         state.withLock { state in
             state.demand.tick(now: now, writes: state.counts.syncs)
-            state.isDue = !state.full.isEmpty || state.demand.isIdle && !state.segments.isEmpty
+            state.isDue = !state.full.isEmpty || state.endsLap
         }
     }
 
@@ -303,7 +329,7 @@ package final class Journal: Sendable {
         guard let file = writer.file.take() else { return }
         state.withLock { state in
             state.full.add(file, with: state.segments)
-            (state.segments, state.isDue) = ([:], true)
+            (state.segments, state.isDue, state.isReleasing) = ([:], true, false)
         }
     }
 
@@ -329,9 +355,7 @@ extension Journal: Syncable {
 
     /// Some of the segments with entries in a full file.
     package func takeSyncWork() -> SyncWork? {
-        if state.withLock({ $0.demand.isIdle && !$0.segments.isEmpty }) {
-            writer.withLock { seal(&$0) }
-        }
+        if state.withLock({ $0.endsLap }) { writer.withLock { seal(&$0) } }
         return state.withLock { state in
             guard !state.full.isEmpty else { return nil }
             var work = SyncWork(end: .zero, generation: 0, files: [], of: disk)

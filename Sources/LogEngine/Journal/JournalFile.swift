@@ -17,7 +17,7 @@ struct JournalFile: Sendable {
     static let names = ["strom.journal.0", "strom.journal.1"]
     /// At most so many bytes of entries are written before a sync.
     static let largestWrite = 1 << 20
-    /// "STJL"
+    /// The letters "STJL".
     private static let magic: UInt32 = 0x5354_4A4C
     private static let version: UInt32 = 1
     private static let headerBytes = 16

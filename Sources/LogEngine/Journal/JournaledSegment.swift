@@ -18,6 +18,8 @@ final class JournaledSegment: Sendable {
         /// Where the bytes of its last entry end.
         var size = 0
         var isSyncing = false
+        /// Whether a sync that has timed out may still run; only a sync with a timeout waits for its result.
+        var hasTimedOut = false
         var failure: Errno?
     }
 
@@ -60,13 +62,13 @@ final class JournaledSegment: Sendable {
         var failure = before.failure
         if failure == nil, let file = before.file {
             do throws(Errno) {
-                if withTimeout { try file.sync() } else { try file.syncWithoutTimeout() }
+                try withTimeout || before.hasTimedOut ? file.sync() : file.syncWithoutTimeout()
             } catch {
                 failure = error
             }
         }
         state.withLock { [failure] state in
-            state.isSyncing = false
+            (state.isSyncing, state.hasTimedOut) = (false, failure == .inProgress)
             guard failure != .inProgress else { return }
             state.failure = failure
             if failure != nil || state.size == before.size { state.file = nil }

@@ -331,6 +331,7 @@ extension PartitionLog {
     package func abandon() {
         isInService = false
         closeFiles()
+        if link.segment?.isSynced == false { journal?.releaseSegments() }
     }
 
     private func closeFiles() {

@@ -73,7 +73,9 @@ package final class OpenFiles: Sendable {
         do throws(Errno) {
             return try disk.open(path, mode)
         } catch {
-            guard error.isWantOfDescriptors, closeSome() else { throw error }
+            guard error.isWantOfDescriptors else { throw error }
+            journal?.releaseSegments()
+            guard closeSome() else { throw error }
             return try disk.open(path, mode)
         }
     }

@@ -1,8 +1,9 @@
 import KafkaProtocol
-import LogEngine
 import Simulation
 import Syscalls
 import Testing
+
+@testable import LogEngine
 
 struct JournalTests {
     @Test(arguments: 1...10 as ClosedRange<UInt64>)
@@ -141,6 +142,44 @@ struct JournalTests {
         test.disk.heal()
         #expect(try test.open(0).endOffset == Offset(rawValue: 3))
         try test.crash(.powerLoss)
+        #expect(try test.reopen() == [3, 3])
+    }
+
+    @Test func `A log that waits in the line of another disk gets no entry in that journal`() throws
+    {
+        let (former, test) = (try JournaledLogs(1), try JournaledLogs(1))
+        try test.append(to: 0)
+        former.queue.add(test.members[0])
+        former.queue.runRound()
+        #expect(!test.members[0].log.isDirty)
+        #expect(former.journal.counts.syncs == 0)
+    }
+
+    @Test func `The segment of a deleted log is let go while other logs keep the journal busy`()
+        throws
+    {
+        let test = try JournaledLogs(2)
+        try test.appendToAll()
+        let segment = try #require(test.members[0].log.link.segment)
+        test.members[0].log.abandon()
+        test.queue.tick(now: Instant(nanoseconds: 0))
+        while test.queue.runRound() {}
+        #expect(segment.unsyncedFile == nil)
+    }
+
+    @Test(arguments: [DiskCall.read, .write, .sync])
+    func `Logs stay closed while the disk refuses the journal, and lose nothing`(call: DiskCall)
+        throws
+    {
+        let test = try JournaledLogs(2)
+        try test.appendToAll(rounds: 2)
+        try test.crash(.powerLoss) {
+            test.disk.refuse(Refusal(of: [call], with: .inputOutput, suffix: "journal.0"))
+        }
+        #expect(throws: LogError.disk(.inputOutput)) { try test.open(0) }
+        #expect(try test.open(2).endOffset == .zero)
+        #expect(!test.journal.close())
+        try test.crash(.powerLoss) { test.disk.heal() }
         #expect(try test.reopen() == [3, 3])
     }
 

@@ -1,6 +1,6 @@
 package import ClusterReplication
 import Configuration
-import LogEngine
+package import LogEngine
 package import Syscalls
 
 /// What the data directories of a broker hold, and how much room they have.
@@ -38,6 +38,8 @@ package final class LogDirectories: Sendable {
             $1.available < $0.available ? $1 : $0
         }
     }
+
+    package var journals: [Journal] { core.reconciler.directories.compactMap(\.files.journal) }
 
     /// All directories for partitions, in the order of the settings.
     package var statuses: [DirectoryStatus] {

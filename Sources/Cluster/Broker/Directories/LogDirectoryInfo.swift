@@ -59,7 +59,8 @@ extension BrokerEnvironment {
         limits.segments = max(limits.segments / all.count, 2)
         for directory in all {
             let journal = try Journal(
-                recovering: directory.disk, limits: limits, random: random, log: brokerLog.log)
+                recovering: directory.disk, at: directory.path, limits: limits, random: random,
+                log: brokerLog.log)
             directories.append(
                 try HostedDirectory(
                     directory, takesPartitions: holdsPartitions || !directories.isEmpty,

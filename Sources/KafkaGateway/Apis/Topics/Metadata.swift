@@ -1,4 +1,5 @@
 import Bytes
+import ClusterBroker
 import ClusterController
 import ClusterMetadata
 import Configuration

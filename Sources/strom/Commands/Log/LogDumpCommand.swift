@@ -47,6 +47,13 @@ struct LogDumpCommand: ParsableCommand {
     private func dump(_ path: FilePath) throws -> Int {
         let place = try DumpedPlace(path)
         let dump = LogDump(of: PosixDisk(root: place.root), includesRecords: !noRecords)
+        if [place.root, "\(place.root)/.."].contains(where: {
+            Journal.exists(on: PosixDisk(root: $0))
+        }) {
+            Notice.print(
+                "the data directory has a journal; after a power loss, segments lack its records until the broker has started"
+            )
+        }
         var output = ByteOutput()
         var isMetadata = false
         var damaged = 0
