@@ -26,10 +26,12 @@ package final class Journal: Sendable {
         package init() {}
     }
 
-    /// What it has written since the start.
+    /// What it has done since the start.
     package struct Counts: Sendable {
         package var syncs: Int64 = 0
         package var bytes: Int64 = 0
+        /// The segments whose sync has failed.
+        package var failedSegments = 0
     }
 
     private enum Mode {
@@ -371,6 +373,7 @@ extension Journal: Syncable {
         let failed = state.withLock { $0.full }.pending.filter(\.hasFailed)
         state.withLock { state in
             state.full.remove(failed)
+            state.counts.failedSegments += failed.count
             for segment in failed { state.others[segment.key] = segment }
             (state.mode, state.keepsFiles, state.isDue) = (.off, true, true)
         }

@@ -13,7 +13,7 @@ extension PartitionLog {
     package func takeSyncWork() -> SyncWork? {
         // What the disk does not take is in a later work.
         try? writeHeld()
-        guard isInService, isDirty else { return nil }
+        guard isInService, isDirty || link.segment?.hasFailed == true else { return nil }
         let usesJournal = prepareJournal(forSyncOf: countSync())
         if !usesJournal { writeAhead() }
         do throws(Errno) {

@@ -101,7 +101,10 @@ struct JournalTests {
         test.disk.refuse(
             Refusal(of: [.sync], with: .inputOutput, suffix: JournaledLogs.segment(0), count: 1))
         test.rest()
-        try test.appendToAll()
+        #expect(test.journal.counts.failedSegments == 1)
+        test.queue.add(test.members[0])
+        try test.append(to: 1)
+        test.queue.runRound()
         #expect(test.members.map(\.failure) == [.inputOutput, nil])
         #expect(!test.journal.close())
         try test.crash(.powerLoss)

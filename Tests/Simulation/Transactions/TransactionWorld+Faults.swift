@@ -47,11 +47,13 @@ extension TransactionWorld {
         }
     }
 
-    /// A broker with a log that is out of service is started anew, mostly upon the same page cache.
+    /// A broker with a log that is out of service, or is about to be, is started anew, mostly upon the same page cache.
     func lookAfterDisk() {
         if random.happens(0.05) { heal() }
         let all = Self.partitions + [Self.offsets, Self.states]
-        let isWell = all.allSatisfy { (try? replica($0).status.isOnline) == true }
+        let isWell =
+            all.allSatisfy { (try? replica($0).status.isOnline) == true }
+            && broker.directories.journals.allSatisfy { $0.counts.failedSegments == 0 }
         guard !isWell || broker.failure != nil, !disk.isDown else { return }
         disk.crash(disk.hasFailedSync && random.happens(0.3) ? .powerLoss : .kill)
     }

@@ -13,6 +13,8 @@ import Syscalls
 /// Heartbeats tell the controller, which gives its partitions to others (``DiskReport``).
 package final class DiskMonitor: Sendable {
     private let core: BrokerCore
+    /// How many failed syncs of the journals the replicas were told of.
+    private let failedSyncs = Lock(0)
 
     init(_ core: BrokerCore) {
         self.core = core
@@ -46,10 +48,23 @@ package final class DiskMonitor: Sendable {
                 directory.files.disk.enableSyncTimeouts(sparing: MetadataLog.directory)
             }
         }
+        passOnFailedSyncs()
         core.reconciler.disks.survey(core.replicas.faulty, of: core.reconciler, at: now)
         if let since = core.quorum.state.withLock({ $0.refusedSince }) {
             core.reconciler.disks.noteFullMetadataLog(since: since, at: now)
         }
+    }
+
+    /// A replica learns with its next sync that a journal could not sync its segment; it may have no other reason for one.
+    private func passOnFailedSyncs() {
+        let count = core.reconciler.directories.reduce(0) {
+            $0 + ($1.files.journal?.counts.failedSegments ?? 0)
+        }
+        let isNew = failedSyncs.withLock { known in
+            defer { known = count }
+            return known != count
+        }
+        if isNew { for replica in core.replicas.inUse { core.syncs.add(replica) } }
     }
 
     private func followDisks(now: Instant) {
