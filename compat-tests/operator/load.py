@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from confluent_kafka import KafkaError, Message, Producer
+from confluent_kafka.admin import AdminClient
 from console import PATIENCE, Console, NotYet
 from lib import clients
 from replicas import Replica, replicas_of
@@ -34,6 +35,11 @@ class Stream(Round):
         self.transactors = [EagerTransactor("transactor", *place, pause=0.1)]
         self.tails = [Tail("tail", *place, committed=True)]
         self.watch = Watch("watch", *place)
+
+    def settle(self) -> None:
+        # The first one may know only addresses that the nodes have left.
+        self.admin = AdminClient({"bootstrap.servers": self.cluster.bootstrap, "log_level": 0})
+        super().settle()
 
     def check_writes(self, marks: list[int]) -> None:
         """Raises NotYet until each partition has acknowledged a record, and a transaction has ended, after `marks`."""

@@ -10,12 +10,13 @@ import signal
 import subprocess
 import time
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 
 from console import PATIENCE, Console, NotYet
 from lib.strom import NotReady
 from load import Load
 from machines import MOST_MACHINES, Machine
+from relay import relayed
 from replicas import replicas_of
 
 
@@ -316,9 +317,18 @@ def new_addresses(operator: Operator) -> None:
     else:
         operator.console.note("SIGTERM for all nodes")
         operator.fleet.stop_together(machines)
+    former = [machine.host for machine in machines]
     for machine, host in zip(machines, hosts):
         machine.host, machine.join = host, operator.fleet.besides(machine)
     operator.start(*machines)
+    operator.console.await_health()
+    # Now and then librdkafka 2.16 misses that all its brokers are gone, and never asks its bootstrap servers again.
+    # The manual says to restart such a client. These must live on, so the old addresses tell them the new ones.
+    with ExitStack() as relays:
+        for machine, host in zip(machines, former):
+            if host in operator.fleet.free_hosts:
+                relays.enter_context(relayed((host, machine.port), (machine.host, machine.port)))
+        operator.load.await_writes()
 
 
 # More and fewer nodes
