@@ -209,6 +209,7 @@ let programs: [Target] = [
                 [
                     "-use-ld=lld", "-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=all",
                     "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs", "-Xlinker", "-O2",
+                    "-Xlinker", "--script=\(Context.packageDirectory)/scripts/unused-sections.ld",
                 ],
                 .when(configuration: .release)),
             // The functions that every broker runs lie side by side: scripts/order-functions says why.
