@@ -69,7 +69,8 @@ def records(server: Server, count: int = 8000) -> None:
         strom(broker, "topic", "create", "t", *TOPIC)
         written = write(broker, count)
         until(lambda: all(row["localStartOffset"] > count // 4 for row in status(broker)), "records leave the disk", 60)
-        assert all(row["startOffset"] == 0 and row["waitingRecords"] < 1000 for row in status(broker)), status(broker)
+        until(lambda: all(row["waitingRecords"] < 1000 for row in status(broker)), "the closed segments are uploaded", 60)
+        assert all(row["startOffset"] == 0 for row in status(broker)), status(broker)
         assert read(broker, count) == written
         broker.restart()
         assert read(broker, count) == written
