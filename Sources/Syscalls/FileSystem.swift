@@ -27,7 +27,8 @@ package enum FileSystem {
         var names: [(name: String, isDirectory: Bool)] = []
         errno = 0
         while let entry = unsafe readdir(stream) {
-            let name = unsafe withUnsafeBytes(of: entry.pointee.d_name) { bytes in
+            // In place: an entry is only as long as its name, so a copy of the field could read past the buffer.
+            let name = unsafe withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
                 unsafe String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
             }
             let kind = unsafe Int(entry.pointee.d_type)
