@@ -117,7 +117,7 @@ fuzz: $(PROGRAM) ## Tests the release build with hostile connections.
 	compat-tests/fuzz/run
 	compat-tests/fuzz/values
 
-bench: release ## Measures the main workloads in under ten minutes (PAGE=docs/manual/performance.md updates that page).
+bench: release ## Measures the main workloads in about ten minutes (PAGE=docs/manual/performance.md updates that page).
 	compat-tests/setup
 	benchmarks/run $(if $(PAGE),--page $(PAGE)) $(ARGS)
 

@@ -21,10 +21,10 @@ class Strom(Started, Single):
 
     def __init__(self, name, path, place, cpu, settings=()):
         super().__init__(settings, keep=tempfile.mkdtemp(prefix=f"{name}-", dir=place))
-        self.name, self.path, self.cpu = name, path, cpu
+        self.name, self.program, self.cpu = name, path, cpu
 
     def command(self):
-        return tools.pinned([self.path, *super().command()[1:]], self.cpu)
+        return tools.pinned(super().command(), self.cpu)
 
     @property
     def address(self):

@@ -42,6 +42,14 @@ def create(addresses: Sequence[str], topic: str, partitions: int, config: str = 
     assert answer["Topics"][0]["ErrorCode"] == 0, answer
 
 
+def grow(address: str, topic: str, partitions: int) -> None:
+    """Gives a topic so many partitions."""
+    wish = {"Name": topic, "Count": partitions, "Assignments": None}
+    with connect(to=address) as connection:
+        answer = connection.call("CreatePartitions", 1, {"TimeoutMs": 60000, "Topics": [wish]}, timeout=65)
+    assert answer["Results"][0]["ErrorCode"] == 0, answer
+
+
 def is_in_sync(address: str, topic: str) -> bool:
     with connect(to=address) as connection:
         partitions = connection.call("Metadata", 5, {"Topics": [{"Name": topic}]})["Topics"][0]["Partitions"]

@@ -63,6 +63,9 @@ def restart(run: Any) -> Figures:
     """The time until a broker is ready after a clean stop, and after kill -9 while all partitions are written."""
     (partitions,) = run.case.words
     run.broker.seconds = 300
+    # As in Kafka, one request may make fewer than 10,000 partitions.
+    clusters.create([run.broker.address], run.topic, partitions // 2)
+    clusters.grow(run.broker.address, run.topic, partitions)
     write_each(run.broker.address, run.topic, partitions)
     found = {"clean_seconds": steps.restart(run.broker, signal.SIGTERM)}
     write_each(run.broker.address, run.topic, partitions)
