@@ -296,9 +296,10 @@ package final class SyncQueue: Sendable {
     ///
     /// What it refuses here shows when the file is synced.
     private func startWriteBack(_ jobs: [Job]) {
-        let files = jobs.flatMap { $0.work?.dirtyFiles ?? [] }
-        guard files.count > 1 else { return }
-        for file in files { try? file.startWriteBack() }
+        guard jobs.reduce(0, { $0 + ($1.work?.dirtyFiles.count ?? 0) }) > 1 else { return }
+        for job in jobs {
+            for file in job.work?.dirtyFiles ?? [] { try? file.startWriteBack() }
+        }
     }
 
     private func sync(_ work: SyncWork) -> SyncResult {

@@ -57,7 +57,7 @@ package struct SyncWork: Sendable {
 
     /// Makes all of it durable, without the journal.
     package func run(on disk: any Disk) throws(Errno) {
-        var done: (any DiskFile)?
+        var done = try growth?.segment.sync(withTimeout: false)
         for segment in journaled { done = try segment.sync(withTimeout: false) }
         for file in files where file !== done { try file.syncWithoutTimeout() }
         for directory in directories {

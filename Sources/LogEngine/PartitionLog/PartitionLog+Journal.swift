@@ -36,7 +36,8 @@ extension PartitionLog {
     /// Tells the work of a sync what the journal has of the log, and what it may take.
     func addJournal(to work: inout SyncWork, isWanted: Bool) {
         guard let segment = link.segment else { return }
-        work.journaled = [segment]
+        // A growth names its segment itself, which saves an array for each small sync.
+        defer { if work.growth == nil { work.journaled = [segment] } }
         guard segment.baseOffset == active?.baseOffset, let activeSize = active?.size else {
             return
         }

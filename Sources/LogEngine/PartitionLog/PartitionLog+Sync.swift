@@ -25,7 +25,8 @@ extension PartitionLog {
             var directories: [String] = []
             for name in newNames where !directories.contains(name) { directories.append(name) }
             var work = SyncWork(
-                end: writtenEnd, generation: generation, files: newFiles + dirty,
+                end: writtenEnd, generation: generation,
+                files: newFiles.isEmpty ? dirty : newFiles + dirty,
                 directories: directories, of: disk)
             addJournal(to: &work, isWanted: usesJournal)
             return work
