@@ -4,7 +4,7 @@ internal import Scheduling
 package import Syscalls
 package import Telemetry
 
-/// Makes the small appends of all logs of a data directory durable with one sync (decision 14).
+/// Makes the small appends of all logs of a data directory durable with one sync (decision 15).
 ///
 /// The logs write their segments as always. In the place of a sync of each, the ``SyncQueue`` has the new bytes
 /// copied into one of two files, and syncs that. When the file is full, its segments are synced in the background
