@@ -58,9 +58,9 @@ class Twin(Single):
     can_restart = False
     lanes = {"P": "", "F": "", "H": ""}
 
-    def __init__(self, lane, place, cpu):
+    def __init__(self, case, place, cpu):
         self.name, self.home = "twin", tempfile.mkdtemp(prefix="twin-", dir=place)
-        words = [tools.program("twin"), self.home, *(["--async"] if lane == "P" else [])]
+        words = [tools.program("twin"), self.home, *(["--async"] if case.lane == "P" else ["--journal"] if case.id == "W16" else [])]
         self.process = subprocess.Popen(tools.pinned(words, cpu), stdout=subprocess.PIPE, text=True)
         self.pid = self.process.pid
         self.address = self.process.stdout.readline().split("kafka=")[1].split()[0]
@@ -128,7 +128,7 @@ class Known:
     def get(self, name, case, pinned):
         cpu = 0 if pinned else None
         if name == "twin":
-            return Twin(case.lane, self.place, cpu)
+            return Twin(case, self.place, cpu)
         if name in self.running:
             return Running(name, *self.running[name][case.brokers], next(iter(self.stroms.values())))
         if case.brokers > 1:

@@ -49,7 +49,7 @@ def text(result: dict[str, Any]) -> str | None:
     """Rows and columns without a figure are left out."""
     columns = {
         f"{name}, {label}": [cell(Results(result, name), lane) for _, cell in ROWS]
-        for name in result["brokers"]
+        for name in (*result["brokers"], "twin")
         for lane, label in (("", "synced"), ("-p", "not synced"))
     }
     columns = {name: cells for name, cells in columns.items() if set(cells) != {"–"}}

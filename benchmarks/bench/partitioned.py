@@ -8,7 +8,7 @@ import sys
 import time
 from typing import Any
 
-from . import clusters, steps, tools
+from . import brokers, clusters, steps, tools
 
 Figures = dict[str, Any]
 # The options of a load that are divided among the leaders.
@@ -37,7 +37,8 @@ def produce(run: Any, leaders: int, is_read: bool = False) -> Figures:
         options = dict(zip(run.case.words[::2], run.case.words[1::2], strict=True))
         options |= {name: (options[name] + number) // leaders for name in DIVIDED if name in options}
         options["--topic"] = topic = f"{run.topic}-{number}"
-        clusters.create(addresses[number:] + addresses[:number], topic, options["--partitions"], run.settings)
+        if not isinstance(run.broker, brokers.Twin):
+            clusters.create(addresses[number:] + addresses[:number], topic, options["--partitions"], run.settings)
         write_each(addresses[number], topic, options["--partitions"])
         shares.append((addresses[number], options))
     consumers = [

@@ -1,34 +1,23 @@
 // The least that a broker can do, in C: it receives Produce requests, checks the checksum, gives
 // offsets, writes, syncs (group commit in a thread of its own) and answers; and it answers Fetch by
-// sendfile. Strom is held against it. It speaks to blaster and drinker and to nobody else: one batch
+// sendfile. Strom is held against it. It speaks to blaster and drinker and to nobody else: one topic
 // per request, all batches of a partition alike, no topic names, no limits.
 //
-//   twin DIRECTORY [--async]
+//   twin DIRECTORY [--async | --journal]
 //
 // Prints `twin ready kafka=127.0.0.1:PORT`.
-#include "wire.h"
+#include "logs.h"
 
-#include <fcntl.h>
-#include <pthread.h>
 #include <signal.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/sendfile.h>
 
-enum { PARTITIONS = 64, SMALL_READ = 65536, WAITS = 4096 };
+enum { SMALL_READ = 65536, WAITS = 4096 };
 
-struct partition {
-    int file;
-    uint64_t written;         // the end of the file; the loop's
-    uint64_t synced;          // below it all is on the disk; under the lock
-    uint64_t next_offset;
-    size_t batch;             // bytes and records of each batch
-    uint32_t records;
-};
-
-// An answer that waits until its partition is synced so far.
+// An answer that waits until so many appends are durable. It tells of the request's last partition.
 struct wait {
-    int partition;
+    uint32_t partition;
     uint64_t until;
     uint32_t correlation;
     uint64_t offset;
@@ -46,62 +35,9 @@ struct connection {
     struct connection *next;
 };
 
-static struct partition partitions[PARTITIONS];
-static const char *directory;
-static int syncs = 1, poll_fd, synced_event;
+static enum durability durability = SEGMENTS;
+static int poll_fd, synced_event;
 static struct connection *connections;
-static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static pthread_cond_t written = PTHREAD_COND_INITIALIZER;
-static uint64_t ends[PARTITIONS];  // what the loop has written, for the thread; under the lock
-
-// ---------------------------------------------------------------- the disk
-static struct partition *partition(uint32_t number) {
-    struct partition *p = &partitions[number % PARTITIONS];
-    if (!p->file) {
-        char path[4096];
-        snprintf(path, sizeof path, "%s/%u.log", directory, number);
-        p->file = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-        if (p->file < 0) die("%s: %s", path, strerror(errno));
-    }
-    return p;
-}
-
-// Takes what is written of all partitions, syncs it, tells the loop: one sync for many requests.
-static void *sync_forever(void *unused) {
-    (void)unused;
-    uint64_t done[PARTITIONS] = {0}, taken[PARTITIONS];
-    for (;;) {
-        pthread_mutex_lock(&lock);
-        while (!memcmp(done, ends, sizeof done)) pthread_cond_wait(&written, &lock);
-        memcpy(taken, ends, sizeof taken);
-        pthread_mutex_unlock(&lock);
-        for (int i = 0; i < PARTITIONS; i++)
-            if (taken[i] != done[i] && fdatasync(partitions[i].file)) die("fdatasync: %s", strerror(errno));
-        memcpy(done, taken, sizeof done);
-        pthread_mutex_lock(&lock);
-        for (int i = 0; i < PARTITIONS; i++) partitions[i].synced = done[i];
-        pthread_mutex_unlock(&lock);
-        uint64_t one = 1;
-        if (write(synced_event, &one, 8) != 8) die("eventfd: %s", strerror(errno));
-    }
-    return NULL;
-}
-
-static void append(struct partition *p, uint8_t *batch, size_t size) {
-    if (get32(batch + 8) != size - 12 || batch[16] != 2) die("no batch");
-    if (shims_crc32c(0, batch + CHECKSUMMED_FROM, size - CHECKSUMMED_FROM) != get32(batch + 17)) die("a wrong checksum");
-    set64(batch, p->next_offset);
-    set32(batch + 12, 0);
-    for (size_t at = 0; at < size;) {
-        ssize_t n = pwrite(p->file, batch + at, size - at, (off_t)(p->written + at));
-        if (n <= 0) die("pwrite: %s", strerror(errno));
-        at += (size_t)n;
-    }
-    p->batch = size;
-    p->records = get32(batch + 57);
-    p->written += size;
-    p->next_offset += p->records;
-}
 
 // ---------------------------------------------------------------- answers
 static void answer_produce(struct connection *c, const struct wait *w) {
@@ -112,7 +48,7 @@ static void answer_produce(struct connection *c, const struct wait *w) {
     add32(o, 1);
     add_string(o, "t");
     add32(o, 1);
-    add32(o, (uint32_t)w->partition);
+    add32(o, w->partition);
     add16(o, 0);
     add64(o, w->offset);
     add64(o, UINT64_MAX);
@@ -125,18 +61,17 @@ static void produce(struct connection *c, uint8_t *at, uint32_t correlation) {
     at += 2;
     int acks = (int16_t)get16(at);
     at += 2 + 4 + 4;
-    at += 2 + get16(at) + 4;
-    struct wait w = {.partition = (int)get32(at) % PARTITIONS, .correlation = correlation};
-    struct partition *p = partition(get32(at));
-    w.offset = p->next_offset;
-    append(p, at + 8, get32(at + 4));
-    w.until = p->written;
-    pthread_mutex_lock(&lock);
-    ends[w.partition] = p->written;
-    pthread_mutex_unlock(&lock);
-    pthread_cond_signal(&written);
+    at += 2 + get16(at);
+    struct wait w = {.correlation = correlation};
+    uint32_t left = get32(at);
+    for (at += 4; left > 0; left--, at += 8 + get32(at + 4)) {
+        w.partition = get32(at);
+        struct partition *p = partition(w.partition);
+        w.offset = p->next_offset;
+        w.until = append(p, at + 8, get32(at + 4));
+    }
     if (acks == 0) return;
-    if (acks != -1 || !syncs) return answer_produce(c, &w);
+    if (acks != -1 || durability == ASYNC) return answer_produce(c, &w);
     if (c->next_wait - c->first_wait == WAITS) die("too many requests in flight");
     c->waits[c->next_wait++ % WAITS] = w;
 }
@@ -320,16 +255,14 @@ static void accept_all(int listener) {
 
 // Answers what the last sync has fulfilled.
 static void answer_synced(void) {
-    uint64_t ignored, synced[PARTITIONS];
+    uint64_t ignored;
     if (read(synced_event, &ignored, 8) != 8) return;
-    pthread_mutex_lock(&lock);
-    for (int i = 0; i < PARTITIONS; i++) synced[i] = partitions[i].synced;
-    pthread_mutex_unlock(&lock);
+    uint64_t durable = durable_appends();
     for (struct connection *c = connections, *next; c; c = next) {
         next = c->next;
         while (c->first_wait != c->next_wait) {
             struct wait *w = &c->waits[c->first_wait % WAITS];
-            if (synced[w->partition] < w->until) break;
+            if (durable < w->until) break;
             answer_produce(c, w);
             c->first_wait++;
         }
@@ -338,10 +271,9 @@ static void answer_synced(void) {
 }
 
 int main(int count, char **words) {
-    if (count < 2) die("usage: twin DIRECTORY [--async]");
+    if (count < 2) die("usage: twin DIRECTORY [--async | --journal]");
     signal(SIGPIPE, SIG_IGN);  // sendfile to who is gone
-    directory = words[1];
-    syncs = !(count > 2 && !strcmp(words[2], "--async"));
+    if (count > 2) durability = strcmp(words[2], "--async") ? JOURNAL : ASYNC;
     int listener = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t length = sizeof address;
@@ -354,8 +286,7 @@ int main(int count, char **words) {
     struct epoll_event synced = {.events = EPOLLIN, .data.ptr = &synced_event};
     epoll_ctl(poll_fd, EPOLL_CTL_ADD, listener, &listening);
     epoll_ctl(poll_fd, EPOLL_CTL_ADD, synced_event, &synced);
-    pthread_t thread;
-    if (syncs && pthread_create(&thread, NULL, sync_forever, NULL)) die("no thread could be started");
+    open_logs(words[1], durability, synced_event);
     printf("twin ready kafka=127.0.0.1:%d\n", ntohs(address.sin_port));
     fflush(stdout);
     for (struct epoll_event events[256];;) {
