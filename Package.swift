@@ -55,7 +55,7 @@ let layers = [
     Row("EventLoop", [unchecked], imports: "Bytes Syscalls Telemetry CShims"),
     Row("ObjectStorage", [small], imports: "Text Bytes Syscalls Telemetry Security Configuration COpenSSL Web Encoding Scheduling"),
     Row("LogEngine", without: "Tier Dump", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol"),
-    Row("LogTier", in: "LogEngine/Tier", [unchecked], imports: "Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),
+    Row("LogTier", in: "LogEngine/Tier", [unchecked, small], imports: "Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),
     Row("SegmentDump", in: "LogEngine/Dump", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol LogEngine"),
     Row("KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security TLS KafkaProtocol KafkaMessages"),
     Row("ClusterAlerts", in: "Cluster/Alerts", [unchecked, small], imports: "Syscalls Telemetry"),

@@ -94,6 +94,15 @@ extension ByteBuffer {
         start = 0
         end = count
     }
+
+    /// Moves what is left to an address that is a multiple of `alignment`, with room for so many more bytes.
+    package mutating func align(to alignment: Int, reserving byteCount: Int) {
+        compact()
+        reserve(alignment + byteCount)
+        let gap = unsafe (alignment - Int(bitPattern: base) % alignment) % alignment
+        insertGap(of: gap, at: 0)
+        start = gap
+    }
 }
 
 // MARK: - The end

@@ -29,7 +29,18 @@
 // Files.
 
 int shims_open(const char *path, int flags, unsigned mode) {
+    if (flags & O_RDWR) {
+        // Only the file's owner may ask for it.
+        int file = open(path, flags | O_CLOEXEC | O_NOATIME, (mode_t)mode);
+        if (file >= 0 || errno != EPERM) return file;
+    }
     return open(path, flags | O_CLOEXEC, (mode_t)mode);
+}
+
+int shims_set_direct(int file, int is_direct) {
+    int flags = fcntl(file, F_GETFL);
+    if (flags < 0 || fcntl(file, F_SETFL, is_direct ? flags | O_DIRECT : flags & ~O_DIRECT) < 0) return -1;
+    return (flags & O_DIRECT) != 0;
 }
 
 int shims_reserve(int file, int64_t offset, int64_t count) {

@@ -127,6 +127,14 @@ extension FileDescriptor {
         _ = try call { shims_reserve(rawValue, Int64(offset), Int64(count)) }
     }
 
+    /// Lets reads and writes bypass the page cache (O_DIRECT), or ends that.
+    ///
+    /// - Returns: whether they did before.
+    @discardableResult
+    package func setDirect(_ isDirect: Bool) throws(Errno) -> Bool {
+        try call { shims_set_direct(rawValue, isDirect ? 1 : 0) } == 1
+    }
+
     /// Asks the kernel to begin writing out what is dirty, and waits for nothing.
     package func startWriteBack() throws(Errno) {
         _ = try call { shims_start_write_back(rawValue) }

@@ -57,6 +57,22 @@ import Testing
         #expect(reader.read(UInt16.self) == 0x0304)
     }
 
+    @Test(arguments: [0, 3, 5000])
+    func `aligned bytes stay where they are while the reserved room is filled`(consumed: Int) {
+        var buffer = ByteBuffer()
+        for _ in 0..<consumed { buffer.append(UInt8(9)) }
+        buffer.append(0x0102_0304 as UInt32)
+        buffer.consume(consumed)
+        buffer.align(to: 4096, reserving: 80_000)
+        for _ in 0..<10_000 { buffer.append(UInt64(7)) }
+        #expect(
+            unsafe buffer.bytes.withUnsafeBytes { unsafe Int(bitPattern: $0.baseAddress) } % 4096
+                == 0)
+        var reader = ByteReader(buffer.bytes)
+        #expect(reader.read(UInt32.self) == 0x0102_0304)
+        #expect(reader.remaining == 80_000)
+    }
+
     @Test func `compacting and truncating keep the rest`() {
         var buffer = ByteBuffer(capacity: 8)
         buffer.append(0x0102_0304_0506_0708 as UInt64)

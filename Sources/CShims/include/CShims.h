@@ -20,8 +20,10 @@ struct shims_address {
 
 // Files.
 
-/// open(2) with O_CLOEXEC.
+/// open(2) with O_CLOEXEC. A file that is written gets O_NOATIME: each read after a write would change its inode.
 int shims_open(const char *path, int flags, unsigned mode);
+/// Sets or clears O_DIRECT; returns whether it was set, or -1.
+int shims_set_direct(int file, int is_direct);
 /// fallocate(2) with FALLOC_FL_KEEP_SIZE.
 int shims_reserve(int file, int64_t offset, int64_t count);
 /// sync_file_range(2) with SYNC_FILE_RANGE_WRITE over the whole file.

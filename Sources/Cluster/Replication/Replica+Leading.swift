@@ -62,7 +62,9 @@ extension Replica {
         return appended
     }
 
-    /// Writes what was appended and is in no file yet, has it synced, and tells who waits for it.
+    /// Writes what was appended and is in no file yet, queues it for a sync, and tells who waits for it.
+    ///
+    /// The caller wakes the queue after the last of its logs, so that they share a round.
     ///
     /// - Throws: ``ReplicaError/log(_:)``: of what was appended since the last call, what was not told
     ///   of yet may never be.
@@ -74,7 +76,7 @@ extension Replica {
                 ? state.advance() + state.takeFollowerWatchers() : state.takeWatchers()
             return (loops, state.takeSyncRequest(), failure)
         }
-        request(sync)
+        request(sync, wakes: false)
         tell(loops)
         if let failure { throw .log(failure) }
     }

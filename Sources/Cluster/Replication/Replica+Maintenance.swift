@@ -140,7 +140,7 @@ extension Replica {
     package func applyRetention(now: Timestamp) -> Bool {
         assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         let ground = state.withLock { state in
-            state.isOnline
+            state.isOnline && state.hasPast
                 ? state.log.map {
                     ($0.view(), $0.configuration.retentionMs, state.replacedEnd, state.deletableEnd)
                 }

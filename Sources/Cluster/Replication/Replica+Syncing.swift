@@ -15,18 +15,20 @@ enum LogSyncRequest: Equatable {
 
 extension Replica {
     /// Asks the queue of syncs; called after the lock is let go.
-    func request(_ sync: LogSyncRequest?) {
+    func request(_ sync: LogSyncRequest?, wakes: Bool = true) {
         switch sync {
         case nil: return
-        case .now: syncs.add(self)
+        case .now: syncs.add(self, wakes: wakes)
         case .idle(let milliseconds): syncs.add(self, restingMs: milliseconds)
         }
     }
 
     /// Queues the log for a sync if it needs one: after appends that left it to their caller, and
     /// when somebody waits for it now, or the configuration has changed.
-    package func requestSync() {
-        request(state.withLock { $0.takeSyncRequest() })
+    ///
+    /// Without `wakes` the caller wakes the queue, after the last of its logs.
+    package func requestSync(wakes: Bool = true) {
+        request(state.withLock { $0.takeSyncRequest() }, wakes: wakes)
     }
 }
 

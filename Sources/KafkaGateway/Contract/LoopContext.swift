@@ -141,6 +141,7 @@ package final class LoopContext {
                 isWritten = false
             }
         }
+        broker.syncs.wake()
         appended.removeAll(keepingCapacity: appended.capacity <= 1024)
         return isWritten
     }

@@ -92,6 +92,11 @@ package protocol DiskFile: AnyObject, Sendable {
     /// After an error it is unknown how much was written.
     func write(_ bytes: RawSpan, at offset: Int) throws(Errno)
 
+    /// Sends writes straight to the disk if the file system can, or ends that; they still need a sync.
+    ///
+    /// Such writes must fill whole blocks of 4 KiB, from memory that is aligned alike. Another write ends it.
+    func bypassCache(_ bypasses: Bool)
+
     /// Cuts or extends the file to `size`, and gives back the room that is reserved behind it.
     func truncate(to size: Int) throws(Errno)
 
@@ -122,4 +127,7 @@ package protocol DiskFile: AnyObject, Sendable {
 extension DiskFile {
     /// For a file whose syncs have no timeout anyway.
     package func syncWithoutTimeout() throws(Errno) { try sync() }
+
+    /// For a file that has no kernel behind it.
+    package func bypassCache(_ bypasses: Bool) {}
 }

@@ -163,8 +163,17 @@ private final class PosixFile: DiskFile {
         let call = calls.begin()
         defer { calls.end(call) }
         unsynced.add(bytes.byteCount)
-        try file.write(bytes, at: offset)
+        do throws(Errno) {
+            try file.write(bytes, at: offset)
+        } catch {
+            guard error == .invalidArgument, (try? file.setDirect(false)) == true else {
+                throw error
+            }
+            try file.write(bytes, at: offset)
+        }
     }
+
+    func bypassCache(_ bypasses: Bool) { _ = try? file.setDirect(bypasses) }
 
     func truncate(to size: Int) throws(Errno) {
         let call = calls.begin()

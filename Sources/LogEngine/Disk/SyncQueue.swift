@@ -48,6 +48,9 @@ package final class SyncQueue: Sendable {
         var isTaken = false
 
         var needsThread: Bool { !waiting.isEmpty && !isTaken }
+
+        /// How many of the idle threads would find a log.
+        var wantedThreads: Int { isTaken ? 0 : min(waiting.count, idleThreads) }
     }
 
     fileprivate struct State {
@@ -89,7 +92,9 @@ package final class SyncQueue: Sendable {
     }
 
     /// Queues the log for a sync; cheap when it waits already.
-    package func add(_ log: any Syncable) {
+    ///
+    /// Several logs share a round if they are added without `wakes`, and ``wake()`` follows the last one.
+    package func add(_ log: any Syncable, wakes: Bool = true) {
         let line = line(of: log)
         let isNew = state.withLock { state in
             switch state.standings[ObjectIdentifier(log)] {
@@ -102,7 +107,16 @@ package final class SyncQueue: Sendable {
                 return state.enlist(log, in: line)
             }
         }
-        if isNew { wakeOne(of: line) }
+        if isNew, wakes { wakeOne(of: line) }
+    }
+
+    /// Wakes as many threads as the waiting logs need.
+    package func wake() {
+        for line in disks.indices {
+            let count = state.withLock { $0.lines[line].wantedThreads }
+            guard count > 0 else { continue }
+            for _ in 0..<(journals[line]?.isOn == true ? 1 : count) { wakeOne(of: line) }
+        }
     }
 
     private func line(of log: any Syncable) -> Int {
@@ -232,7 +246,7 @@ package final class SyncQueue: Sendable {
         if hasTaken {
             let needsThread = state.withLock { state in
                 state.lines[line].isTaken = false
-                return state.lines[line].needsThread && state.lines[line].idleThreads > 0
+                return state.lines[line].wantedThreads > 0
             }
             // Without other work this thread takes the next round itself.
             if needsThread, !rest.isEmpty { wakeOne(of: line) }

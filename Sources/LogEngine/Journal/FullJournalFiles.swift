@@ -11,8 +11,8 @@ struct FullJournalFiles: Sendable {
         var pending: [JournaledSegment]
     }
 
-    /// So many segments are synced at a time, so that the disk has time for the journal in between.
-    private static let share = 32
+    /// About so much is synced at a time, since the journal's next write waits behind it.
+    private static let share = (segments: 32, bytes: 2 << 20)
 
     var isEmpty: Bool { files.isEmpty }
 
@@ -27,9 +27,12 @@ struct FullJournalFiles: Sendable {
         files.append(Full(file: file, segments: segments, pending: pending))
     }
 
-    /// The segments to sync next.
+    /// The segments to sync next; as many as may be while the journal has no file to write to.
     mutating func beginSync() -> [JournaledSegment] {
-        let next = Array(files.first?.pending.suffix(Self.share) ?? [])
+        guard let oldest = files.first else { return [] }
+        let bySize = oldest.segments.count * Self.share.bytes / max(oldest.file.position, 1) + 1
+        let count = files.count > 1 ? Self.share.segments : min(bySize, Self.share.segments)
+        let next = Array(oldest.pending.suffix(count))
         syncing = next.count
         return next
     }

@@ -284,8 +284,7 @@ package final class Journal: Sendable {
         _ growths: ArraySlice<SegmentGrowth>, _ writer: inout Writer
     ) throws(Errno) -> Int {
         guard var file = writer.file else { return 0 }
-        file.prepare(&writer.buffer)
-        let room = min(limits.fileBytes - file.position, JournalFile.largestWrite)
+        let room = file.prepare(&writer.buffer, limit: limits.fileBytes)
         var count = 0
         for growth in growths {
             guard writer.buffer.count + JournalEntry.byteCount(for: growth) <= room,
@@ -294,11 +293,11 @@ package final class Journal: Sendable {
             count += 1
         }
         guard count > 0 else { return 0 }
-        let byteCount = writer.buffer.count
-        if file.grows(by: byteCount) { try checkSpace() }
-        try file.write(writer.buffer.bytes, limit: limits.fileBytes)
+        if file.grows(with: writer.buffer.count) { try checkSpace() }
+        let start = file.position
+        try file.write(&writer.buffer, limit: limits.fileBytes)
         try sync(file)
-        file.advance(by: byteCount)
+        let byteCount = file.position - start
         writer.file = file
         let written = growths.prefix(count)
         for growth in written {

@@ -5,6 +5,9 @@ import Syscalls
 ///
 /// Each time is a *lap*. Its random number is in the header and in each entry, so that what is left of the lap
 /// before ends the entries.
+///
+/// Its writes bypass the page cache, which halves their CPU time. So each begins with the start of its first block
+/// again, and fills its last block with zeros.
 struct JournalFile: Sendable {
     let name: String
     let file: any DiskFile
@@ -21,8 +24,10 @@ struct JournalFile: Sendable {
     private static let magic: UInt32 = 0x5354_4A4C
     private static let version: UInt32 = 1
     private static let headerBytes = 16
-    /// So many zeros follow a write that makes the file larger: a sync within the file takes half the time.
+    private static let blockSize = 4096
+    /// So many zeros follow a small write that makes the file larger: a sync within the file takes half the time.
     private static let growthStep = 256 << 10
+    private static let smallWrite = 32 << 10
 
     /// Makes an empty file; its name is durable on return.
     init(creating name: String, on disk: any Disk) throws(Errno) {
@@ -54,36 +59,48 @@ struct JournalFile: Sendable {
     /// Begins a lap; no segment may need the entries of the last one.
     mutating func begin(lap: UInt64) {
         (self.lap, position) = (lap, 0)
+        file.bypassCache(true)
     }
 
-    /// Empties the buffer for the next write.
-    func prepare(_ buffer: inout ByteBuffer) {
-        buffer.removeAll()
-        guard position == 0 else { return }
-        buffer.append(Self.magic)
-        buffer.append(Self.version)
-        buffer.append(lap)
-    }
+    /// Where the next write begins.
+    private var blockStart: Int { position - position % Self.blockSize }
 
-    /// Whether a write of so many bytes would make the file larger.
-    func grows(by byteCount: Int) -> Bool { position + byteCount > size }
-
-    /// Writes entries into the page cache; zeros behind them make the file at most `limit` bytes large.
+    /// Makes the buffer of the last write ready for the entries of the next one.
     ///
-    /// The next write takes their place unless ``advance(by:)`` is called.
-    mutating func write(_ entries: RawSpan, limit: Int) throws(Errno) {
-        try file.write(entries, at: position)
-        let end = position + entries.byteCount
-        guard end > size else { return }
-        let zeros = [UInt8](repeating: 0, count: max(0, min(Self.growthStep, limit - end)))
-        try file.write(zeros, at: end)
-        size = end + zeros.count
+    /// - Returns: how many bytes it may hold, if the file is to have at most `limit`.
+    func prepare(_ buffer: inout ByteBuffer, limit: Int) -> Int {
+        let room = min(limit - blockStart, Self.largestWrite)
+        buffer.consume(buffer.count - (position - blockStart))
+        buffer.align(to: Self.blockSize, reserving: room + Self.blockSize)
+        if position == 0 {
+            buffer.append(Self.magic)
+            buffer.append(Self.version)
+            buffer.append(lap)
+        }
+        return room
     }
 
-    mutating func advance(by byteCount: Int) { position += byteCount }
+    /// Whether a write of a buffer with so many bytes would make the file larger.
+    func grows(with byteCount: Int) -> Bool { blockStart + byteCount > size }
+
+    /// Writes the entries of a buffer; zeros behind them make the file at most `limit` bytes large.
+    mutating func write(_ buffer: inout ByteBuffer, limit: Int) throws(Errno) {
+        let (start, count) = (blockStart, buffer.count)
+        var padded = (count + Self.blockSize - 1) / Self.blockSize * Self.blockSize
+        if grows(with: count), count <= Self.smallWrite { padded += Self.growthStep }
+        buffer.append(upTo: min(padded, limit - start) - count) { zeros in
+            unsafe zeros.withUnsafeMutableBytes {
+                unsafe $0.initializeMemory(as: UInt8.self, repeating: 0).count
+            }
+        }
+        defer { buffer.truncate(to: count) }
+        try file.write(buffer.bytes, at: start)
+        (position, size) = (start + count, max(size, start + buffer.count))
+    }
 
     /// Spares the next start the replay of entries that no segment needs; it would do no harm.
     func eraseHeader() {
+        file.bypassCache(false)
         try? file.write([UInt8](repeating: 0, count: Self.headerBytes), at: 0)
     }
 

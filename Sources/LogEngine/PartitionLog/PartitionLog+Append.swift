@@ -196,10 +196,11 @@ extension PartitionLog {
 
     /// Lets the kernel write meanwhile, so that a sync finds little to do.
     private func startWriteBack() {
-        guard let segment = active, segment.size - segment.writtenBackTo >= 4 << 20 else { return }
-        active?.writtenBackTo = segment.size
+        guard let size = active?.size, let start = active?.writtenBackTo, size - start >= 4 << 20
+        else { return }
+        active?.writtenBackTo = size
         // What it refuses shows at the sync.
-        try? segment.file.opened().startWriteBack()
+        try? activeFile().startWriteBack()
     }
 }
 

@@ -8,7 +8,6 @@ extension PartitionLog {
         for header: RecordBatchHeader, byteCount: Int, now: Timestamp
     ) throws(LogError) {
         if owesMetadata { try makeDirectory() }
-        // The segment is asked in place. With a limit that reads the log meanwhile it would be copied.
         let limit = segmentBytes
         let isFull = active?.mustRoll(
             before: header, byteCount: byteCount, now: now, upTo: limit, configuration)
@@ -198,7 +197,9 @@ extension DiskFile {
 extension ActiveSegment {
     /// Whether it is closed before the batch is appended: it is full, too old, or cannot tell the
     /// batch's offsets.
-    fileprivate func mustRoll(
+    ///
+    /// It changes nothing. As `mutating` it is asked in place; otherwise each batch would copy the segment.
+    fileprivate mutating func mustRoll(
         before header: RecordBatchHeader, byteCount: Int, now: Timestamp, upTo segmentBytes: Int,
         _ configuration: TopicConfiguration
     ) -> Bool {

@@ -124,6 +124,22 @@ extension PartitionLog {
         return hasSmallTail && isKnownOnDisk(plan) || hasPlainTail && isInJournal(active)
     }
 
+    /// Whether it is enough to sync the batches of the tail, since the next start soon reads them again.
+    ///
+    /// That is so for logs with little traffic, of which a broker may have thousands.
+    private var keepsUnsyncedTail: Bool {
+        unsynced.count == 1 && tailByteCount > 0 && !wasPutRight && newFiles.isEmpty
+            && (hasSmallTail || hasPlainTail && link.key != nil)
+    }
+
+    /// Whether a sync before the restart has made all names durable that the tail needs.
+    ///
+    /// A truncation lowers the promise to the start of its segment. Compaction and gaps make names at any time.
+    private func hasDurableNames(_ plan: RecoveryPlan) -> Bool {
+        guard let base = active?.baseOffset, isDense else { return false }
+        return plan.promised > base || link.segment?.baseOffset == base && link.segment?.size != 0
+    }
+
     /// Makes durable what was found.
     ///
     /// On a full disk what can be found again is not written.
@@ -142,8 +158,14 @@ extension PartitionLog {
             syncedEnd = endOffset
             return
         }
-        try writeMetadataAgain(plan)
+        let keepsTail = keepsUnsyncedTail
+        if keepsTail, hasDurableNames(plan) {
+            newNames.removeAll()
+        } else {
+            try writeMetadataAgain(plan)
+        }
         try syncAll()
+        guard !keepsTail else { return }
         do throws(Errno) {
             if !hasSnapshot { try snapshotProducers() }
             try storeState()

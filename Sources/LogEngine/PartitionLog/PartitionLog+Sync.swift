@@ -86,9 +86,12 @@ extension PartitionLog {
     /// Syncs all that is dirty, on the caller's thread.
     func syncAll() throws(Errno) {
         guard isDirty else { return }
-        try link.segment?.sync(withTimeout: true)
+        let synced =
+            try link.segment?.sync(withTimeout: true) == nil ? nil : link.segment?.baseOffset
         for file in newFiles { try file.sync() }
-        for segment in unsynced { try segment.file.opened().sync() }
+        for segment in unsynced where segment.baseOffset != synced {
+            try segment.file.opened().sync()
+        }
         for name in newNames { try disk.syncDirectory(name) }
         newFiles.removeAll()
         newNames.removeAll()

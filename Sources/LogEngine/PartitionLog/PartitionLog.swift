@@ -143,7 +143,7 @@ package final class PartitionLog {
 
     /// Opens the log in `directory`; what is there is recovered as `recovery` says.
     ///
-    /// All that it holds is on the disk on return, and ``recoveryPoint`` is its end. A directory that
+    /// All that it holds is on the disk on return; ``recoveryPoint`` is its end unless the tail is short. A directory that
     /// does not exist is an empty log, and stays so until the first append.
     ///
     /// - Throws: ``LogError/damaged(_:)`` where something promised is missing; then nothing was cut.

@@ -188,6 +188,26 @@ private struct KnownTopic {
         #expect(try world.values(in: world.replica("t", 59)) == ["a"])
     }
 
+    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    func `the replay of the journal leaves a start its room on a full disk`(seed: UInt64) throws {
+        let world = try BrokerWorld(seed: seed) { $0.logs.journalBytes = 4 << 20 }
+        try world.create("t", partitions: 20)
+        let value = String(repeating: "a", count: 8_000)
+        for _ in 0..<15 {
+            for index: Int32 in 0..<20 { try world.append([value], to: world.replica("t", index)) }
+            world.settle()
+        }
+        world.broker.directories.reserveRoom()
+        world.disk.crash(.powerLoss)
+        world.disk.restart()
+        try #require(Journal.exists(on: world.disk))
+        world.disk.limit(to: world.disk.used)
+        try world.begin(clean: false)
+        world.disk.heal()
+        try world.crash(.powerLoss)
+        #expect(try world.values(in: world.replica("t", 19)).count == 15)
+    }
+
     /// Somebody removes all files while the broker runs, which writes its checkpoints once more when it ends.
     @Test(arguments: [CrashKind.kill, .powerLoss])
     func `an emptied data directory is as good as a new one`(kind: CrashKind) throws {

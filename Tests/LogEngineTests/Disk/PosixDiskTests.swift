@@ -13,6 +13,15 @@ import Testing
         try body(PosixDisk(root: root))
     }
 
+    @Test func `a file that bypasses the cache takes a write that fills no block`() throws {
+        try withDisk { disk in
+            let file = try disk.open("f", .create)
+            file.bypassCache(true)
+            try file.write([1, 2, 3], at: 1)
+            #expect(try disk.open("f", .read).bytes() == [0, 1, 2, 3])
+        }
+    }
+
     @Test func `files are made, read, cut, renamed and removed under the root`() throws {
         try withDisk { disk in
             try disk.makeDirectory("a")

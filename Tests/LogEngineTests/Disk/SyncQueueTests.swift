@@ -112,6 +112,27 @@ struct SyncQueueTests {
         #expect(log.state.withLock { $0.overlaps } == 0)
     }
 
+    @Test func `Logs that were added without waking are all synced after one call`() throws {
+        let disk = SimulatedDisk(seed: 1)
+        let queue = SyncQueue(disk: disk)
+        let (logs, file) = ((0..<5).map { _ in FakeLog() }, try disk.open("a", .create))
+        try queue.start(threads: 3)
+        for round: Int64 in 1...50 {
+            for log in logs {
+                log.append(to: file)
+                queue.add(log, wakes: false)
+            }
+            queue.wake()
+            for log in logs {
+                let isSynced: Bool? = log.state.wait(milliseconds: 30_000) {
+                    $0.results.last?.end == round ? true : nil
+                }
+                try #require(isSynced == true)
+            }
+        }
+        queue.stop()
+    }
+
     @Test func `A log that was added many times is synced once, up to its end`() throws {
         let disk = SimulatedDisk(seed: 1)
         let queue = SyncQueue(disk: disk)

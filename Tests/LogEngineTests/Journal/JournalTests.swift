@@ -66,6 +66,78 @@ struct JournalTests {
         #expect(try test.reopen() == [3, 3, 3])
     }
 
+    @Test(arguments: [false, true], 1...5 as ClosedRange<UInt64>)
+    func `A log that a kill has left unsynced needs one sync`(hasEntries: Bool, seed: UInt64) throws
+    {
+        let test = try JournaledLogs(1, seed: seed)
+        if hasEntries { try test.appendToAll() }
+        try test.append(to: 0)
+        try test.crash(.kill)
+        test.disk.refuse(Refusal(of: [.sync, .syncDirectory], with: .inputOutput, passing: 1))
+        let end = try test.open(0, promised: 1).endOffset.rawValue
+        #expect(end == (hasEntries ? 3 : 2))
+        try test.crash(.powerLoss) { test.disk.heal() }
+        #expect(try test.reopen() == [end])
+    }
+
+    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    func `A start makes the names of a log durable whose first sync has not ended`(seed: UInt64)
+        throws
+    {
+        let test = try JournaledLogs(0, seed: seed)
+        test.members = [JournaledLogs.Member(try test.open(0))]
+        try test.append(to: 0)
+        _ = test.members[0].takeSyncWork()
+        try test.crash(.kill)
+        #expect(try test.reopen() == [1])
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == [1])
+    }
+
+    @Test func `A full file has about 2 MiB of its segments synced in a round`() throws {
+        let test = try JournaledLogs(8) { $0.fileBytes = 8 << 20 }
+        for _ in 0..<11 {
+            for index in 0..<8 { try test.append(to: index, bytes: 100_000) }
+            test.queue.runRound()
+        }
+        #expect(test.journal.takeSyncWork()?.journaled.count == 3)
+    }
+
+    @Test func `Only small writes that make a file larger have zeros behind them`() throws {
+        let test = try JournaledLogs(1) { $0.fileBytes = 8 << 20 }
+        try test.append(to: 0, bytes: 100_000)
+        test.queue.runRound()
+        #expect(test.fileSizes == [100 << 10])
+        try test.append(to: 0, bytes: 5_000)
+        test.queue.runRound()
+        #expect(test.fileSizes == [(104 + 256) << 10])
+    }
+
+    @Test func `ST5 It lets go of its segments when descriptors are short`() throws {
+        let test = try JournaledLogs(2)
+        try test.appendToAll()
+        test.disk.refuse(Refusal(of: [.create], with: .tooManyOpenFiles, count: 1))
+        _ = try? test.members[1].log.files.open("new", .create)
+        test.queue.tick(now: Instant(nanoseconds: 0))
+        while test.queue.runRound() {}
+        #expect(test.members.allSatisfy { $0.log.link.segment?.isSynced == true })
+    }
+
+    @Test func `ST3 After a sync has timed out, the queue waits for its result`() throws {
+        let test = try JournaledLogs(1)
+        try test.appendToAll()
+        let segment = try #require(test.members[0].log.link.segment)
+        test.disk.enableSyncTimeouts(sparing: "other")
+        test.disk.hang()
+        for withTimeout in [true, false] {
+            #expect(throws: Errno.inProgress) { try segment.sync(withTimeout: withTimeout) }
+        }
+        #expect(test.disk.stalls == 2)
+        test.disk.resume()
+        try segment.sync(withTimeout: false)
+        #expect(segment.isSynced)
+    }
+
     @Test func `An idle journal has its segments synced`() throws {
         let test = try JournaledLogs(40)
         try test.appendToAll()

@@ -48,10 +48,12 @@ final class JournaledLogs {
         try appendToAll()
     }
 
-    func open(_ index: Int) throws(LogError) -> PartitionLog {
+    func open(_ index: Int, promised: Int64 = 0) throws(LogError) -> PartitionLog {
         try PartitionLog(
             opening: "orders-\(index)", in: OpenFiles(on: disk, journal: journal),
-            topicID: Uuid(high: 1, low: 2), configuration: TopicConfiguration(), now: Self.now)
+            topicID: Uuid(high: 1, low: 2), configuration: TopicConfiguration(),
+            recovery: RecoveryPlan(recoveryPoint: .zero, promised: Offset(rawValue: promised)),
+            now: Self.now)
     }
 
     /// Appends a record whose value has so many bytes, and queues the log.

@@ -190,21 +190,35 @@ extension LogWorld {
 
     /// To recover what was recovered changes nothing (L5).
     private func checkSecondRecovery() throws {
+        if log.recoveryPoint < log.endOffset {
+            try checkNothingChanges(recoveringFrom: log.recoveryPoint)
+            // With a longer tail it may write what the first recovery has left to the next checkpoint.
+            try recover(from: .zero)
+        }
+        try checkNothingChanges(recoveringFrom: .zero)
+    }
+
+    private func checkNothingChanges(recoveringFrom point: Offset) throws {
         let files = filesThatTell()
-        let plan = RecoveryPlan(
-            recoveryPoint: .zero, promised: log.endOffset, logStart: log.startOffset)
-        let again = try PartitionLog(
-            opening: Self.directory, in: OpenFiles(on: disk, smallTail: smallTail),
-            configuration: configuration, recovery: plan, now: timestamp)
-        try hold(
-            "L5", again.endOffset == log.endOffset && again.startOffset == log.startOffset,
-            "recovered once more the log is \(again.startOffset)..<\(again.endOffset)")
+        try recover(from: point)
         let filesAgain = filesThatTell()
         let changed = files.keys.filter { files[$0] != filesAgain[$0] }.sorted()
         try hold(
             "L5", changed.isEmpty && files.count == filesAgain.count,
             "a second recovery changed \(changed), of \(files.count) files \(filesAgain.count) are left"
         )
+    }
+
+    private func recover(from point: Offset) throws {
+        let plan = RecoveryPlan(
+            recoveryPoint: point, promised: log.endOffset, logStart: log.startOffset)
+        let again = try PartitionLog(
+            opening: Self.directory,
+            in: OpenFiles(on: disk, smallTail: smallTail, journal: journal.current),
+            configuration: configuration, recovery: plan, now: timestamp)
+        try hold(
+            "L5", again.endOffset == log.endOffset && again.startOffset == log.startOffset,
+            "recovered once more the log is \(again.startOffset)..<\(again.endOffset)")
         log = again
         log.assignEpoch(LeaderEpoch(rawValue: epoch))
         try checkLookups()

@@ -90,12 +90,21 @@ package final class LogWorld: LogCrashWorld {
             now += Int64(random.number(in: 0..<400))
             disk.tell(timestamp)
             try attempt(try step())
-            if journal.isUsed { try attempt(journal.pass()) }
+            if journal.isUsed { try useJournal() }
         }
         note("the end")
         heal()
         try attempt(try closeAndReopen())
         try checkEverything()
+    }
+
+    /// Appends and syncs in turn, so that crashes find entries in the journal.
+    private func useJournal() throws {
+        try attempt(journal.pass())
+        for _ in 0..<random.pick([0, 0, 1, 3]) {
+            try attempt(try append())
+            try attempt(try sync())
+        }
     }
 
     /// Runs `body`; what the disk refuses is coped with, a breach is not.

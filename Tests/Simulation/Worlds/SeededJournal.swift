@@ -44,6 +44,9 @@ final class SeededJournal {
 
     var isUsed: Bool { limits != nil }
 
+    /// The journal of the last start.
+    var current: Journal? { running?.journal }
+
     /// Replays the journal as a start does.
     func start() throws(Errno) -> Journal? {
         guard let limits else { return nil }

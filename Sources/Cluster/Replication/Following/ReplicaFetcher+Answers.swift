@@ -88,7 +88,8 @@ extension ReplicaFetcher {
             return state.checksStoredAt == nil
         }
         if isFirst { context.network.wake(at: checkAt) }
-        for (_, replica, _) in appended { replica.requestSync() }
+        for (_, replica, _) in appended { replica.requestSync(wakes: false) }
+        appended[0].1.syncs.wake()
         // A sync may have ended before anybody waited for it.
         for (key, replica, end) in appended where replica.hasStored(end) {
             stored(key, before: end)
