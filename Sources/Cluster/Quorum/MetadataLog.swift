@@ -51,6 +51,7 @@ package final class MetadataLog: Sendable {
     ) throws(LogError) -> sending PartitionLog {
         let plan = history.plan(isSync: true)
         let isRestarting = snapshotEnd != nil && (try? files.disk.open(restartMark, .read)) != nil
+        if !history.isClean { try syncNames(on: files.disk) }
         do throws(LogError) {
             let log = try PartitionLog(
                 opening: directory, in: files, topicID: topicID, configuration: settings,
@@ -60,6 +61,15 @@ package final class MetadataLog: Sendable {
         } catch .damaged where isRestarting && plan.promised <= snapshotEnd ?? .none {
             return try PartitionLog(
                 opening: directory, in: files, topicID: topicID, configuration: settings, now: now)
+        }
+    }
+
+    /// A truncation of this log lowers no checkpoint, so a recovery cannot tell that a kill has interrupted one.
+    private static func syncNames(on disk: any Disk) throws(LogError) {
+        do throws(Errno) {
+            try disk.syncDirectory(directory)
+        } catch {
+            guard error == .noSuchFile else { throw .disk(error) }
         }
     }
 

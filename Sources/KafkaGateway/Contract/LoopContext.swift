@@ -4,6 +4,7 @@ package import ClusterMetadata
 package import ClusterReplication
 package import Configuration
 package import EventLoop
+import LogEngine
 package import OAuth
 package import Security
 package import Syscalls

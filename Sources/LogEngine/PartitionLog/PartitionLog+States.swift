@@ -67,8 +67,10 @@ extension PartitionLog {
         noteUnknown(from: view().firstUntrue())
         let told = try replay(epochsFrom: unknownEpochs, now: now)
         try takeAborted(try confirmed(told), plan)
-        if let idle = stored?.entries.last(where: { $0.startOffset == endOffset }) {
-            // A leader that has written nothing yet.
+        if let idle = stored?.entries.last(where: { $0.startOffset == endOffset }),
+            idle.epoch > epochs.latest?.epoch ?? .none
+        {
+            // A leader that has written nothing yet. An older epoch is of records that were cut off.
             epochs.assign(idle.epoch, at: endOffset)
         }
         epochs.trim(to: startOffset..<endOffset)

@@ -138,6 +138,24 @@ struct JournalTests {
         #expect(segment.isSynced)
     }
 
+    @Test func `A sync that has not ended takes nothing from the entries before it`() throws {
+        let test = try JournaledLogs(2)
+        try test.appendToAll()
+        test.disk.hang()
+        try test.append(to: 0, bytes: 500)
+        test.queue.runRound()
+        test.disk.resume()
+        try test.append(to: 0)
+        test.queue.runRound()
+        test.disk.refuse(Refusal(of: [.sync], with: .inputOutput, suffix: JournaledLogs.segment(1)))
+        test.rest()
+        try test.crash(.powerLoss) {
+            test.disk.heal()
+            test.disk.corrupt(JournaledLogs.segment(1)) { $0.removeLast($0.count / 2) }
+        }
+        #expect(try test.reopen() == [4, 2])
+    }
+
     @Test func `An idle journal has its segments synced`() throws {
         let test = try JournaledLogs(40)
         try test.appendToAll()
