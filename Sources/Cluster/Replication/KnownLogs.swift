@@ -5,7 +5,7 @@ package import Syscalls
 /// What the checkpoints of a data directory say of its logs when a broker starts.
 package struct KnownLogs: Sendable {
     /// Whether the broker was stopped in order.
-    let isClean: Bool
+    package let isClean: Bool
     /// Whether the checkpoint of starts has rows, be they of logs that were deleted.
     package let hasStarts: Bool
     private var recoveryPoints: OffsetCheckpoint

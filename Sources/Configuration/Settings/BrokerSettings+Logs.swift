@@ -91,7 +91,7 @@ extension BrokerSettings {
         ),
         Setting(
             "num.recovery.threads.per.data.dir", .int, "2", in: .atLeast(1),
-            "Number of threads that open the logs when the broker starts and close them when it stops."
+            "Number of threads that open the logs when the broker starts and close them when it stops. After a crash, many logs get up to eight times as many, unless it is 1."
         ),
         Setting(
             "auto.create.topics.enable", .boolean, "true",

@@ -73,6 +73,21 @@ import Testing
         #expect(test.log.epochs.latest?.startOffset.rawValue == 6)
     }
 
+    @Test func `an epoch of records that were cut off does not replace those of later records`()
+        throws
+    {
+        let test = try TestLog.filled(3)
+        try test.checkpoint()
+        var stale = test.log.epochs
+        stale.assign(LeaderEpoch(rawValue: 3), at: Offset(rawValue: 8))
+        try stale.store(in: "orders-0", on: test.disk)
+        test.epoch = LeaderEpoch(rawValue: 5)
+        try test.append(2)
+        let known = test.log.epochs
+        try test.reopen()
+        #expect(test.log.epochs == known)
+    }
+
     @Test func `the epochs of an emptied log are the same from whichever recovery point (L5)`()
         throws
     {

@@ -317,10 +317,17 @@ final class ReplicaReconciler: Sendable {
             }
         }
         assigner.report()
+        let threads = loadThreads(given: threads, logs: work.count)
         ThreadGroup.forEach(work.count, threads: threads, name: "strom-load") {
             [self, work] index in
             open(work[index], in: image)
         }
+    }
+
+    /// After a crash the threads mostly wait for syncs, and a disk does many of them at a time.
+    private func loadThreads(given threads: Int, logs: Int) -> Int {
+        let isClean = directories.allSatisfy { $0.known.withLock { $0.isClean } }
+        return threads == 1 || isClean ? threads : threads * min(1 + logs / 256, 8)
     }
 
     private struct OpeningWork: Sendable {
