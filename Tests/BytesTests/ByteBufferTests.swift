@@ -65,9 +65,8 @@ import Testing
         buffer.consume(consumed)
         buffer.align(to: 4096, reserving: 80_000)
         for _ in 0..<10_000 { buffer.append(UInt64(7)) }
-        #expect(
-            unsafe buffer.bytes.withUnsafeBytes { unsafe Int(bitPattern: $0.baseAddress) } % 4096
-                == 0)
+        let address = unsafe buffer.bytes.withUnsafeBytes { Int(bitPattern: $0.baseAddress) }
+        #expect(address % 4096 == 0)
         var reader = ByteReader(buffer.bytes)
         #expect(reader.read(UInt32.self) == 0x0102_0304)
         #expect(reader.remaining == 80_000)
