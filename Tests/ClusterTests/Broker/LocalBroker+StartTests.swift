@@ -197,9 +197,9 @@ private struct KnownTopic {
             for index: Int32 in 0..<20 { try world.append([value], to: world.replica("t", index)) }
             world.settle()
         }
-        world.broker.directories.reserveRoom()
         world.disk.crash(.powerLoss)
         world.disk.restart()
+        Reserve(on: world.disk).take()
         try #require(Journal.exists(on: world.disk))
         world.disk.limit(to: world.disk.used)
         try world.begin(clean: false)

@@ -32,25 +32,29 @@ static int create(const char *name) {
     char path[4096];
     snprintf(path, sizeof path, "%s/%s", directory, name);
     int file = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-    if (file < 0) die("%s: %s", path, strerror(errno));
+    if (file < 0)
+        die("%s: %s", path, strerror(errno));
     return file;
 }
 
 static void write_all(int file, const uint8_t *bytes, size_t count, uint64_t position) {
     for (size_t at = 0; at < count;) {
         ssize_t n = pwrite(file, bytes + at, count - at, (off_t)(position + at));
-        if (n <= 0) die("pwrite: %s", strerror(errno));
+        if (n <= 0)
+            die("pwrite: %s", strerror(errno));
         at += (size_t)n;
     }
 }
 
 static void sync_file(int file) {
-    if (fdatasync(file)) die("fdatasync: %s", strerror(errno));
+    if (fdatasync(file))
+        die("fdatasync: %s", strerror(errno));
 }
 
 static void sync_partitions(const uint8_t *is_written) {
     for (int i = 0; i < PARTITIONS; i++) {
-        if (is_written[i]) sync_file(partitions[i].file);
+        if (is_written[i])
+            sync_file(partitions[i].file);
     }
 }
 
@@ -65,7 +69,8 @@ struct partition *partition(uint32_t number) {
 }
 
 uint64_t append(struct partition *p, uint8_t *batch, size_t size) {
-    if (get32(batch + 8) != size - 12 || batch[16] != 2) die("no batch");
+    if (get32(batch + 8) != size - 12 || batch[16] != 2)
+        die("no batch");
     if (shims_crc32c(0, batch + CHECKSUMMED_FROM, size - CHECKSUMMED_FROM) != get32(batch + 17)) {
         die("a wrong checksum");
     }
@@ -78,7 +83,8 @@ uint64_t append(struct partition *p, uint8_t *batch, size_t size) {
     p->next_offset += p->records;
     pthread_mutex_lock(&lock);
     if (durability == JOURNAL) {
-        if (next.count + size > LARGEST_ROUND) die("too many bytes in flight for the journal");
+        if (next.count + size > LARGEST_ROUND)
+            die("too many bytes in flight for the journal");
         memcpy(next.bytes + next.count, batch, size);
         next.count += size;
     }
@@ -100,7 +106,8 @@ uint64_t durable_appends(void) {
 static void *sync_laps(void *unused) {
     for (;;) {
         pthread_mutex_lock(&lock);
-        while (!is_syncing_lap) pthread_cond_wait(&lap_changed, &lock);
+        while (!is_syncing_lap)
+            pthread_cond_wait(&lap_changed, &lock);
         pthread_mutex_unlock(&lock);
         sync_partitions(in_full_half);
         pthread_mutex_lock(&lock);
@@ -114,7 +121,8 @@ static void *sync_laps(void *unused) {
 // Waits until the other half is free, and has the partitions of this one synced.
 static void end_lap(uint8_t *in_half) {
     pthread_mutex_lock(&lock);
-    while (is_syncing_lap) pthread_cond_wait(&lap_changed, &lock);
+    while (is_syncing_lap)
+        pthread_cond_wait(&lap_changed, &lock);
     memcpy(in_full_half, in_half, PARTITIONS);
     is_syncing_lap = 1;
     pthread_mutex_unlock(&lock);
@@ -134,14 +142,16 @@ static void write_journal(const struct round *round) {
     write_all(journal, round->bytes, count, half * HALF + position);
     sync_file(journal);
     position += count;
-    for (int i = 0; i < PARTITIONS; i++) in_half[i] |= round->is_written[i];
+    for (int i = 0; i < PARTITIONS; i++)
+        in_half[i] |= round->is_written[i];
 }
 
 // Takes all appends that wait, makes them durable, and tells the loop.
 static void *sync_rounds(void *spare) {
     for (;;) {
         pthread_mutex_lock(&lock);
-        while (next.appends == durable) pthread_cond_wait(&has_appends, &lock);
+        while (next.appends == durable)
+            pthread_cond_wait(&has_appends, &lock);
         struct round round = next;
         next = (struct round){.appends = round.appends, .bytes = spare};
         pthread_mutex_unlock(&lock);
@@ -155,25 +165,29 @@ static void *sync_rounds(void *spare) {
         durable = round.appends;
         pthread_mutex_unlock(&lock);
         uint64_t one = 1;
-        if (write(synced_event, &one, 8) != 8) die("eventfd: %s", strerror(errno));
+        if (write(synced_event, &one, 8) != 8)
+            die("eventfd: %s", strerror(errno));
     }
     return NULL;
 }
 
 static void start(void *(*body)(void *), void *argument) {
     pthread_t thread;
-    if (pthread_create(&thread, NULL, body, argument)) die("no thread could be started");
+    if (pthread_create(&thread, NULL, body, argument))
+        die("no thread could be started");
 }
 
 // Writes the whole journal once, so that no sync of it has to allocate blocks.
 static uint8_t *open_journal(void) {
     uint8_t *buffers = aligned_alloc(BLOCK, 2 * LARGEST_ROUND);
-    if (!buffers) die("no memory for the journal");
+    if (!buffers)
+        die("no memory for the journal");
     memset(buffers, 0, 2 * LARGEST_ROUND);
     journal = create("journal");
     // Where the file system refuses, the writes go through the page cache.
     fcntl(journal, F_SETFL, O_DIRECT);
-    for (size_t at = 0; at < 2 * HALF; at += 256 << 10) write_all(journal, buffers, 256 << 10, at);
+    for (size_t at = 0; at < 2 * HALF; at += 256 << 10)
+        write_all(journal, buffers, 256 << 10, at);
     sync_file(journal);
     next.bytes = buffers;
     start(sync_laps, NULL);
@@ -184,5 +198,6 @@ void open_logs(const char *in, enum durability wanted, int synced) {
     directory = in;
     durability = wanted;
     synced_event = synced;
-    if (durability != ASYNC) start(sync_rounds, durability == JOURNAL ? open_journal() : NULL);
+    if (durability != ASYNC)
+        start(sync_rounds, durability == JOURNAL ? open_journal() : NULL);
 }

@@ -4,9 +4,9 @@
 
 struct partition {
     int file;
-    uint64_t written;  // the end of the file
+    uint64_t written; // the end of the file
     uint64_t next_offset;
-    size_t batch;  // bytes and records of each batch
+    size_t batch; // bytes and records of each batch
     uint32_t records;
 };
 
