@@ -33,12 +33,8 @@ extension LocalBroker {
         let others = environment.otherDirectories.map { Reserve(on: $0.disk) }
             .filter { $0.giveBackIfNeeded() }
         let incarnation = Uuid.random(using: &random)
-        // The replay of a journal does without the room that it does not find; what comes after cannot.
-        let lent = others + (isLent ? [reserve] : [])
-        for reserve in lent { reserve.take(Reserve.byteCount / 4) }
         let reconciler = try reconciler(
             environment, configuration, random: random, threads: threads, now: now)
-        for reserve in lent { reserve.giveBackIfNeeded() }
         reconciler.awaitedIncarnation.withLock { $0 = incarnation }
         // What is refused is refused before anything is written.
         var formatted =

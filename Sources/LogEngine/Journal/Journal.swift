@@ -50,18 +50,25 @@ package final class Journal: Sendable {
         var free: [JournalFile] = []
         /// What the start has replayed, until its log is opened, and the segments that cannot be synced.
         var others: [JournalKey: JournaledSegment] = [:]
-        /// What the disk has refused at the start.
+        /// What the disk has refused at the start, and since.
         var unreplayed: [JournalKey: JournalReplay] = [:]
         /// Whether the start could not read the files, or not make them durable.
         var isUnreadable = false
         /// Whether the next start needs the files, whatever is synced until then.
-        var keepsFiles = false
+        var hasFailed = false
+        /// Whether the time was not told yet.
+        var isStarting = true
         /// Whether there is background work for the queue.
         var isDue = false
         /// Whether somebody needs the descriptors of ``segments`` to be closed.
         var isReleasing = false
         var demand = JournalDemand()
         var counts = Counts()
+
+        /// Whether no entry may be given up.
+        var keepsFiles: Bool { hasFailed || !unreplayed.isEmpty }
+
+        var isOn: Bool { mode == .on && !keepsFiles }
 
         /// Whether the lap should end before the file is full.
         var endsLap: Bool { (demand.isIdle || isReleasing) && !segments.isEmpty }
@@ -72,7 +79,7 @@ package final class Journal: Sendable {
         var file: JournalFile?
         var buffer = ByteBuffer()
         /// The names that have no file yet.
-        var names = JournalFile.names
+        var names: [String]
         var hasRaisedFormat = false
     }
 
@@ -80,7 +87,7 @@ package final class Journal: Sendable {
     private let limits: Limits
     private let log: Log
     private let state: Lock<State>
-    private let writer = Lock(Writer())
+    private let writer: Lock<Writer>
 
     // MARK: Start and stop
 
@@ -102,39 +109,25 @@ package final class Journal: Sendable {
         limits.fileBytes = min(limits.fileBytes, disk.largestFile)
         limits.largestEntry = min(limits.largestEntry, limits.fileBytes / 4)
         var state = State(mode: limits.fileBytes >= 4096 ? .waiting : .off, random: random)
-        var replays: [JournalKey: JournalReplay] = [:]
+        var found = JournalRecovery()
         do throws(Errno) {
-            for name in JournalFile.names {
-                guard var file = try JournalFile(opening: name, on: disk) else { continue }
-                let segments = try JournalReplay.read(&file, into: &replays)
-                state.full.add(file, with: segments)
-                (state.hasFiles, state.isDue) = (true, true)
-                writer.withLock { $0.names.removeAll { $0 == name } }
-            }
-            // A process that was killed may have left a name that is not durable.
-            if state.hasFiles { try disk.syncDirectory("") }
+            found = try JournalRecovery(
+                on: disk, at: path, openSegments: 2 * limits.segments, log: log)
         } catch {
             guard error != .notSupported, !error.passes else { throw error }
-            (state, replays) = (State(mode: .off, random: random), [:])
-            (state.isUnreadable, state.keepsFiles) = (true, true)
+            (state.mode, state.isUnreadable, state.hasFailed) = (.off, true, true)
             log.error(
                 "cannot read the journal; the partitions that may need it are offline",
                 ["directory": path, "reason": "\(error)"])
         }
-        if state.hasFiles, state.mode == .waiting { state.mode = .on }
-        for (index, replay) in replays.values.sorted(by: { $0.key < $1.key }).enumerated() {
-            do throws(Errno) {
-                try replay.run(on: disk)
-                if index >= 2 * limits.segments { try replay.segment.sync(withTimeout: false) }
-                state.others[replay.key] = replay.segment
-            } catch {
-                state.unreplayed[replay.key] = replay
-                (state.mode, state.keepsFiles) = (.off, true)
-                log.error(
-                    "cannot replay the journal into a segment",
-                    ["file": replay.segment.path, "reason": "\(error)"])
-            }
+        (state.full, state.others, state.unreplayed) = (
+            found.full, found.replayed, found.unreplayed
+        )
+        if !found.full.isEmpty {
+            (state.hasFiles, state.isDue) = (true, true)
+            if state.mode == .waiting { state.mode = .on }
         }
+        writer = Lock(Writer(names: found.freeNames))
         (self.disk, self.limits, self.log) = (disk, limits, log)
         self.state = Lock(state)
     }
@@ -145,15 +138,26 @@ package final class Journal: Sendable {
     func segment(with key: JournalKey) throws(Errno) -> JournaledSegment? {
         guard !state.withLock({ $0.isUnreadable }) else { throw .inputOutput }
         if let replay = state.withLock({ $0.unreplayed[key] }) {
-            try replay.run(on: disk)
-            state.withLock { ($0.unreplayed[key], $0.others[key]) = (nil, replay.segment) }
+            let isStarting = state.withLock { $0.isStarting }
+            try replay.run(on: disk, leaving: isStarting ? JournalRecovery.roomForStart : 0)
+            // The background syncs may have passed it.
+            try replay.segment.sync(withTimeout: true)
+            state.withLock { $0.unreplayed[key] = nil }
+            return replay.segment
         }
         let segment = state.withLock { state in
-            let other = state.keepsFiles ? state.others[key] : state.others.removeValue(forKey: key)
+            let other = state.hasFailed ? state.others[key] : state.others.removeValue(forKey: key)
             return other ?? state.segments[key] ?? state.full.segment(with: key)
         }
         guard segment?.hasFailed != true else { throw .inputOutput }
         return segment
+    }
+
+    /// Gives up the replays for logs that were deleted since the start.
+    private func forgetVoidReplays() {
+        while let replay = state.withLock({ $0.unreplayed.first?.value }), replay.isVoid(on: disk) {
+            state.withLock { $0.unreplayed[replay.key] = nil }
+        }
     }
 
     /// Syncs all segments and removes the files, after the queue has stopped.
@@ -162,6 +166,7 @@ package final class Journal: Sendable {
     package func close(threads: Int = 1) -> Bool {
         state.withLock { $0.mode = .off }
         writer.withLock { seal(&$0) }
+        forgetVoidReplays()
         let (segments, hasFiles, keepsFiles) = state.withLock {
             ($0.full.pending, $0.hasFiles, $0.keepsFiles)
         }
@@ -196,7 +201,7 @@ package final class Journal: Sendable {
             {
                 state.mode = .on
             }
-            return state.mode == .on
+            return state.isOn
         }
     }
 
@@ -212,13 +217,14 @@ package final class Journal: Sendable {
 
     // MARK: For the queue
 
-    var isOn: Bool { state.withLock { $0.mode == .on } }
+    var isOn: Bool { state.withLock { $0.isOn } }
 
     /// Tells the time; a journal to which nothing is written has its segments synced.
     func tick(now: Instant) {
         state.withLock { state in
             state.demand.tick(now: now, writes: state.counts.syncs)
-            state.isDue = !state.full.isEmpty || state.endsLap
+            state.isStarting = false
+            state.isDue = !state.full.isEmpty || state.endsLap || !state.unreplayed.isEmpty
         }
     }
 
@@ -253,7 +259,7 @@ package final class Journal: Sendable {
 
     /// - Returns: false if no file can take the entry now.
     private func makeRoom(for growth: SegmentGrowth, _ writer: inout Writer) throws(Errno) -> Bool {
-        let (isOn, segmentCount) = state.withLock { ($0.mode == .on, $0.segments.count) }
+        let (isOn, segmentCount) = state.withLock { ($0.isOn, $0.segments.count) }
         guard isOn else { return false }
         let end = (writer.file?.position ?? 0) + JournalEntry.byteCount(for: growth)
         if end > limits.fileBytes || segmentCount >= limits.segments { seal(&writer) }
@@ -356,6 +362,7 @@ extension Journal: Syncable {
 
     /// Some of the segments with entries in a full file.
     package func takeSyncWork() -> SyncWork? {
+        forgetVoidReplays()
         if state.withLock({ $0.endsLap }) { writer.withLock { seal(&$0) } }
         return state.withLock { state in
             guard !state.full.isEmpty else { return nil }
@@ -374,7 +381,7 @@ extension Journal: Syncable {
             state.full.remove(failed)
             state.counts.failedSegments += failed.count
             for segment in failed { state.others[segment.key] = segment }
-            (state.mode, state.keepsFiles, state.isDue) = (.off, true, true)
+            (state.mode, state.hasFailed, state.isDue) = (.off, true, true)
         }
         for segment in failed {
             log.error(
@@ -384,13 +391,13 @@ extension Journal: Syncable {
     }
 
     private func endSync() {
-        let emptied = state.withLock { state in
+        let (emptied, keepsFiles) = state.withLock { state in
             let file = state.full.endSync()
             state.isDue = !state.full.isEmpty
-            return state.keepsFiles ? nil : file
+            return (file, state.keepsFiles)
         }
         guard let emptied else { return }
-        emptied.eraseHeader()
+        if !keepsFiles { emptied.eraseHeader() }
         state.withLock { $0.free.append(emptied) }
     }
 }

@@ -47,8 +47,20 @@ struct JournalEntry {
         buffer.overwrite(at: start, with: CRC32C.checksum(buffer.bytes.extracting((start + 4)...)))
     }
 
+    /// The first sound entry of this lap that begins within so many bytes, and where it begins.
+    static func first(in bytes: RawSpan, within limit: Int, lap: UInt64) -> (Int, JournalEntry)? {
+        for start in 0..<max(0, min(limit, bytes.byteCount - headerBytes)) {
+            let found = unsafe bytes.unsafeLoadUnaligned(fromByteOffset: start + 4, as: UInt64.self)
+            guard found == lap.bigEndian else { continue }
+            if let entry = JournalEntry(atFrontOf: bytes.extracting(start...), lap: lap) {
+                return (start, entry)
+            }
+        }
+        return nil
+    }
+
     /// The entry at the front of `bytes`; nil if they begin with no sound one of this lap.
-    init?(atFrontOf bytes: RawSpan, lap: UInt64) {
+    private init?(atFrontOf bytes: RawSpan, lap: UInt64) {
         var reader = ByteReader(bytes)
         let checksum = reader.read(UInt32.self)
         guard reader.read(UInt64.self) == lap else { return nil }

@@ -16,6 +16,8 @@ struct JournalFile: Sendable {
     private(set) var position = 0
     /// The size of the file.
     private var size = 0
+    /// The bytes between its entries that ``readEntries(_:)`` has found to be none.
+    private(set) var skippedBytes = 0
 
     static let names = ["strom.journal.0", "strom.journal.1"]
     /// At most so many bytes of entries are written before a sync.
@@ -107,6 +109,8 @@ struct JournalFile: Sendable {
     // MARK: Reading
 
     /// Reads the entries of an opened file, each with the position of its end.
+    ///
+    /// It goes on behind a damaged entry, which so costs the records of one log and not of all.
     mutating func readEntries(_ take: (JournalEntry, _ end: Int) -> Void) throws(Errno) {
         guard position > 0 else { return }
         var buffer = ByteBuffer()
@@ -117,9 +121,13 @@ struct JournalFile: Sendable {
                     room throws(Errno) in try file.read(into: &room, at: start)
                 }
             }
-            guard let entry = JournalEntry(atFrontOf: buffer.bytes, lap: lap) else { return }
-            buffer.consume(entry.byteCount)
-            position += entry.byteCount
+            guard
+                let (gap, entry) = JournalEntry.first(
+                    in: buffer.bytes, within: Self.largestWrite / 2, lap: lap)
+            else { return }
+            buffer.consume(gap + entry.byteCount)
+            position += gap + entry.byteCount
+            skippedBytes += gap
             take(entry, position)
         }
     }

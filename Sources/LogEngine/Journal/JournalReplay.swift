@@ -42,10 +42,22 @@ struct JournalReplay: Sendable {
             key: entry.key, directory: entry.directory, baseOffset: entry.baseOffset)
     }
 
+    /// Whether the key is gone, so that the entries count no more.
+    func isVoid(on disk: any Disk) -> Bool {
+        do throws(Errno) {
+            _ = try disk.open(segment.keyPath, .read)
+            return false
+        } catch {
+            return error == .noSuchFile || error == .notDirectory
+        }
+    }
+
     /// Writes the bytes into the segment's page cache, unless the key or the segment is gone.
     ///
     /// It overwrites what is there: that may look right and be on no disk (ST3).
-    func run(on disk: any Disk) throws(Errno) {
+    ///
+    /// - Throws: `.noSpace` also if the segment must grow, and that would leave less than `room` bytes free.
+    func run(on disk: any Disk, leaving room: Int) throws(Errno) {
         let file: any DiskFile
         do throws(Errno) {
             _ = try disk.open(segment.keyPath, .read)
@@ -53,14 +65,16 @@ struct JournalReplay: Sendable {
         } catch .noSuchFile, .notDirectory {
             return
         }
-        var (start, bytes, end) = (0, [UInt8](), 0)
+        let end = pieces.reduce(0) { max($0, $1.range.upperBound) }
+        let growth = end - (try file.size())
+        if growth > 0, room > 0, try disk.space().available < growth + room { throw .noSpace }
+        var (start, bytes) = (0, [UInt8]())
         for piece in pieces.sorted(by: { $0.range.lowerBound < $1.range.lowerBound }) {
             if piece.range.lowerBound != start + bytes.count || bytes.count >= Self.largestWrite {
                 if !bytes.isEmpty { try file.write(bytes, at: start) }
                 (start, bytes) = (piece.range.lowerBound, [])
             }
             bytes += try piece.file.bytes(in: piece.end - piece.range.count..<piece.end)
-            end = max(end, piece.range.upperBound)
         }
         try file.write(bytes, at: start)
         segment.noteEntry(endingAt: end, in: file)

@@ -238,6 +238,53 @@ struct JournalTests {
         #expect(try test.reopen() == [3, 3])
     }
 
+    /// Two logs after a power loss that has left them only their entries, on a disk with so much room.
+    private func crashed(leaving room: Int) throws -> JournaledLogs {
+        let test = try JournaledLogs(2)
+        let size = try #require(test.disk.files[JournaledLogs.segment(0)]).count
+        try test.appendToAll(rounds: 2)
+        try test.crash(.powerLoss) {
+            for index in 0..<2 {
+                test.disk.corrupt(JournaledLogs.segment(index)) { $0 = Array($0.prefix(size)) }
+            }
+            test.disk.limit(to: test.disk.used + room)
+        }
+        return test
+    }
+
+    @Test func `ST4 A replay leaves the start its room, and the journal goes on after it`() throws {
+        let test = try crashed(leaving: 500_000)
+        #expect(throws: LogError.disk(.noSpace)) { try test.open(0) }
+        test.rest()
+        #expect(try test.reopen() == [3, 3])
+        try test.appendToAll()
+        #expect(test.journal.counts.syncs == 1)
+        #expect(test.journal.close())
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == [4, 4])
+    }
+
+    @Test func `ST4 A deleted log that was never replayed keeps no journal`() throws {
+        let test = try crashed(leaving: 500_000)
+        test.rest()
+        _ = try test.open(0)
+        #expect(!test.journal.isOn)
+        try test.disk.removeTree("orders-1")
+        test.rest()
+        #expect(test.journal.isOn)
+    }
+
+    @Test func `A damaged entry costs only the records of its own log`() throws {
+        let test = try crashed(leaving: 1 << 30)
+        try test.crash(.kill) {
+            for index in 0..<2 {
+                test.disk.corrupt(JournaledLogs.segment(index)) { $0.removeLast($0.count / 3 * 2) }
+            }
+            test.disk.corrupt("strom.journal.0") { $0[100] ^= 1 }
+        }
+        #expect(try test.reopen() == [1, 3])
+    }
+
     @Test func `A log that waits in the line of another disk gets no entry in that journal`() throws
     {
         let (former, test) = (try JournaledLogs(1), try JournaledLogs(1))

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterAlerts
 import ClusterController
 import ClusterMetadata
 import ClusterRaft
@@ -53,6 +54,32 @@ package final class DiskMonitor: Sendable {
         if let since = core.quorum.state.withLock({ $0.refusedSince }) {
             core.reconciler.disks.noteFullMetadataLog(since: since, at: now)
         }
+        reportOfflineLogs()
+    }
+
+    /// The metadata names a leader for these partitions, so only this node knows that they are offline.
+    private func reportOfflineLogs() {
+        let (image, alerts) = (core.image, core.brokerLog.alerts)
+        let offline = core.replicas.faulty.filter { replica in
+            guard let failure = replica.failure, failure != .disk(.inProgress),
+                core.reconciler.directory(of: replica)?.isOnline == true,
+                let partitions = image.topics[replica.topicID]?.partitions
+            else { return false }
+            let index = Int(replica.partition.partition.rawValue)
+            return index < partitions.count && partitions[index].leader == core.nodeID
+        }
+        guard let first = offline.first else {
+            alerts.clear(.offlineLogs, subject: "")
+            return
+        }
+        let more = offline.count > 1 ? " and \(offline.count - 1) more" : ""
+        alerts.raise(
+            NodeAlert(
+                .offlineLogs, subject: "",
+                problem: "cannot use the log of \(first.partition)\(more)",
+                advice:
+                    "The broker's log says why. After a shortage of room or descriptors, logs return by themselves.",
+                stopsWrites: true))
     }
 
     /// A replica learns with its next sync that a journal could not sync its segment; it may have no other reason for one.

@@ -1,0 +1,30 @@
+import LogEngine
+import Simulation
+import Syscalls
+import Testing
+
+@testable import ClusterAlerts
+@testable import ClusterBroker
+@testable import ClusterReplication
+
+@Suite struct DiskMonitorTests {
+    @Test func `logs that cannot be opened are an alert until they return`() throws {
+        let world = try LocalBroker_DirectoriesTests.World()
+        try world.broker.create("t", partitions: 3)
+        for index: Int32 in 0..<3 {
+            try world.broker.append(["a"], to: world.broker.replica("t", index))
+        }
+        world.tick(2)
+        for name in ["t-0", "t-2"] {
+            world.broker.disk.refuse(Refusal(of: [.list], with: .tooManyOpenFiles, suffix: name))
+        }
+        try world.broker.restart()
+        world.tick(2)
+        let alerts = world.broker.broker.alerts
+        #expect(
+            alerts.all(of: .offlineLogs).map(\.problem) == ["cannot use the log of t-0 and 1 more"])
+        world.broker.disk.heal()
+        world.tick(3)
+        #expect(alerts.all(of: .offlineLogs).isEmpty)
+    }
+}
