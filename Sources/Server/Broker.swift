@@ -50,12 +50,14 @@ package struct Broker {
         watch.wait(for: "the disks to read and recover the logs")
         var peers = try startup.peerSecurity(log)
         peers.logins = try startup.peerLogins(log)
-        node = try Self.started(directories, startup, listeners, peers)
+        let descriptors = DescriptorBudget(limit: Machine.raiseOpenFiles())
+        node = try Self.started(directories, startup, listeners, peers, descriptors)
         let broker = node.broker
         let changes = SecurityChanges(broker, listeners, peers, startup.logs.log("network"))
         security = SecurityWatch(
             broker, listeners, admin: adminListener, tokens, startup.logs.log("network"))
         let gateway = try Self.gateway(broker, startup, listeners, tokens, changes.hooks)
+        descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }
         self.gateway = gateway
         let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
@@ -197,7 +199,7 @@ extension Broker {
 
     private static func started(
         _ directories: DataDirectories, _ startup: Startup, _ listeners: [BoundListener],
-        _ security: PeerSecurity
+        _ security: PeerSecurity, _ descriptors: DescriptorBudget
     ) throws(Failure) -> Node {
         let configuration = startup.configuration
         return try Node(startup, directories, now: .now(), threads: true) {
@@ -208,9 +210,8 @@ extension Broker {
             environment.nodeEndpoints = endpoints(
                 of: configuration.listeners, configuration.advertisedListeners, listeners,
                 host: nodeHost)
-            // The rest is for sockets: see ConnectionLimits.
-            environment.openFiles = max(min(Machine.raiseOpenFiles() / 2, 1024) - 128, 32)
-            environment.journalLimits.segments = Machine.raiseOpenFiles() / 8
+            environment.openFiles = descriptors.forLogs
+            environment.journalLimits.segments = { descriptors.forJournalFile }
             environment.connect(with: security)
             environment.controllerEndpoints = endpoints(
                 of: configuration.controllerListeners, configuration.advertisedControllerListeners,

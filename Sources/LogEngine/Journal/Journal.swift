@@ -16,8 +16,8 @@ package final class Journal: Sendable {
     package struct Limits: Sendable {
         /// The largest size of each of its two files; with 0 it is not used.
         package var fileBytes = 512 << 20
-        /// How many segments may have entries in a file: each keeps a descriptor.
-        package var segments = 1024
+        /// How many segments may have entries in a file just now: each keeps a descriptor.
+        package var segments: @Sendable () -> Int = { 1024 }
         /// More bytes of a segment cost less to sync there than to write twice.
         package var largestEntry = 128 << 10
         /// It begins with so many small syncs in a second, each of another log than the one before.
@@ -112,7 +112,7 @@ package final class Journal: Sendable {
         var found = JournalRecovery()
         do throws(Errno) {
             found = try JournalRecovery(
-                on: disk, at: path, openSegments: 2 * limits.segments, log: log)
+                on: disk, at: path, openSegments: 2 * limits.segments(), log: log)
         } catch {
             guard error != .notSupported, !error.passes else { throw error }
             (state.mode, state.isUnreadable, state.hasFailed) = (.off, true, true)
@@ -240,11 +240,14 @@ package final class Journal: Sendable {
     ///
     /// - Returns: how many of them it has taken, from the first on.
     func append(_ growths: [SegmentGrowth]) -> Int {
-        writer.withLock { writer in
+        let mostSegments = limits.segments()
+        return writer.withLock { writer in
             var count = 0
             do throws(Errno) {
-                while count < growths.count, try makeRoom(for: growths[count], &writer) {
-                    let written = try write(growths[count...], &writer)
+                while count < growths.count,
+                    try makeRoom(for: growths[count], among: mostSegments, &writer)
+                {
+                    let written = try write(first(growths[count...], upTo: mostSegments), &writer)
                     guard written > 0 else { break }
                     count += written
                 }
@@ -258,13 +261,31 @@ package final class Journal: Sendable {
     // MARK: Writing
 
     /// - Returns: false if no file can take the entry now.
-    private func makeRoom(for growth: SegmentGrowth, _ writer: inout Writer) throws(Errno) -> Bool {
-        let (isOn, segmentCount) = state.withLock { ($0.isOn, $0.segments.count) }
+    private func makeRoom(
+        for growth: SegmentGrowth, among mostSegments: Int, _ writer: inout Writer
+    ) throws(Errno) -> Bool {
+        let (isOn, segmentCount) = state.withLock { state in
+            (state.isOn, state.segments.count + (state.segments[growth.segment.key] == nil ? 1 : 0))
+        }
         guard isOn else { return false }
         let end = (writer.file?.position ?? 0) + JournalEntry.byteCount(for: growth)
-        if end > limits.fileBytes || segmentCount >= limits.segments { seal(&writer) }
+        if end > limits.fileBytes || segmentCount > mostSegments { seal(&writer) }
         if writer.file == nil { writer.file = try nextFile(&writer) }
         return writer.file != nil
+    }
+
+    /// The first growths, with which the file has entries of at most so many segments.
+    private func first(_ growths: ArraySlice<SegmentGrowth>, upTo mostSegments: Int) -> ArraySlice<
+        SegmentGrowth
+    > {
+        state.withLock { state in
+            var room = mostSegments - state.segments.count
+            guard growths.count > room else { return growths }
+            return growths.prefix { growth in
+                if state.segments[growth.segment.key] == nil { room -= 1 }
+                return room >= 0
+            }
+        }
     }
 
     private func nextFile(_ writer: inout Writer) throws(Errno) -> JournalFile? {

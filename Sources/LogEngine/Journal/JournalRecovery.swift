@@ -22,7 +22,15 @@ struct JournalRecovery {
     init(on disk: any Disk, at path: String, openSegments: Int, log: Log) throws(Errno) {
         var replays: [JournalKey: JournalReplay] = [:]
         for name in JournalFile.names {
-            guard var file = try JournalFile(opening: name, on: disk) else {
+            let found: JournalFile?
+            do throws(Errno) {
+                found = try JournalFile(opening: name, on: disk)
+            } catch .notSupported {
+                log.error(
+                    "the journal is of a newer version, or damaged", ["file": "\(path)/\(name)"])
+                throw .notSupported
+            }
+            guard var file = found else {
                 freeNames.append(name)
                 continue
             }

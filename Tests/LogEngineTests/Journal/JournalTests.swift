@@ -113,6 +113,14 @@ struct JournalTests {
         #expect(test.fileSizes == [(104 + 256) << 10])
     }
 
+    @Test func `ST5 A large round keeps no more segments open than the limit allows`() throws {
+        let test = try JournaledLogs(10) { $0.segments = { 3 } }
+        try test.appendToAll()
+        #expect(test.members.count { $0.log.link.segment?.unsyncedFile != nil } == 6)
+        try test.crash(.powerLoss)
+        #expect(try test.reopen() == Array(repeating: 2, count: 10))
+    }
+
     @Test func `ST5 It lets go of its segments when descriptors are short`() throws {
         let test = try JournaledLogs(2)
         try test.appendToAll()

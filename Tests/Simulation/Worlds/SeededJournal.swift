@@ -10,7 +10,8 @@ extension Journal.Limits {
         var random = SeededGenerator(seed: ~seed)
         self.init()
         fileBytes = random.pick([4_096, 8_192, 32_768])
-        segments = random.pick([2, 1024])
+        let mostSegments = random.pick([2, 1024])
+        segments = { mostSegments }
         largestEntry = random.pick([500, 8_192])
         smallSyncs = 0
     }

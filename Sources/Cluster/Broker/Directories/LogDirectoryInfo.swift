@@ -56,7 +56,8 @@ extension BrokerEnvironment {
         var directories: [HostedDirectory] = []
         var limits = journalLimits
         limits.fileBytes = min(limits.fileBytes, journalBytes / 2)
-        limits.segments = max(limits.segments / all.count, 2)
+        let (segments, count) = (limits.segments, all.count)
+        limits.segments = { max(segments() / count, 2) }
         for directory in all {
             let journal = try Journal(
                 recovering: directory.disk, at: directory.path, limits: limits, random: random,

@@ -31,9 +31,14 @@ package struct ConnectionLimits: Sendable {
     /// Descriptors that are left for logs and peers, of many.
     private static let otherDescriptors = 1024
 
+    /// How many of the process's descriptors connections may take.
+    package static func descriptors(of openFiles: Int) -> Int {
+        max(openFiles - otherDescriptors, openFiles / 2)
+    }
+
     /// The limits that settings, memory and descriptors leave.
     package init(_ configuration: BrokerConfiguration, openFiles: Int, memory: Int) {
-        let forSockets = max(openFiles - Self.otherDescriptors, openFiles / 2)
+        let forSockets = Self.descriptors(of: openFiles)
         let usesTLS = configuration.listeners.contains { $0.security.usesTLS }
         let each = usesTLS ? Self.memoryPerSecureConnection : Self.memoryPerConnection
         connections = min(configuration.connections.maxCount, forSockets, memory / 4 / each)

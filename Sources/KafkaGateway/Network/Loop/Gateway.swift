@@ -9,6 +9,8 @@ package import Telemetry
 
 /// The protocol's face: the loops, each on a thread of its own, that serve all connections.
 package final class Gateway: Sendable {
+    /// The connections of all loops.
+    package let connections: ConnectionLedger
     private let loops: [LoopPlan]
     let doors: [LoopDoor]
     /// The memory of requests, replies and what else clients make the broker take.
@@ -57,9 +59,10 @@ package final class Gateway: Sendable {
         for _ in 0..<count {
             doors.append(try LoopDoor())
         }
+        connections = ConnectionLedger(limits, loops: count, log: log)
         let shared = GatewayShared(
             table: table, limits: limits,
-            connections: ConnectionLedger(limits, loops: count, log: log), doors: doors,
+            connections: connections, doors: doors,
             published: published, isMetered: isMetered, log: log)
         self.doors = doors
         loops = doors.indices.map { index in

@@ -15,10 +15,11 @@ import Testing
             try world.broker.append(["a"], to: world.broker.replica("t", index))
         }
         world.tick(2)
+        #expect(world.broker.broker.stop())
         for name in ["t-0", "t-2"] {
             world.broker.disk.refuse(Refusal(of: [.list], with: .tooManyOpenFiles, suffix: name))
         }
-        try world.broker.restart()
+        try world.broker.begin(clean: true)
         world.tick(2)
         let alerts = world.broker.broker.alerts
         #expect(

@@ -1,0 +1,29 @@
+import GatewayNetwork
+import Syscalls
+
+/// Shares the process's descriptors between logs, journals and connections.
+///
+/// Logs and connections have fixed shares. The journals borrow from what connections do not use.
+final class DescriptorBudget: Sendable {
+    private let limit: Int
+    private let connections = Lock<ConnectionLedger?>(nil)
+
+    init(limit: Int) {
+        self.limit = limit
+    }
+
+    /// How many files of logs may stay open.
+    var forLogs: Int { max(min(limit / 2, 1024) - 128, 32) }
+
+    /// How many segments each of a journal's two files may keep open now.
+    ///
+    /// The files written last are open anyway. Half of what is unused stays free, since giving back takes syncs.
+    var forJournalFile: Int {
+        let used = connections.withLock { $0 }?.total ?? 0
+        let unused = max(ConnectionLimits.descriptors(of: limit) - used, 0)
+        return min((forLogs + unused) / 4, limit / 8)
+    }
+
+    /// Counts these connections from now on.
+    func follow(_ ledger: ConnectionLedger) { connections.withLock { $0 = ledger } }
+}
