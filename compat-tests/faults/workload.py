@@ -140,8 +140,17 @@ class Transactor(Writer):
                 clients.insist(self.producer.commit_transaction, clients.PATIENCE)
             self.fates[key] = fate
         except KafkaException as problem:
-            self.fail(key, problem.args[0])
+            self.fail(key, self.cause(problem.args[0]))
         time.sleep(self.pause)
+
+    def cause(self, error: KafkaError) -> KafkaError:
+        """produce() says only that the transaction has failed meanwhile; a commit says why."""
+        try:
+            if error.code() == KafkaError._STATE:
+                self.producer.commit_transaction(clients.PATIENCE)
+        except KafkaException as problem:
+            return problem.args[0]
+        return error
 
     def fail(self, key: tuple[str, int], error: KafkaError) -> None:
         """Aborts where the client asks for it. Otherwise the fate is unknown."""

@@ -117,6 +117,11 @@ class Table(Client):
         """Writes a record that no reader of committed records may ever get."""
         producer = self.new_producer({"transactional.id": self.topic, "transaction.timeout.ms": 600_000})
         clients.insist(producer.init_transactions, PATIENCE)
+        # The first batch of a leader epoch stays for ever, and the marker of its transaction with it.
+        with self.paused():
+            plain = self.new_producer({"enable.idempotence": True})
+            self.put(plain, b"before-%d" % self.number, b"plain")
+            assert plain.flush(PATIENCE) == 0, f"{self.topic} takes no writes"
         producer.begin_transaction()
         producer.produce(self.topic, b"never committed", b"aborted-%d" % self.number)
         assert producer.flush(PATIENCE) == 0, f"{self.topic} takes no writes"

@@ -16,7 +16,9 @@ struct JournalRecovery {
     /// Nothing is found.
     init() {}
 
-    /// At most `openSegments` stay open, and the others are synced. `path` names the disk in the log.
+    /// Replays the journal of a disk, which the log calls `path`.
+    ///
+    /// At most `openSegments` stay open, and the others are synced.
     ///
     /// - Throws: what the disk refuses of the journal's own files.
     init(on disk: any Disk, at path: String, openSegments: Int, log: Log) throws(Errno) {

@@ -276,10 +276,10 @@ struct JournalTests {
         let test = try crashed(leaving: 500_000)
         test.rest()
         _ = try test.open(0)
-        #expect(!test.journal.isOn)
+        #expect(test.journal.isOn == false)
         try test.disk.removeTree("orders-1")
         test.rest()
-        #expect(test.journal.isOn)
+        #expect(test.journal.isOn == true)
     }
 
     @Test func `A damaged entry costs only the records of its own log`() throws {
