@@ -150,8 +150,7 @@ def partitioned_figures(r, fdatasync):
     for key, of_kafka in ("one-single", 1), ("one-16k", None), ("three-single", 2), ("three-16k", 2):
         yield Figure(f"{key},{key}-p", f"{titles[key]}: rate against async", times(part(rate(key), rate(f"{key}-p")), 100), "{:.0f} %", least=55)
         if key.startswith("one"):
-            yield Figure(f"{key},{key}-p", "the same of the twin with a journal", times(part(rate(key, "twin"), rate(f"{key}-p", "twin")), 100), "{:.0f} %")
-            yield Figure(key, "its synced rate against the twin's", times(part(rate(key), rate(key, "twin")), 100), "{:.0f} %")
+            yield Figure(f"{key},{key}-p", "the same with the rate of the synced twin", times(part(rate(key, "twin"), rate(f"{key}-p")), 100), "{:.0f} %")
         if of_kafka and rate(f"{key}-p", "kafka"):
             yield Figure(f"{key},{key}-p", f"{titles[key]}: rate against Kafka's, not synced", part(rate(key), rate(f"{key}-p", "kafka")), ratio, least=of_kafka)
     for key in (f"paced-{count}" for count in PACED_PARTITIONS):

@@ -90,7 +90,7 @@ PARTITIONED = [
 def in_both_lanes(key, title, words, brokers, work, short):
     # Of an option that is there twice, the step takes the last.
     small = (*words, "--partitions", 6, "--per-request", 2)
-    return [Case(key + suffix, "W16", title, lane, work, words, short=short, brokers=brokers, own=lane == "F", small=small, twin=brokers == 1)
+    return [Case(key + suffix, "W16", title, lane, work, words, short=short, brokers=brokers, own=lane == "F", small=small, twin=brokers == 1 and lane == "F")
             for suffix, lane in (("", "F"), ("-p", "P"))]
 
 
