@@ -190,9 +190,10 @@ private struct KnownTopic {
 
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
     func `the replay of the journal leaves a start its room on a full disk`(seed: UInt64) throws {
-        let world = try BrokerWorld(seed: seed) { $0.logs.journalBytes = 4 << 20 }
+        let world = try BrokerWorld(seed: seed) { $0.logs.journalBytes = 16 << 20 }
         try world.create("t", partitions: 20)
-        let value = String(repeating: "a", count: 8_000)
+        // Smaller records would find zeros written ahead, and need no room.
+        let value = String(repeating: "a", count: 20_000)
         for _ in 0..<15 {
             for index: Int32 in 0..<20 { try world.append([value], to: world.replica("t", index)) }
             world.settle()
