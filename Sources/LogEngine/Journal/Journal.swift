@@ -364,7 +364,7 @@ package final class Journal: Sendable {
     /// After a shortage the journal begins again when the logs need it; after another error it does not.
     private func pause(because error: Errno, _ writer: inout Writer) {
         seal(&writer)
-        let passes = error.passes || error.isFullDisk || error == .inProgress
+        let passes = error.passes || error.isFullDisk
         state.withLock { state in
             if state.mode == .on { state.mode = passes ? .waiting : .off }
             state.demand = JournalDemand()

@@ -129,7 +129,7 @@ extension PartitionLog {
     /// Whether it is enough to sync the batches of the tail, since the next start soon reads them again.
     ///
     /// That is so for logs with little traffic, of which a broker may have thousands.
-    private var keepsUnsyncedTail: Bool {
+    private var needsOnlyTailSync: Bool {
         unsynced.count == 1 && tailByteCount > 0 && !wasPutRight && newFiles.isEmpty
             && (hasSmallTail || hasPlainTail && link.key != nil)
     }
@@ -160,7 +160,7 @@ extension PartitionLog {
             syncedEnd = endOffset
             return
         }
-        let keepsTail = keepsUnsyncedTail
+        let keepsTail = needsOnlyTailSync
         if keepsTail, hasDurableNames(plan) {
             newNames.removeAll()
         } else {
