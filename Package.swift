@@ -49,6 +49,11 @@ let layers = [
     Row("TLS", imports: "Text Syscalls Configuration Security COpenSSL Encoding"),
     Row("Web", [small], imports: "Syscalls TLS COpenSSL CCurl"),
     Row("OAuth", [small], imports: "Syscalls Telemetry Configuration Security TLS Web Encoding Scheduling"),
+    Row("SchemaCore", in: "Schemas/Core", [unchecked], imports: "Encoding"),
+    Row("Avro", in: "Schemas/Avro", [unchecked], imports: "Text Encoding SchemaCore"),
+    Row("Protobuf", in: "Schemas/Protobuf", [unchecked, small], imports: "Text Encoding SchemaCore"),
+    Row("JSONSchemas", in: "Schemas/JSONSchema", [unchecked, small], imports: "Text Encoding Security SchemaCore"),
+    Row("SchemaFormats", in: "Schemas/Formats", [small], imports: "Text Encoding SchemaCore Avro Protobuf JSONSchemas"),
     Row("Raft", [optimized], imports: "Scheduling"),
     Row("KafkaProtocol", imports: "Bytes CShims CZlib CSnappy CLZ4 CZstd"),
     Row("KafkaMessages", without: "Schema", imports: "Bytes KafkaProtocol"),
@@ -94,6 +99,7 @@ let testTargets = [
     Row("KafkaClientTests", imports: "KafkaClient KafkaMessages KafkaProtocol Syscalls Bytes"),
     Row("RaftTests", without: "Node/Transcripts", imports: "Raft Simulation"),
     Row("RaftPaperTests", imports: "Raft Simulation"),
+    Row("SchemasTests", imports: "Schemas/* Encoding"),
     Row("SecurityTests", imports: "Security Encoding"),
     Row("OAuthTests", imports: "OAuth TLS Configuration Security Telemetry Syscalls Encoding"),
     Row("ObjectStorageTests", imports: "ObjectStorage Web Configuration Security Telemetry Syscalls Encoding"),
@@ -192,7 +198,7 @@ let programs: [Target] = [
         name: "strom",
         dependencies: dependencies(
             """
-            Admin GatewayNetwork KafkaGateway Services/* Cluster/* LogEngine/* ObjectStorage
+            Admin GatewayNetwork KafkaGateway Services/* Cluster/* LogEngine/* Schemas/* ObjectStorage
             KafkaClient KafkaMessages KafkaProtocol EventLoop TLS OAuth Configuration Security
             Telemetry Server Scheduling Syscalls Text Bytes Encoding ArgumentParser
             """),
@@ -222,6 +228,9 @@ let programs: [Target] = [
         ] + (standIn.map { [$0] } ?? [])),
     .executableTarget(
         name: "MessageCompiler", dependencies: dependencies("Syscalls"), swiftSettings: strict),
+    .executableTarget(
+        name: "SchemaProbe", dependencies: dependencies("Schemas/* Syscalls Encoding"),
+        path: "Tests/SchemaProbe", swiftSettings: strict),
     .executableTarget(
         name: "Microbenchmarks",
         dependencies: dependencies(

@@ -11,9 +11,20 @@ extension JSON {
         package let column: Int
     }
 
+    /// What becomes of a number that is no `Int64`.
+    package enum Numbers: Sendable {
+        /// The nearest `double`.
+        case rounded
+        /// A `decimal`, and so does `-0`. Only the spellings of RFC 8259 are numbers.
+        case exact
+    }
+
+    /// Arrays and objects may nest this deep: each level takes stack.
+    package static let deepest = 200
+
     /// Reads one value from UTF-8, or says where that fails.
-    package static func read(_ bytes: [UInt8]) throws(Flaw) -> JSON {
-        var reader = JSONReader(bytes)
+    package static func read(_ bytes: [UInt8], numbers: Numbers = .rounded) throws(Flaw) -> JSON {
+        var reader = JSONReader(bytes, numbers)
         if let value = reader.value(depth: 0), reader.isAtEnd { return value }
         let before = bytes.prefix(reader.position)
         let line = before.reversed().prefix { $0 != 0x0a }
@@ -37,6 +48,16 @@ extension JSON {
         if case .int(let value) = self { value } else { nil }
     }
 
+    /// The truth value; nil for any other value.
+    package var boolean: Bool? {
+        if case .bool(let value) = self { value } else { nil }
+    }
+
+    /// The members of an object; nil for any other value.
+    package var members: [(String, JSON)]? {
+        if case .object(let members) = self { members } else { nil }
+    }
+
     /// The items of an array; nil for any other value.
     package var items: [JSON]? {
         if case .array(let items) = self { items } else { nil }
@@ -46,13 +67,12 @@ extension JSON {
 /// Reads a JSON text from left to right.
 private struct JSONReader {
     private let bytes: [UInt8]
+    private let numbers: JSON.Numbers
     private(set) var position = 0
 
-    /// Deeper texts are refused: each level takes stack.
-    private static let deepest = 200
-
-    init(_ bytes: [UInt8]) {
+    init(_ bytes: [UInt8], _ numbers: JSON.Numbers) {
         self.bytes = bytes
+        self.numbers = numbers
     }
 
     /// Whether only blanks are left.
@@ -66,7 +86,9 @@ private struct JSONReader {
     private var next: UInt8? { position < bytes.count ? bytes[position] : nil }
 
     private mutating func skipBlanks() {
-        while let next, [0x20, 0x09, 0x0a, 0x0d].contains(next) { position += 1 }
+        while let next, next == 0x20 || next == 0x0a || next == 0x09 || next == 0x0d {
+            position += 1
+        }
     }
 
     private mutating func skip(_ text: StaticString) -> Bool {
@@ -79,7 +101,7 @@ private struct JSONReader {
     }
 
     mutating func value(depth: Int) -> JSON? {
-        guard depth < Self.deepest else { return nil }
+        guard depth < JSON.deepest else { return nil }
         skipBlanks()
         switch next {
         case UInt8(ascii: "{"): return object(depth)
@@ -88,7 +110,7 @@ private struct JSONReader {
         case UInt8(ascii: "t"): return skip("true") ? .bool(true) : nil
         case UInt8(ascii: "f"): return skip("false") ? .bool(false) : nil
         case UInt8(ascii: "n"): return skip("null") ? .null : nil
-        default: return number()
+        default: return numbers == .exact ? exactNumber() : number()
         }
     }
 
@@ -125,6 +147,32 @@ private struct JSONReader {
         let text = String(decoding: digits, as: UTF8.self)
         guard let first = text.first, first == "-" || first.isNumber else { return nil }
         return Int64(text).map(JSON.int) ?? Double(text).map(JSON.double)
+    }
+
+    private mutating func exactNumber() -> JSON? {
+        let start = position
+        _ = take("-")
+        guard take("0") || takeDigits() else { return nil }
+        if take("."), !takeDigits() { return nil }
+        if take("e") || take("E") {
+            _ = take("+") || take("-")
+            guard takeDigits() else { return nil }
+        }
+        let text = String(decoding: bytes[start..<position], as: UTF8.self)
+        guard text != "-0", let whole = Int64(text) else { return .decimal(text) }
+        return .int(whole)
+    }
+
+    private mutating func take(_ character: Unicode.Scalar) -> Bool {
+        guard next == UInt8(ascii: character) else { return false }
+        position += 1
+        return true
+    }
+
+    private mutating func takeDigits() -> Bool {
+        let start = position
+        while let next, 0x30...0x39 ~= next { position += 1 }
+        return position > start
     }
 
     private mutating func string() -> String? {

@@ -4,6 +4,8 @@ package enum JSON: Equatable, Sendable {
     case bool(Bool)
     case int(Int64)
     case double(Double)
+    /// A number as it was written, where no digit may be lost: `1.10`, `1e3`, `18446744073709551615`.
+    case decimal(String)
     case string(String)
     case array([JSON])
     /// Members in the order in which they are written.
@@ -37,6 +39,7 @@ package enum JSON: Equatable, Sendable {
         case .bool(let value): text += (value ? "true" : "false").utf8
         case .int(let value): text += String(value).utf8
         case .double(let value): text += (value.isFinite ? String(value) : "null").utf8
+        case .decimal(let digits): text += digits.utf8
         case .string(let value): Self.quote(value, to: &text, escaping)
         case .array(let items):
             text.append(UInt8(ascii: "["))

@@ -1,0 +1,49 @@
+package import Encoding
+
+/// A schema that has been parsed, with all that it refers to.
+package protocol Schema: Sendable {
+    /// Parses a schema.
+    ///
+    /// `references` has the schemas that it refers to, directly or not, each behind those that it needs itself.
+    /// Nothing else is read: no file and no URL.
+    init(parsing text: String, references: [SchemaSource]) throws(SchemaError)
+
+    /// The text that a registry stores. Spellings of the same schema have the same text.
+    var canonicalText: String { get }
+
+    /// The same with everything sorted whose order has no meaning, as a registry's `normalize` asks.
+    var normalizedText: String { get }
+
+    /// Why this schema cannot read all that `writer` can write, a sentence for each reason; empty if it can.
+    ///
+    /// Throws if the comparison takes more than `SchemaLimits.steps`.
+    func incompatibilities(reading writer: Self) throws(SchemaError) -> [String]
+
+    /// Compiles the steps for data of this schema.
+    ///
+    /// For Protobuf, `message` is the position of the message in its file and in the messages around it. Other formats ignore it.
+    func codec(message: [Int]) throws(SchemaError) -> any Codec
+}
+
+/// Turns the payloads of one schema into JSON and back, without loss.
+///
+/// A payload is the bytes of a key or a value behind the schema's id and the position of the message.
+package protocol Codec: Sendable {
+    /// Appends the payload as one JSON value without line breaks. After a failure the writer has a part of it.
+    func decode(_ payload: RawSpan, into writer: inout JSONWriter) throws(DataError)
+
+    /// Appends the payload of a value that was read with `JSON.Numbers.exact`.
+    func encode(_ value: JSON, into payload: inout [UInt8]) throws(DataError)
+}
+
+/// The text of a schema, under the name by which another schema refers to it.
+package struct SchemaSource: Equatable, Sendable {
+    /// The full name of an Avro type, the path of a Protobuf import, or the URL in a `$ref`.
+    package let name: String
+    package let text: String
+
+    package init(name: String, text: String) {
+        self.name = name
+        self.text = text
+    }
+}

@@ -1,0 +1,29 @@
+import Avro
+import JSONSchemas
+import Protobuf
+package import SchemaCore
+
+/// A language of schemas, by its name in a registry.
+package enum SchemaType: String, CaseIterable, Sendable {
+    case avro = "AVRO"
+    case protobuf = "PROTOBUF"
+    case json = "JSON"
+
+    /// Parses a schema of this language.
+    package func parse(_ text: String, references: [SchemaSource]) throws(SchemaError) -> any Schema
+    {
+        switch self {
+        case .avro: try AvroSchema(parsing: text, references: references)
+        case .protobuf: try ProtobufSchema(parsing: text, references: references)
+        case .json: try JSONSchema(parsing: text, references: references)
+        }
+    }
+}
+
+extension Schema {
+    /// Why this schema cannot read all that a schema of any language can write; empty if it can.
+    package func incompatibilities(readingAny writer: any Schema) throws(SchemaError) -> [String] {
+        guard let writer = writer as? Self else { return ["the schemas are of different types"] }
+        return try incompatibilities(reading: writer)
+    }
+}
