@@ -153,6 +153,8 @@ def partitioned_figures(r, fdatasync):
             yield Figure(f"{key},{key}-p", "the same with the rate of the synced twin", times(part(rate(key, "twin"), rate(f"{key}-p")), 100), "{:.0f} %")
         if of_kafka and rate(f"{key}-p", "kafka"):
             yield Figure(f"{key},{key}-p", f"{titles[key]}: rate against Kafka's, not synced", part(rate(key), rate(f"{key}-p", "kafka")), ratio, least=of_kafka)
+    for lane in "synced", "not synced":
+        yield Figure("ceilings", f"3 processes in C, 2,000 records/s, {lane}: p50", r.ceiling(f"three copies of 2,000 records/s, {lane}", "p50_us"), us)
     for key in (f"paced-{count}" for count in PACED_PARTITIONS):
         p50, p99 = (r.case(f"{key}-p", f"latency_us.{name}") for name in ("p50", "p99"))
         yield Figure(f"{key},{key}-p", f"{titles[key]}: p50", r.case(key, "latency_us.p50"), us, plus(p50, times(fdatasync, 4)), rule="async + 4 × fdatasync")

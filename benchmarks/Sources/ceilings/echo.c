@@ -16,7 +16,7 @@ static void stay_on(int cpu) {
     sched_setaffinity(0, sizeof set, &set);  // where there is one CPU only, both are there
 }
 
-static int listen_somewhere(struct sockaddr_in *address) {
+int listen_somewhere(struct sockaddr_in *address) {
     int listener = socket(AF_INET, SOCK_STREAM, 0);
     *address = (struct sockaddr_in){.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t length = sizeof *address;

@@ -1,5 +1,5 @@
 // What this machine can do at best, whatever a broker does: bytes over loopback, bytes from a file in
-// the page cache to a socket, bytes to a file and to its disk, echoes.
+// the page cache to a socket, bytes to a file and to its disk, three copies, echoes.
 //
 //   ceilings DIRECTORY BYTES
 //
@@ -11,7 +11,7 @@
 #include <sys/sendfile.h>
 #include <sys/wait.h>
 
-enum { CHUNK = 256 << 10, SMALL = 16 << 10, GROUP = 4 << 20, SYNCS = 200 };
+enum { CHUNK = 256 << 10, SMALL = 16 << 10, GROUP = 4 << 20, SYNCS = 200, COPIED = 2000 };
 
 double cpu_seconds(void) {
     struct rusage usage;
@@ -144,7 +144,7 @@ static struct cost write_to(int file, uint64_t bytes, size_t chunk, uint64_t gro
     return (struct cost){(double)(now_ns() - start) / 1e9, cpu_seconds() - cpu};
 }
 
-static int fresh_file(const char *directory) {
+int fresh_file(const char *directory) {
     char path[4096];
     snprintf(path, sizeof path, "%s/ceilings.bin", directory);
     int file = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
@@ -169,6 +169,13 @@ static void print_syncs(const char *directory, size_t size, const char *name) {
     free(buffer);
     printf("\"fdatasync after %s\": {\"p50_us\": %.0f, \"p99_us\": %.0f}, ", name, quantile(latencies, SYNCS, 0.5),
            quantile(latencies, SYNCS, 0.99));
+}
+
+static void print_copies(const char *directory, int is_synced, const char *name) {
+    static double latencies[COPIED];
+    replicate(directory, is_synced, latencies, COPIED);
+    printf("\"%s\": {\"p50_us\": %.0f, \"p99_us\": %.0f}, ", name, quantile(latencies, COPIED, 0.5),
+           quantile(latencies, COPIED, 0.99));
 }
 
 static void print(const char *name, struct cost cost, uint64_t bytes) {
@@ -203,6 +210,8 @@ int main(int count, char **words) {
     print_syncs(words[1], 4 << 10, "4 KiB");
     print_syncs(words[1], 128 << 10, "128 KiB");
     print_syncs(words[1], 1 << 20, "1 MiB");
+    print_copies(words[1], 1, "three copies of 2,000 records/s, synced");
+    print_copies(words[1], 0, "three copies of 2,000 records/s, not synced");
     print_echo("echo, one at a time", 1);
     printf(", ");
     print_echo("echo, 5 in flight", 5);
