@@ -51,6 +51,10 @@ SWIFT = [
     TEST_BUILD,
     Part("unit", "scripts/swift-tests --unit", needs=("test-build",)),
     build("simulations", "scripts/swift-tests --simulations", "test-build"),
+    *(
+        Part(name, f"{PYTHON} compat-tests/schemas/{name} {SEED}", needs=("test-build", "install-clients"))
+        for name in ("avro", "protobuf", "json-schema")
+    ),
     Part("allocations", "make microbench", needs=("release",)),
     build("benchmark-build", "make bench-build"),
     build("benchmark-tests", "make bench-test", "benchmark-build"),
@@ -69,6 +73,7 @@ PROCESSES = [
     Part("runbooks", "compat-tests/operator/runbooks"),
     Part("python-package", "compat-tests/packages/python"),
     Part("cli", "compat-tests/cli/run"),
+    Part("schema-commands", f"{PYTHON} compat-tests/schemas/commands"),
     Part("bank", f"compat-tests/transactions/bank --seconds 20 {SEED}"),
     Part("bank-of-three", f"compat-tests/transactions/bank --seconds 20 --brokers 3 {SEED}"),
     Part("million", "compat-tests/million/run --records ${RECORDS:-100000}"),
