@@ -100,7 +100,7 @@ extension ApiTable {
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.
-    static let neededByNodes: Set<ApiKey> = [
+    static let neededByNodes: [ApiKey] = [
         .apiVersions, .saslHandshake, .saslAuthenticate, .fetch, .fetchSnapshot, .vote,
         .beginQuorumEpoch, .endQuorumEpoch, .envelope,
         .describeQuorum, .addRaftVoter, .removeRaftVoter, .updateRaftVoter, .brokerRegistration,

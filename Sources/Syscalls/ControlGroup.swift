@@ -77,8 +77,9 @@ package enum ControlGroup {
     /// A path and all above it but the root, from there down: `/a` and `/a/b`.
     private static func ways(down path: Substring) -> [String] {
         guard path.utf8.count > 1 else { return [] }
-        let slashes = path.utf8.indices.dropFirst().filter { path.utf8[$0] == UInt8(ascii: "/") }
-        return (slashes + [path.endIndex]).map { String(path[..<$0]) }
+        let bytes = Array(path.utf8)
+        return (1...bytes.count).filter { $0 == bytes.count || bytes[$0] == UInt8(ascii: "/") }
+            .map { String(decoding: bytes[..<$0], as: UTF8.self) }
     }
 
     private static func number(in path: String) -> Int? {

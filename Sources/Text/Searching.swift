@@ -21,6 +21,9 @@ extension Collection where Element: Equatable {
 
 extension StringProtocol {
     /// Where a text first stands in this one.
+    ///
+    /// Without the specialized copies, the runtime instantiates types for a tenth of a start's instructions.
+    @specialized(where Self == String) @specialized(where Self == Substring)
     package func firstRange(of text: String) -> Range<Index>? { firstRange(of: text[...]) }
 
     /// Whether a text stands in this one.

@@ -83,13 +83,14 @@ extension TopicSettings {
     static func inherited(
         _ setting: Setting, from broker: BrokerLayers
     ) -> [(name: String, text: String, source: ConfigSource)] {
-        broker.bySource.flatMap { layer in
-            setting.synonyms.compactMap { synonym in
-                layer.values[synonym.name].map { text in
-                    (synonym.name, synonym.converted(text), layer.source)
-                }
+        var found: [(name: String, text: String, source: ConfigSource)] = []
+        for layer in broker.bySource where !layer.values.isEmpty {
+            for synonym in setting.synonyms {
+                guard let text = layer.values[synonym.name] else { continue }
+                found.append((synonym.name, synonym.converted(text), layer.source))
             }
         }
+        return found
     }
 }
 
