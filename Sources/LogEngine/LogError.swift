@@ -2,7 +2,9 @@ package import KafkaProtocol
 package import Syscalls
 
 /// What can go wrong with a log: the closed set of it.
-package enum LogError: Error, Equatable, Sendable {
+///
+/// Every partition has room for five of them, so the payloads are on the heap.
+package indirect enum LogError: Error, Equatable, Sendable {
     /// There is nothing at this offset, or not any more.
     case outOfRange(Offset, available: Range<Offset>)
     /// The batch is larger than `max.message.bytes`.

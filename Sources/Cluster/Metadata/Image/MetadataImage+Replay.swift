@@ -201,8 +201,10 @@ extension MetadataRecord {
 
 extension PartitionImage {
     init(_ record: PartitionRecord) {
+        // Equal lists share their memory.
+        let isr = record.isr == record.replicas ? record.replicas : record.isr
         self.init(
-            replicas: record.replicas, isr: record.isr, removing: record.removingReplicas,
+            replicas: record.replicas, isr: isr, removing: record.removingReplicas,
             adding: record.addingReplicas, leader: record.leader,
             leaderEpoch: LeaderEpoch(rawValue: record.leaderEpoch),
             partitionEpoch: record.partitionEpoch,
@@ -226,6 +228,7 @@ extension PartitionImage {
     mutating func apply(_ record: PartitionChangeRecord) {
         isr = record.isr ?? isr
         replicas = record.replicas ?? replicas
+        if isr == replicas { isr = replicas }
         removing = record.removingReplicas ?? removing
         adding = record.addingReplicas ?? adding
         directories = record.directories ?? directories
