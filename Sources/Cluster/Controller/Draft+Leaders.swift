@@ -6,6 +6,19 @@ import KafkaMessages
 // Who leads when a broker comes or goes. Each of these changes as many partitions as fit in one batch, and
 // says whether there is more to do; after a crash in the middle the next controller does the rest.
 
+/// What an election asks of a topic's settings, several times for each partition: a copy of all would be slow.
+private struct ElectionSettings {
+    let allowsUnclean: Bool
+    let durability: Durability
+    let minInsyncReplicas: Int
+
+    init(_ topic: TopicConfiguration) {
+        allowsUnclean = topic.uncleanLeaderElectionEnable
+        durability = topic.durability
+        minInsyncReplicas = topic.minInsyncReplicas
+    }
+}
+
 extension Draft {
     /// Takes a broker from the in-sync replicas, and from the lead, of all its partitions.
     ///
@@ -98,21 +111,22 @@ extension Draft {
         let isOfKafka = absent.flatMap { image.brokers[$0] }?.isOfKafka == true
         let configurations = TopicConfigurations(
             image, on: configuration.nodeID, given: configuration)
+        let usable = image.brokers.compactMap { $0 != absent && $1.isUsable ? $0 : nil }
         return { topic in
-            var known: TopicConfiguration?
+            var known: ElectionSettings?
             let configuration = {
-                let resolved = known ?? configurations[topic]
+                let resolved = known ?? ElectionSettings(configurations[topic])
                 known = resolved
                 return resolved
             }
             var election = LeaderElection(
-                canLead: { $0 != absent && image.brokers[$0]?.isUsable == true },
+                canLead: { usable.contains($0) },
                 hasDirectory: { image.hasDirectory(of: $1, on: $0) },
-                allowsUnclean: { configuration().uncleanLeaderElectionEnable })
+                allowsUnclean: { configuration().allowsUnclean })
             election.keepsHistory = keepsHistory
             election.waitsForDisks = { configuration().durability == .sync }
             if keepsEligibleLeaders {
-                election.leastInSync = { image.minInsyncReplicas(of: $0, configuration()) }
+                election.leastInSync = { $0.leastInSync(configuration().minInsyncReplicas) }
             }
             if hasCrashed {
                 election.hasDoubts = {

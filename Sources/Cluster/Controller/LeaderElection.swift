@@ -118,10 +118,11 @@ struct LeaderElection {
     /// The leader among the replicas that have all records.
     private func cleanLeader(of partition: PartitionImage) -> Int32? {
         let complete = partition.isr.isEmpty ? partition.eligibleLeaderReplicas : partition.isr
-        let first = prefersFirst ? partition.replicas.prefix(1) : []
-        return (first + [partition.leader] + partition.replicas).first { broker in
+        func isFit(_ broker: Int32) -> Bool {
             complete.contains(broker) && mayLead(broker, partition)
         }
+        if prefersFirst, let first = partition.replicas.first, isFit(first) { return first }
+        return isFit(partition.leader) ? partition.leader : partition.replicas.first(where: isFit)
     }
 
     /// A leader where no replica is known to have all records: the one that led last, or any if allowed.
