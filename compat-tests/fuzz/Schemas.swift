@@ -2,13 +2,14 @@
 // An input is a schema, a zero byte, a payload, a zero byte, and a JSON text.
 
 #if AVRO
-    private typealias Fuzzed = AvroSchema
+private typealias Fuzzed = AvroSchema
 #elseif PROTOBUF
-    private typealias Fuzzed = ProtobufSchema
+private typealias Fuzzed = ProtobufSchema
 #else
-    private typealias Fuzzed = JSONSchema
+private typealias Fuzzed = JSONSchema
 #endif
 
+/// Is called by libFuzzer for each input.
 @_cdecl("LLVMFuzzerTestOneInput")
 public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
     let input = Array(UnsafeBufferPointer(start: start, count: count))
