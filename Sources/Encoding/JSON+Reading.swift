@@ -9,6 +9,13 @@ extension JSON {
     package struct Flaw: Error, Equatable {
         package let line: Int
         package let column: Int
+
+        /// The place of a byte in UTF-8; columns count characters.
+        package init(at position: Int, in bytes: [UInt8]) {
+            let before = bytes.prefix(position)
+            line = before.count { $0 == 0x0a } + 1
+            column = before.reversed().prefix { $0 != 0x0a }.count { $0 & 0xc0 != 0x80 } + 1
+        }
     }
 
     /// What becomes of a number that is no `Int64`.
@@ -26,10 +33,7 @@ extension JSON {
     package static func read(_ bytes: [UInt8], numbers: Numbers = .rounded) throws(Flaw) -> JSON {
         var reader = JSONReader(bytes, numbers)
         if let value = reader.value(depth: 0), reader.isAtEnd { return value }
-        let before = bytes.prefix(reader.position)
-        let line = before.reversed().prefix { $0 != 0x0a }
-        throw Flaw(
-            line: before.count { $0 == 0x0a } + 1, column: line.count { $0 & 0xc0 != 0x80 } + 1)
+        throw Flaw(at: reader.position, in: bytes)
     }
 
     /// The member of an object with this name.

@@ -1,15 +1,33 @@
+import Encoding
 package import SchemaCore
 
-/// PLACEHOLDER.
+/// A JSON Schema of draft 4, 6, 7, 2019-09 or 2020-12; without `$schema` it is of draft 7.
 package struct JSONSchema: Schema {
+    private let document: JSON
+    private let table: NodeTable
+
+    /// Compiles the schema. A `$ref` finds a source by its name or by an `$id` in it.
     package init(parsing text: String, references: [SchemaSource]) throws(SchemaError) {
-        throw SchemaError("PLACEHOLDER")
-    }
-    package var canonicalText: String { "" }
-    package var normalizedText: String { "" }
-    package func incompatibilities(reading writer: Self) throws(SchemaError) -> [String] { [] }
-    package func codec(message: [Int]) throws(SchemaError) -> any Codec {
-        throw SchemaError("PLACEHOLDER")
+        try SchemaLimits.checkCount(of: references)
+        document = try JSON(schema: text)
+        table = try SchemaCompiler.compile(document, text: text, references: references)
     }
 
+    package var canonicalText: String {
+        document.withDistinctMembers(sorted: false).text(escaping: .minimal)
+    }
+
+    package var normalizedText: String {
+        document.withDistinctMembers(sorted: true).text(escaping: .minimal)
+    }
+
+    /// The first reasons, at most 50. Each begins with the JSON pointer of a part of this schema.
+    package func incompatibilities(reading writer: Self) throws(SchemaError) -> [String] {
+        try Comparison.sentences(reader: table, writer: writer.table)
+    }
+
+    /// A payload is JSON text, which is checked in both directions.
+    package func codec(message: [Int]) throws(SchemaError) -> any Codec {
+        JSONCodec(table: table)
+    }
 }

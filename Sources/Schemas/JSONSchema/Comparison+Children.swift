@@ -1,0 +1,190 @@
+import SchemaCore
+import Security
+
+/// A subschema of the reader, with the writer's subschemas for the same items or members.
+struct ChildPair {
+    enum Subject {
+        case property(Name)
+        case pattern(Name)
+        case item(Int)
+        case otherProperties, otherItems, names
+        case dependent(Name)
+    }
+
+    let subject: Subject
+    let node: NodeIndex
+    /// Empty if the writer allows anything there.
+    let written: [NodeIndex]
+}
+
+extension Comparison {
+    /// Pairs the subschemas of a keyword about items or members with those of the writer.
+    @inline(never)
+    func children(of demand: Demand, with written: Conjunction) throws(SchemaError) -> [ChildPair] {
+        switch demand.keyword {
+        case .members(let rules): return try members(rules, with: written)
+        case .items(let first, let rest): return try items(first, rest, from: 0, with: written)
+        case .unevaluated(.array, let node):
+            guard demand.among.schemas(ofItem: .max).isEmpty else { return [] }
+            try spend(demand.among.items.count)
+            return try items([], node, from: demand.among.tupleLength, with: written)
+        case .unevaluated(_, let node):
+            return try otherMembers(node, beside: demand.among.members, with: written)
+        case .idleItems(let node):
+            let others = written.nodes { if case .idleItems(let node) = $0 { node } else { nil } }
+            let rest = written.schemas(ofItem: .max)
+            return [
+                ChildPair(subject: .otherItems, node: node, written: others.isEmpty ? rest : others)
+            ]
+        case .propertyNames(let node):
+            let others = written.nodes {
+                if case .propertyNames(let node) = $0 { node } else { nil }
+            }
+            return [ChildPair(subject: .names, node: node, written: others)]
+        case .dependentSchemas(let dependents):
+            var others: [Name: [NodeIndex]] = [:]
+            for case (_, .dependentSchemas(let entries)) in written.keywords {
+                try spend(entries.reduce(0) { $0 + $1.0.cost })
+                for (name, node) in entries { others[name, default: []].append(node) }
+            }
+            try spend(dependents.reduce(0) { $0 + $1.0.cost })
+            return dependents.map {
+                ChildPair(subject: .dependent($0), node: $1, written: others[$0] ?? [])
+            }
+        default: return []
+        }
+    }
+
+    private func items(
+        _ first: [NodeIndex], _ rest: NodeIndex?, from start: Int, with written: Conjunction
+    ) throws(SchemaError) -> [ChildPair] {
+        let count = max(first.count, written.tupleLength, start)
+        try spend((count + 1) * (1 + written.items.count))
+        let unevaluated = written.unevaluated(.array)
+        return (start...count).compactMap { index in
+            guard let node = index < first.count ? first[index] : rest else { return nil }
+            var others = written.schemas(ofItem: index)
+            if others.isEmpty, written.unions.isEmpty || index == count { others = unevaluated }
+            return ChildPair(
+                subject: index < count ? .item(index) : .otherItems, node: node, written: others)
+        }
+    }
+
+    private func members(_ rules: MemberRules, with written: Conjunction) throws(SchemaError)
+        -> [ChildPair]
+    {
+        // A branch of a union may evaluate the member; the branches are compared afterwards.
+        let unevaluated = written.unions.isEmpty ? written.unevaluated(.object) : []
+        var children: [ChildPair] = []
+        for name in rules.names {
+            guard let node = rules.properties[name] else { continue }
+            let others = try schemas(of: name, in: written.members)
+            children.append(
+                ChildPair(
+                    subject: .property(name), node: node,
+                    written: others.isEmpty ? unevaluated : others))
+        }
+        for (pattern, node) in rules.patterns {
+            var others: [NodeIndex] = []
+            for other in written.members {
+                try spend(1 + other.patterns.count * pattern.text.cost)
+                let same = other.patterns.first { $0.pattern.text == pattern.text }
+                if let node = same?.node ?? other.additional { others.append(node) }
+                for name in other.names where try matches(name, pattern) {
+                    let nodes = try schemas(of: name, in: written.members)
+                    children.append(ChildPair(subject: .property(name), node: node, written: nodes))
+                }
+            }
+            children.append(
+                ChildPair(
+                    subject: .pattern(pattern.text), node: node,
+                    written: others.isEmpty ? unevaluated : others))
+        }
+        guard let additional = rules.additional else { return children }
+        return children
+            + (try otherMembers(additional, beside: [rules], with: written, isAdditional: true))
+    }
+
+    /// Pairs the schema for the members that the reader does not describe with all that the writer says of them.
+    private func otherMembers(
+        _ node: NodeIndex, beside described: [MemberRules], with written: Conjunction,
+        isAdditional: Bool = false
+    ) throws(SchemaError) -> [ChildPair] {
+        var described = described
+        try spend(described.count)
+        if isAdditional { described[0].additional = nil }
+        guard described.allSatisfy({ $0.additional == nil }) else { return [] }
+        var children: [ChildPair] = []
+        for rules in written.members {
+            for name in rules.names where try schemas(of: name, in: described).isEmpty {
+                let others = try schemas(of: name, in: written.members)
+                children.append(ChildPair(subject: .property(name), node: node, written: others))
+            }
+            for (pattern, other) in rules.patterns {
+                try spend(described.reduce(1) { $0 + 1 + $1.patterns.count * pattern.text.cost })
+                let isKept = described.contains {
+                    $0.patterns.contains { $0.pattern.text == pattern.text }
+                }
+                guard !isKept else { continue }
+                // A closed part of the writer has the last word on the names that it does not describe.
+                let limits = written.members.filter { $0.patterns.isEmpty }.compactMap {
+                    $0.additional
+                }
+                try spend(written.members.count)
+                children.append(
+                    ChildPair(
+                        subject: .pattern(pattern.text), node: node, written: [other] + limits))
+            }
+        }
+        let others = written.members.compactMap { $0.additional }
+        let rest = others.isEmpty ? written.unevaluated(.object) : others
+        return children + [ChildPair(subject: .otherProperties, node: node, written: rest)]
+    }
+
+    /// The schemas that evaluate a member.
+    private func schemas(of name: Name, in members: [MemberRules]) throws(SchemaError)
+        -> [NodeIndex]
+    {
+        var nodes: [NodeIndex] = []
+        try spend(name.cost * (1 + members.count))
+        for rules in members {
+            let before = nodes.count
+            if let node = rules.properties[name] { nodes.append(node) }
+            for (pattern, node) in rules.patterns where try matches(name, pattern) {
+                nodes.append(node)
+            }
+            if nodes.count == before, let node = rules.additional { nodes.append(node) }
+        }
+        return nodes
+    }
+
+    private func matches(_ name: Name, _ pattern: Pattern) throws(SchemaError) -> Bool {
+        try spend(pattern.cost(of: name.text))
+        return pattern.compiled?.occurs(in: name.text) ?? false
+    }
+
+    /// Names the child if only one side describes it; else the reasons inside it say more.
+    @inline(never)
+    func explain(_ reasons: [Reason], of child: ChildPair) -> [Reason] {
+        let subject =
+            switch child.subject {
+            case .property(let name): "the property \(name)"
+            case .pattern(let text): "properties that match \(text)"
+            case .item(let index): "item \(index)"
+            case .otherProperties: "additional properties"
+            case .otherItems: "further items"
+            case .names: "the names of properties"
+            case .dependent(let name): "objects with \(name)"
+            }
+        if case .never = reader.nodes[child.node].keywords.first {
+            return [
+                Reason(node: child.node, complaint: "refuses \(subject), which the writer allows")
+            ]
+        }
+        guard child.written.isEmpty else { return reasons }
+        return [
+            Reason(
+                node: child.node, complaint: "restricts \(subject), which the writer leaves open")
+        ]
+    }
+}

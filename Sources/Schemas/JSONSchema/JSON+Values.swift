@@ -1,0 +1,78 @@
+import Encoding
+
+extension JSON {
+    /// Bytes that two values share if JSON Schema calls them equal: 1 is 1.0, and members have no order.
+    var identity: [UInt8] {
+        var bytes: [UInt8] = []
+        appendIdentity(to: &bytes)
+        return bytes
+    }
+
+    /// Each part ends with a byte that UTF-8 does not have.
+    private func appendIdentity(to bytes: inout [UInt8]) {
+        switch self {
+        case .null, .bool: bytes += text.utf8
+        case .int, .double, .decimal: bytes += ExactNumber(self)?.identity ?? []
+        case .string(let text):
+            bytes.append(UInt8(ascii: "\""))
+            bytes += text.utf8
+        case .array(let items):
+            bytes.append(UInt8(ascii: "["))
+            for item in items { item.appendIdentity(to: &bytes) }
+        case .object(let members):
+            bytes.append(UInt8(ascii: "{"))
+            for (name, value) in Self.distinct(members, sorted: true) {
+                JSON.string(name).appendIdentity(to: &bytes)
+                value.appendIdentity(to: &bytes)
+            }
+        }
+        bytes.append(0xff)
+    }
+
+    /// The value with each name once in each object: in its first position, with its last value.
+    func withDistinctMembers(sorted: Bool) -> JSON {
+        switch self {
+        case .array(let items): .array(items.map { $0.withDistinctMembers(sorted: sorted) })
+        case .object(let members):
+            .object(
+                Self.distinct(members, sorted: sorted).map {
+                    ($0.0, $0.1.withDistinctMembers(sorted: sorted))
+                })
+        default: self
+        }
+    }
+
+    private static func distinct(_ members: [(String, JSON)], sorted: Bool) -> [(String, JSON)] {
+        var values: [Name: JSON] = [:]
+        var names: [Name] = []
+        for (name, value) in members where values.updateValue(value, forKey: Name(name)) == nil {
+            names.append(Name(name))
+        }
+        if sorted { names.sort() }
+        return names.map { ($0.text, values[$0] ?? .null) }
+    }
+
+    /// Whether it has at most so many levels of arrays and objects.
+    func nests(within levels: Int) -> Bool {
+        switch self {
+        case .array(let items): levels > 0 && items.allSatisfy { $0.nests(within: levels - 1) }
+        case .object(let members):
+            levels > 0 && members.allSatisfy { $0.1.nests(within: levels - 1) }
+        default: true
+        }
+    }
+
+    /// The number of items or members.
+    var childCount: Int { items?.count ?? members?.count ?? 0 }
+
+    /// For a message: a short value itself, else its beginning or its type.
+    var brief: String {
+        switch self {
+        case .array: "an array"
+        case .object: "an object"
+        case .string(let text): Name(text).description
+        case .decimal(let digits): Name(digits).printable
+        default: text
+        }
+    }
+}
