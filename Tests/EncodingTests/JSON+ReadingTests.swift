@@ -34,4 +34,34 @@ struct JSONReadingTests {
         let flaw = #expect(throws: JSON.Flaw.self) { try JSON.read(Array(text.utf8)) }
         #expect(flaw?.line == line && flaw?.column == column)
     }
+
+    @Test(arguments: ["1.10", "1e3", "-1E+400", "-0", "0.0", "9223372036854775808"])
+    func `an exact number that is no Int64 keeps its digits`(text: String) throws {
+        let json = try JSON.read(Array(text.utf8), numbers: .exact)
+        let isDecimal = if case .decimal = json { true } else { false }
+        #expect(isDecimal && json.text == text)
+    }
+
+    @Test(arguments: [0, -7, Int64.max, Int64.min])
+    func `an exact number that is an Int64 is an integer`(number: Int64) throws {
+        #expect(try JSON.read(Array("\(number)".utf8), numbers: .exact).integer == number)
+    }
+
+    @Test(arguments: ["01", "1.", ".5", "-", "1e", "1e+", "+1", "1.e3", "--1"])
+    func `an exact number has only the spellings of the standard`(text: String) {
+        #expect(throws: JSON.Flaw.self) { try JSON.read(Array(text.utf8), numbers: .exact) }
+    }
+
+    @Test func `numbers are rounded unless the caller asks`() {
+        #expect(JSON(reading: Array("[1.10,1e3,-0]".utf8))?.text == "[1.1,1000.0,0]")
+    }
+
+    @Test func `only a boolean has a truth value, and only an object has members`() {
+        let values: [JSON] = [
+            .bool(false), .int(1), .object([("b", .null), ("a", .null)]), .array([]),
+        ]
+        let names: [[String]?] = values.map { $0.members?.map(\.0) }
+        #expect(values.map(\.boolean) == [false, nil, nil, nil])
+        #expect(names == [nil, nil, ["b", "a"], nil])
+    }
 }

@@ -85,34 +85,28 @@ extension Comparison {
                     written: others.isEmpty ? unevaluated : others))
         }
         for (pattern, node) in rules.patterns {
-            var others: [NodeIndex] = []
             for other in written.members {
-                try spend(1 + other.patterns.count * pattern.text.cost)
-                let same = other.patterns.first { $0.pattern.text == pattern.text }
-                if let node = same?.node ?? other.additional { others.append(node) }
                 for name in other.names where try matches(name, pattern) {
-                    let nodes = try schemas(of: name, in: written.members)
-                    children.append(ChildPair(subject: .property(name), node: node, written: nodes))
+                    let others = try schemas(of: name, in: written.members)
+                    children.append(
+                        ChildPair(subject: .property(name), node: node, written: others))
                 }
             }
+            let others = try schemas(of: pattern, in: written.members)
             children.append(
                 ChildPair(
                     subject: .pattern(pattern.text), node: node,
                     written: others.isEmpty ? unevaluated : others))
         }
         guard let additional = rules.additional else { return children }
-        return children
-            + (try otherMembers(additional, beside: [rules], with: written, isAdditional: true))
+        let described = MemberRules(properties: rules.properties, patterns: rules.patterns)
+        return try children + otherMembers(additional, beside: [described], with: written)
     }
 
     /// Pairs the schema for the members that the reader does not describe with all that the writer says of them.
     private func otherMembers(
-        _ node: NodeIndex, beside described: [MemberRules], with written: Conjunction,
-        isAdditional: Bool = false
+        _ node: NodeIndex, beside described: [MemberRules], with written: Conjunction
     ) throws(SchemaError) -> [ChildPair] {
-        var described = described
-        try spend(described.count)
-        if isAdditional { described[0].additional = nil }
         guard described.allSatisfy({ $0.additional == nil }) else { return [] }
         var children: [ChildPair] = []
         for rules in written.members {
@@ -120,20 +114,11 @@ extension Comparison {
                 let others = try schemas(of: name, in: written.members)
                 children.append(ChildPair(subject: .property(name), node: node, written: others))
             }
-            for (pattern, other) in rules.patterns {
-                try spend(described.reduce(1) { $0 + 1 + $1.patterns.count * pattern.text.cost })
-                let isKept = described.contains {
-                    $0.patterns.contains { $0.pattern.text == pattern.text }
-                }
-                guard !isKept else { continue }
-                // A closed part of the writer has the last word on the names that it does not describe.
-                let limits = written.members.filter { $0.patterns.isEmpty }.compactMap {
-                    $0.additional
-                }
-                try spend(written.members.count)
+            for (pattern, _) in rules.patterns where try schemas(of: pattern, in: described).isEmpty
+            {
+                let others = try schemas(of: pattern, in: written.members)
                 children.append(
-                    ChildPair(
-                        subject: .pattern(pattern.text), node: node, written: [other] + limits))
+                    ChildPair(subject: .pattern(pattern.text), node: node, written: others))
             }
         }
         let others = written.members.compactMap { $0.additional }
@@ -156,6 +141,16 @@ extension Comparison {
             if nodes.count == before, let node = rules.additional { nodes.append(node) }
         }
         return nodes
+    }
+
+    /// The schemas for the members that match a pattern; different patterns are taken for disjoint.
+    private func schemas(of pattern: Pattern, in members: [MemberRules]) throws(SchemaError)
+        -> [NodeIndex]
+    {
+        try spend(members.reduce(1) { $0 + 1 + $1.patterns.count * pattern.text.cost })
+        return members.compactMap { rules in
+            rules.patterns.first { $0.pattern.text == pattern.text }?.node ?? rules.additional
+        }
     }
 
     private func matches(_ name: Name, _ pattern: Pattern) throws(SchemaError) -> Bool {

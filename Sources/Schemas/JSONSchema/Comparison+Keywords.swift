@@ -8,7 +8,8 @@ extension Comparison {
     {
         switch demand.keyword {
         case .union(let branches, _): try compare(demand, branches: branches, with: written)
-        case .members, .items, .unevaluated, .idleItems, .propertyNames, .dependentSchemas:
+        case .unevaluated(let type, _): try compare(demand, unevaluated: type, with: written)
+        case .members, .items, .idleItems, .propertyNames, .dependentSchemas:
             try compare(children(of: demand, with: written))
         case .not, .condition, .contains: try compareWithCounterpart(demand, in: written)
         default: try compareAssertion(demand, with: written)
@@ -23,6 +24,20 @@ extension Comparison {
             if !found.isEmpty { try add(explain(found, of: child), to: &reasons) }
         }
         return reasons
+    }
+
+    /// The keyword sees only what its own schema evaluates, and so does each of its counterparts.
+    @inline(never)
+    private func compare(_ demand: Demand, unevaluated type: JSONTypes, with written: Conjunction)
+        throws(SchemaError) -> [Reason]
+    {
+        let own = try collect(.init(nodes: [demand.node]), in: reader)
+        let demand = Demand(node: demand.node, keyword: demand.keyword, among: own)
+        for case (let node, .unevaluated(type, _)) in written.keywords {
+            let counterpart = try collect(.init(nodes: [node]), in: writer)
+            if try compare(children(of: demand, with: counterpart)).isEmpty { return [] }
+        }
+        return try compare(children(of: demand, with: written))
     }
 
     /// The writer needs a keyword of the same kind that is at least as strict.

@@ -11,40 +11,45 @@ final class Comparison {
         let complaint: String
     }
 
-    private struct Pair: Hashable {
-        let reader: NodeIndex
-        let writer: Conjunction.Origin
-        let isReversed: Bool
-    }
-
-    private enum Verdict {
-        /// The comparison is under way; another may have relied on its success.
-        case open(isAssumed: Bool)
-        case closed([Reason])
-    }
-
     static let mostReasons: Int = 50
-    /// Pairs of schemas that are being compared at once.
-    static let deepest: Int = 250
+    /// A pair of schemas inside so many others is compared later, with an empty stack.
+    static let deepest: Int = 80
 
-    private(set) var reader: NodeTable
-    private var writer: NodeTable
+    private let tables: (reader: NodeTable, writer: NodeTable)
     /// Whether the tables have changed places, as they do inside `not`.
     private var isReversed: Bool = false
-    private var verdicts: [Pair: Verdict] = [:]
-    /// The compatible pairs, in the order in which they were found.
-    private var successes: [Pair] = []
+    private var verdicts: Verdicts = Verdicts()
+    private var postponed: [Verdicts.Pair] = []
     private var stepsLeft: Int = SchemaLimits.steps
     private var depth: Int = 0
 
-    private init(reader: NodeTable, writer: NodeTable) {
-        (self.reader, self.writer) = (reader, writer)
+    var reader: NodeTable { isReversed ? tables.writer : tables.reader }
+    var writer: NodeTable { isReversed ? tables.reader : tables.writer }
+
+    init(reader: NodeTable, writer: NodeTable) {
+        tables = (reader, writer)
     }
 
-    static func sentences(reader: NodeTable, writer: NodeTable) throws(SchemaError) -> [String] {
-        try Comparison(reader: reader, writer: writer).compare(0, with: [0]).map {
-            "at \(reader.pointer(to: $0.node)), the reader \($0.complaint)"
+    /// Why the reader refuses values of the writer.
+    func sentences() throws(SchemaError) -> [String] {
+        var reasons: [Reason]
+        repeat {
+            verdicts.forgetSuccesses()
+            (isReversed, postponed) = (false, [])
+            reasons = try compare(0, with: [0])
+        } while try reasons.isEmpty ? findPostponedFailure() : false
+        return reasons.map { "at \(reader.pointer(to: $0.node)), the reader \($0.complaint)" }
+    }
+
+    /// The postponed pairs have counted as compatible.
+    ///
+    /// If one is not, all must be done again.
+    private func findPostponedFailure() throws(SchemaError) -> Bool {
+        while let pair = postponed.popLast() {
+            isReversed = pair.isReversed
+            if try !compare(pair.reader, with: pair.writer).isEmpty { return true }
         }
+        return false
     }
 
     func spend(_ steps: Int) throws(SchemaError) {
@@ -56,13 +61,13 @@ final class Comparison {
 
     /// Why a node of the reader refuses values that fit all of these nodes of the writer.
     func compare(_ node: NodeIndex, with written: [NodeIndex]) throws(SchemaError) -> [Reason] {
-        try compare(node, with: Conjunction.Origin(nodes: written))
+        try compare(node, with: Conjunction.Origin(nodes: written.map { writer.referent(of: $0) }))
     }
 
     /// Whether a node of the writer accepts all that a node of the reader does.
     func isCovered(_ node: NodeIndex, byWriters written: NodeIndex) throws(SchemaError) -> Bool {
-        (reader, writer, isReversed) = (writer, reader, !isReversed)
-        defer { (reader, writer, isReversed) = (writer, reader, !isReversed) }
+        isReversed.toggle()
+        defer { isReversed.toggle() }
         return try compare(written, with: [node]).isEmpty
     }
 
@@ -70,9 +75,11 @@ final class Comparison {
     private func compare(_ node: NodeIndex, with origin: Conjunction.Origin) throws(SchemaError)
         -> [Reason]
     {
-        let pair = Pair(reader: node, writer: origin, isReversed: isReversed)
+        let node = reader.referent(of: node)
+        let pair = Verdicts.Pair(reader: node, writer: origin, isReversed: isReversed)
         if let reasons = try open(pair) { return reasons }
-        let known = successes.count
+        depth += 1
+        defer { depth -= 1 }
         let (wanted, written) = try (
             collect(.init(nodes: [node]), in: reader), collect(origin, in: writer)
         )
@@ -84,49 +91,25 @@ final class Comparison {
             // Of a value of another type, nothing more is worth saying.
             if case .type = keyword, !found.isEmpty { break }
         }
-        close(pair, reasons, successesBefore: known)
+        verdicts.close(pair, reasons)
         return reasons
     }
 
     /// Returns the verdict if there is one; else the pair is under way from now on.
     @inline(never)
-    private func open(_ pair: Pair) throws(SchemaError) -> [Reason]? {
+    private func open(_ pair: Verdicts.Pair) throws(SchemaError) -> [Reason]? {
         try spend(8 + pair.writer.nodes.count + pair.writer.decided.count)
-        switch verdicts[pair] {
-        case .closed(let reasons): return reasons
-        case .open:
-            verdicts[pair] = .open(isAssumed: true)
+        if let reasons = verdicts.consult(pair) { return reasons }
+        guard depth < Self.deepest else {
+            postponed.append(pair)
             return []
-        case nil:
-            try descend()
-            verdicts[pair] = .open(isAssumed: false)
-            return nil
         }
-    }
-
-    /// A failure takes back the successes that may rest on the pair.
-    @inline(never)
-    private func close(_ pair: Pair, _ reasons: [Reason], successesBefore: Int) {
-        depth -= 1
-        if reasons.isEmpty {
-            successes.append(pair)
-        } else if case .open(isAssumed: true) = verdicts[pair] {
-            for success in successes[successesBefore...] { verdicts[success] = nil }
-            successes.removeSubrange(successesBefore...)
-        }
-        verdicts[pair] = .closed(reasons)
-    }
-
-    private func descend() throws(SchemaError) {
-        depth += 1
-        guard depth <= Self.deepest else {
-            throw SchemaError(
-                "the comparison passes through more than \(Self.deepest) schemas inside each other")
-        }
+        verdicts.open(pair)
+        return nil
     }
 
     @inline(never)
-    private func collect(_ origin: Conjunction.Origin, in table: NodeTable) throws(SchemaError)
+    func collect(_ origin: Conjunction.Origin, in table: NodeTable) throws(SchemaError)
         -> Conjunction
     {
         let conjunction = Conjunction(origin, in: table)
@@ -169,7 +152,10 @@ final class Comparison {
     private func compare(
         _ demand: Demand, withEach branches: [NodeIndex], of written: Conjunction
     ) throws(SchemaError) -> [Reason] {
-        try descend()
+        guard depth < 2 * Self.deepest else {
+            throw SchemaError("the writer has more than \(Self.deepest) unions inside each other")
+        }
+        depth += 1
         defer { depth -= 1 }
         var reasons: [Reason] = []
         // A branch that leads back to its own union adds no value.
@@ -205,22 +191,5 @@ final class Comparison {
             try add(compare(demand, with: collect(origin, in: writer)), to: &reasons)
         }
         return reasons
-    }
-}
-
-/// A keyword of the reader.
-final class Demand {
-    let node: NodeIndex
-    let keyword: Keyword
-    /// The keywords that hold together with it.
-    let among: Conjunction
-
-    init(node: NodeIndex, keyword: Keyword, among: Conjunction) {
-        (self.node, self.keyword, self.among) = (node, keyword, among)
-    }
-
-    /// The complaint continues a sentence whose subject is the reader.
-    func refusal(_ complaint: String) -> [Comparison.Reason] {
-        [Comparison.Reason(node: node, complaint: complaint)]
     }
 }

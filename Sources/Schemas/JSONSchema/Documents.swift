@@ -2,7 +2,9 @@ import Encoding
 import SchemaCore
 import Text
 
-/// The texts of a schema and its references. A value gets its location when its parent is opened.
+/// The texts of a schema and its references.
+///
+/// A value gets its location when its parent is opened.
 struct Documents {
     private(set) var outline: Outline = Outline()
     private var values: [JSON] = []
@@ -57,7 +59,9 @@ struct Documents {
         return location
     }
 
-    /// An error that begins with the pointer. It has a line and a column unless it lies in a reference.
+    /// An error that begins with the pointer.
+    ///
+    /// It has a line and a column unless it lies in a reference.
     func error(at location: Location, _ complaint: String) -> SchemaError {
         let reason = "\(outline.pointer(to: location)) \(complaint)"
         let path = outline.path(to: location)

@@ -16,7 +16,9 @@ enum Draft: Comparable {
         self = path.1
     }
 
-    /// Whether it has a keyword that not all drafts have. It ignores the others like unknown ones.
+    /// Whether it has a keyword that not all drafts have.
+    ///
+    /// It ignores the others like unknown ones.
     func knows(_ keyword: String) -> Bool {
         Self.spans[keyword]?.contains(self) ?? true
     }

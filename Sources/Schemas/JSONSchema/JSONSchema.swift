@@ -6,7 +6,9 @@ package struct JSONSchema: Schema {
     private let document: JSON
     private let table: NodeTable
 
-    /// Compiles the schema. A `$ref` finds a source by its name or by an `$id` in it.
+    /// Compiles the schema.
+    ///
+    /// A `$ref` finds a source by its name or by an `$id` in it.
     package init(parsing text: String, references: [SchemaSource]) throws(SchemaError) {
         try SchemaLimits.checkCount(of: references)
         document = try JSON(schema: text)
@@ -21,9 +23,11 @@ package struct JSONSchema: Schema {
         document.withDistinctMembers(sorted: true).text(escaping: .minimal)
     }
 
-    /// The first reasons, at most 50. Each begins with the JSON pointer of a part of this schema.
+    /// The first reasons, at most 50.
+    ///
+    /// Each begins with the JSON pointer of a part of this schema.
     package func incompatibilities(reading writer: Self) throws(SchemaError) -> [String] {
-        try Comparison.sentences(reader: table, writer: writer.table)
+        try Comparison(reader: table, writer: writer.table).sentences()
     }
 
     /// A payload is JSON text, which is checked in both directions.

@@ -13,7 +13,9 @@ indirect enum Keyword {
     case pattern(Pattern)
     /// The schemas of the first items, and that of all others.
     case items([NodeIndex], rest: NodeIndex?)
-    /// `additionalItems` without a list of `items`. It checks nothing, but Confluent compares it.
+    /// `additionalItems` without a list of `items`.
+    ///
+    /// It checks nothing, but Confluent compares it.
     case idleItems(NodeIndex)
     /// From 2020-12 on, the items that fit count as evaluated.
     case contains(NodeIndex, least: Int, most: Int, evaluates: Bool)
@@ -116,7 +118,9 @@ struct MemberRules {
     /// The keys of `properties` in the written order.
     var names: [Name] = []
     var properties: [Name: NodeIndex] = [:]
-    /// The properties with only one value. They tell the branches of a union apart.
+    /// The properties with only one value.
+    ///
+    /// They tell the branches of a union apart.
     var tags: [Name: NodeIndex] = [:]
     var patterns: [(pattern: Pattern, node: NodeIndex)] = []
     var additional: NodeIndex?

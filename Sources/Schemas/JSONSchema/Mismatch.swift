@@ -1,7 +1,9 @@
 import Encoding
 import SchemaCore
 
-/// Why a value does not fit. Most mismatches only rule out a branch, so the words come last.
+/// Why a value does not fit.
+///
+/// Most mismatches only rule out a branch, so the words come last.
 indirect enum Mismatch {
     case keyword(Keyword, JSON)
     case size(SizeLimit, found: Int)
@@ -29,7 +31,9 @@ indirect enum Mismatch {
         }
     }
 
-    /// The error with its field. Of unions inside each other it mentions the innermost.
+    /// The error with its field.
+    ///
+    /// Of unions inside each other it mentions the innermost.
     var error: DataError {
         var path: [Mismatch] = [self]
         while let inner = path.last?.inner { path.append(inner) }

@@ -1,6 +1,8 @@
 import Encoding
 
-/// A member's name, a URI or a pattern. Unlike strings, two are equal only if their bytes are.
+/// A member's name, a URI or a pattern.
+///
+/// Unlike strings, two are equal only if their bytes are.
 struct Name: Hashable, Comparable, ExpressibleByStringLiteral, CustomStringConvertible {
     let text: String
 

@@ -1,9 +1,9 @@
-import Encoding
-
 /// The position of a schema in its `NodeTable`.
 typealias NodeIndex = Int
 
-/// A compiled schema with all its subschemas and all that it refers to. The first node is the root.
+/// A compiled schema with all its subschemas and all that it refers to.
+///
+/// The first node is the root.
 struct NodeTable {
     /// One schema or subschema.
     struct Node {
@@ -27,6 +27,18 @@ struct NodeTable {
     let nodes: [Node]
     let links: [Link]
     let outline: Outline
+
+    /// The node that a mere reference stands for, through a few of them; else the node itself.
+    func referent(of node: NodeIndex) -> NodeIndex {
+        var node = node
+        for _ in 0..<8 {
+            guard nodes[node].keywords.count == 1,
+                case .reference(let link) = nodes[node].keywords[0]
+            else { break }
+            node = links[link].target
+        }
+        return node
+    }
 
     /// The JSON pointer of a node, for a message.
     func pointer(to node: NodeIndex) -> String { outline.pointer(to: nodes[node].location) }

@@ -3,7 +3,9 @@ import Text
 /// A value in the text of a schema or of one of its references.
 typealias Location = Int
 
-/// Knows the way to each location. A pointer is spelled out only for a message.
+/// Knows the way to each location.
+///
+/// A pointer is spelled out only for a message.
 struct Outline {
     private var entries: [(parent: Location?, step: String)] = []
 

@@ -14,7 +14,9 @@ struct Resources {
 
     private(set) var all: [Resource] = []
     private var byAddress: [Name: Int] = [:]
-    /// The nodes of each dynamic anchor by their resources. `$recursiveAnchor` has the empty name.
+    /// The nodes of each dynamic anchor by their resources.
+    ///
+    /// `$recursiveAnchor` has the empty name.
     private(set) var dynamicAnchors: [Name: [Int: NodeIndex]] = [:]
 
     /// Returns its number.

@@ -7,6 +7,10 @@ import SchemaCore
 final class SchemaCompiler {
     /// Subschemas of one schema with its references.
     static let mostNodes: Int = 200_000
+    /// Bytes of all values of `enum` and `const`.
+    ///
+    /// Pointers into such a value make it count again.
+    static let mostValueBytes: Int = 32 << 20
 
     var documents: Documents = Documents()
     var patterns: PatternTable = PatternTable()
@@ -15,6 +19,7 @@ final class SchemaCompiler {
     private var nodesByLocation: [Location: NodeIndex] = [:]
     /// The nodes before this one have their keywords.
     private var compiled: Int = 0
+    private var valueBytes: Int = 0
     private var references: [(location: Location, resource: Int, isDynamic: Bool)] = []
 
     static func compile(
@@ -77,6 +82,17 @@ final class SchemaCompiler {
         return nodes.count - 1
     }
 
+    /// The keyword for the values of the `enum` or the `const` at a location.
+    func values(_ values: [JSON], at location: Location) throws(SchemaError) -> Keyword {
+        let set = ValueSet(values)
+        valueBytes += set.identities.reduce(values.count) { $0 + $1.count }
+        guard valueBytes <= Self.mostValueBytes else {
+            throw documents.error(
+                at: location, "is past the limit of \(Self.mostValueBytes) bytes of values")
+        }
+        return .values(set)
+    }
+
     /// Notes the URI at a location, to be resolved when all identifiers are known.
     func reference(at location: Location, in resource: Int, isDynamic: Bool) -> Keyword {
         references.append((location, resource, isDynamic))
@@ -113,7 +129,9 @@ final class SchemaCompiler {
             hasUnevaluated: (object["unevaluatedItems"] ?? object["unevaluatedProperties"]) != nil)
     }
 
-    /// Moves an object with an `$id` into its own resource. Before 2019-09 the fragment is an anchor.
+    /// Moves an object with an `$id` into its own resource.
+    ///
+    /// Before 2019-09 the fragment is an anchor.
     private func identify(_ object: inout SchemaObject, at location: Location) throws(SchemaError) {
         let outer = resources.all[object.resource]
         guard !object.isOnlyReference || outer.root == location,
@@ -130,7 +148,9 @@ final class SchemaCompiler {
         }
     }
 
-    /// Resolves the references. A pointer may lead to a place that nothing has read as a schema yet.
+    /// Resolves the references.
+    ///
+    /// A pointer may lead to a place that nothing has read as a schema yet.
     private func link() throws(SchemaError) -> [NodeTable.Link] {
         var targets: [(node: NodeIndex, anchor: Name?)] = []
         while targets.count < references.count {

@@ -41,13 +41,13 @@ extension SchemaObject {
             keywords.append(.type(types))
         }
         if let location = self["const"] {
-            keywords.append(.values(ValueSet([value(at: location)])))
+            keywords.append(try compiler.values([value(at: location)], at: location))
         }
         if let location = self["enum"] {
             guard let values = value(at: location).items else {
                 throw error(at: location, expected: "an array")
             }
-            keywords.append(.values(ValueSet(values)))
+            keywords.append(try compiler.values(values, at: location))
         }
         return keywords
     }

@@ -1,4 +1,6 @@
-/// The value of an `$id` or a `$ref` (RFC 3986). It only names a schema: nothing is ever fetched.
+/// The value of an `$id` or a `$ref` (RFC 3986).
+///
+/// It only names a schema: nothing is ever fetched.
 struct URIReference {
     private typealias Bytes = ArraySlice<UInt8>
 
@@ -36,7 +38,9 @@ struct URIReference {
         Name(String(decoding: [scheme, authority, path, query].joined(), as: UTF8.self))
     }
 
-    /// The reference as seen from a base (section 5.2.2). The base may be relative itself.
+    /// The reference as seen from a base (section 5.2.2).
+    ///
+    /// The base may be relative itself.
     func resolved(against base: URIReference) -> URIReference {
         var target = self
         if scheme.isEmpty { target.scheme = base.scheme }

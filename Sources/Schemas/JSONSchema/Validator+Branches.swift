@@ -38,6 +38,7 @@ extension Validator {
         if let types = types(of: nodes), !types.contains(JSONTypes(of: value)) {
             return .keyword(.type(types), value)
         }
+        if case .noBranch = nearest.mismatch { return nearest.mismatch }
         return .noBranch(nearest.mismatch, isExclusive: isExclusive)
     }
 
@@ -86,7 +87,8 @@ extension Validator {
     private func types(of nodes: [NodeIndex]) -> JSONTypes? {
         var all: JSONTypes = []
         for node in nodes {
-            guard case .type(let types) = table.nodes[node].keywords.first else { return nil }
+            guard case .type(let types) = table.nodes[table.referent(of: node)].keywords.first
+            else { return nil }
             all.formUnion(types)
         }
         return all

@@ -68,7 +68,9 @@ extension Validator {
         return nil
     }
 
-    /// nil if the rules do not evaluate the member. An unchecked pattern may cover any name.
+    /// nil if the rules do not evaluate the member.
+    ///
+    /// An unchecked pattern may cover any name.
     @inline(never)
     private mutating func schemas(of name: Name, _ rules: MemberRules) throws(Limit) -> [NodeIndex]?
     {
