@@ -133,12 +133,15 @@ final class Comparison {
     {
         try spend(1 + written.keywords.count)
         guard !written.types.isDisjoint(with: demand.keyword.subject) else { return [] }
+        // Two unions meet branch by branch at once: the whole would cost the square of their length.
+        if case .union = demand.keyword, written.unions.count == 1,
+            !demand.excludes(written.unions[0])
+        {
+            return try compare(demand, withEach: written.unions[0].branches, of: written)
+        }
         var reasons = try compare(demand, withOwnKeywordsOf: written)
         for (index, union) in written.unions.enumerated() where !reasons.isEmpty {
-            // Values that fit several branches of anyOf would no longer fit.
-            if case .union(let branches, isExclusive: true) = demand.keyword, branches.count > 1,
-                !union.isExclusive, union.branches.count > 1
-            {
+            if demand.excludes(union) {
                 if index == 0 { reasons = demand.refusal("has oneOf where the writer has anyOf") }
                 continue
             }
@@ -173,11 +176,15 @@ final class Comparison {
         throws(SchemaError) -> [Reason]
     {
         var nearest: [Reason] = []
-        for branch in branches {
-            let found = try compare(branch, with: written.origin)
-            if found.isEmpty { return [] }
+        for offset in branches.indices {
+            let index = (demand.lastBranch + offset) % branches.count
+            let found = try compare(branches[index], with: written.origin)
+            if found.isEmpty {
+                demand.lastBranch = index
+                return []
+            }
             guard nearest.isEmpty || found.count < nearest.count else { continue }
-            let types = try collect(.init(nodes: [branch]), in: reader).types
+            let types = try collect(.init(nodes: [branches[index]]), in: reader).types
             if !types.isDisjoint(with: written.types) { nearest = found }
         }
         let parts = written.presumedTypes.parts

@@ -1,5 +1,7 @@
 /// The keywords that hold for a value all at once: those of some nodes, through `$ref` and `allOf`.
 final class Conjunction {
+    typealias Union = (branches: [NodeIndex], isExclusive: Bool)
+
     /// What a conjunction is made from.
     struct Origin: Hashable {
         /// Nodes whose unions have been decided: one of their branches is among the others.
@@ -16,7 +18,7 @@ final class Conjunction {
     let origin: Origin
     /// Without references, `allOf`, and decided unions.
     private(set) var keywords: [(node: NodeIndex, keyword: Keyword)] = []
-    private(set) var unions: [(branches: [NodeIndex], isExclusive: Bool)] = []
+    private(set) var unions: [Union] = []
     private(set) var members: [MemberRules] = []
     private(set) var items: [(first: [NodeIndex], rest: NodeIndex?)] = []
     /// The types that a value can have; none if there is no value.

@@ -64,7 +64,7 @@ struct ValueSet: CustomStringConvertible {
 
     var description: String {
         let first = values.prefix(8).map {
-            $0.childCount > 0 ? "\($0.brief) of the schema" : $0.brief
+            $0.childCount > 0 ? "\($0.brief) as given in the schema" : $0.brief
         }
         guard values.count != 1 else { return first[0] }
         let more = values.count > first.count ? " and \(values.count - first.count) more" : ""

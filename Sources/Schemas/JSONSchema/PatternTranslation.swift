@@ -15,7 +15,9 @@ struct PatternTranslation {
     ]
 
     private(set) var text: String = ""
-    /// Its characters and classes with all repetitions written out; a Unicode category counts 100.
+    /// Its characters and classes with all repetitions written out.
+    ///
+    /// A long class counts more, and a Unicode category 100.
     private(set) var size: Int = 0
 
     private var rest: ArraySlice<Unicode.Scalar>
@@ -89,7 +91,10 @@ struct PatternTranslation {
         if take("]") { return #"[^\x00-\x{10ffff}]"# }
         if take("^]") { return #"[\x00-\x{10ffff}]"# }
         var text = "["
+        let length = rest.count
+        defer { size += (length - rest.count) / 16 }
         while let next = rest.popFirst() {
+            if !next.isASCII { size += 1 }
             switch next {
             case "]": return text + "]"
             case "[": text += #"\["#

@@ -157,7 +157,7 @@ struct Validator {
 
     mutating func identity(of value: JSON) throws(Limit) -> [UInt8] {
         let identity = value.identity
-        try spend(2 + identity.count / (value.childCount > 0 ? 2 : 16))
+        try spend(8 + identity.count / (value.childCount > 0 ? 2 : 16))
         return identity
     }
 

@@ -136,6 +136,14 @@ import Testing
             ])
     }
 
+    @Test func `long unions in the same order are compared in few steps`() throws {
+        let branches = JSONSchema.list(2_000) { "{'const':\($0)}" }
+        #expect(
+            try reasons(
+                reader: "'oneOf':[{'const':-1},\(branches)]", writer: "'oneOf':[\(branches)]") == []
+        )
+    }
+
     @Test func `there are at most 50 reasons`() throws {
         let properties = JSONSchema.list(60) { "'\($0)':false" }
         #expect(try reasons(reader: "'properties':{\(properties)}", writer: "").count == 50)
