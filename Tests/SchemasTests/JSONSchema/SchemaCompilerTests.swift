@@ -4,14 +4,14 @@ import Testing
 @Suite struct SchemaCompilerTests {
     static let sources: [String: String] = [
         "one.json": "{'$id':'urn:one','const':1,'definitions':{'a':{'$id':'#a','const':1}}}",
-        "http://a.example/b/one.json": "{'$ref':'../../one.json'}",
+        "http://a.example/b/up.json": "{'$ref':'../../one.json'}",
         "http://a.example/one.json": "{'const':1}",
     ]
 
     @Test(arguments: [
         "'$ref':'one.json'", "'$ref':'./one.json#/definitions/a'", "'$ref':'one.json#a'",
         "'$ref':'urn:one#a'", "'$id':'http://c.example/d','allOf':[{'$ref':'one.json'}]",
-        "'$id':'http://a.example/b/c/d','allOf':[{'$ref':'../one.json'}]",
+        "'$id':'http://a.example/b/c/d','allOf':[{'$ref':'../up.json'}]",
         "'$ref':'#/x/a~1b%25~0/1','x':{'a/b%~':[0,{'const':1}]}",
         "\(JSONSchema.draft2020),'$ref':'#n','$defs':{'a':{'$anchor':'n','const':1}}",
     ])
