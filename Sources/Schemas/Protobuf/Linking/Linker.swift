@@ -1,0 +1,132 @@
+import Encoding
+import SchemaCore
+
+/// Reads a file and all that it imports, and links each behind its imports.
+struct Linker {
+    /// What a linked file gives to those that import it.
+    private struct Exports {
+        /// Its own number, and those of its public imports, direct or not.
+        var files: Set<Int>
+        var messages: [Int]
+    }
+
+    /// The messages of options, which every file can use without an import.
+    ///
+    /// They are linked once.
+    private static let standard: (symbols: SymbolTable, types: TypeTable) = {
+        var linker = Linker(.init(symbols: .init(), types: .init()), texts: [:], fileCount: 0)
+        let file = try? linker.link(BuiltInFiles.descriptors)
+        precondition(file != nil, "descriptor.proto is valid")
+        return (linker.definitions.symbols, linker.definitions.types)
+    }()
+
+    private let definitions: Definitions
+    /// The references, by path.
+    private let texts: [String: String]
+    private var exports: [String: Exports] = [:]
+    private var fileCount: Int
+
+    init(references: [SchemaSource]) {
+        let texts = Dictionary(references.map { ($0.name, $0.text) }) { first, _ in first }
+        self.init(
+            .init(symbols: Self.standard.symbols, types: Self.standard.types), texts: texts,
+            fileCount: 1)
+        definitions.symbols.replaceableFile = 0
+    }
+
+    private init(_ definitions: Definitions, texts: [String: String], fileCount: Int) {
+        (self.definitions, self.texts, self.fileCount) = (definitions, texts, fileCount)
+    }
+
+    var types: TypeTable { definitions.types }
+
+    /// Returns the file, and the messages at which positions start.
+    mutating func link(_ text: String) throws(SchemaError) -> (file: ProtoFile, messages: [Int]) {
+        var root = try Self.file(text)
+        for item in root.imports {
+            do {
+                try load(item.path)
+            } catch {
+                throw SchemaError(error.reason, at: root.importPlaces[item.path])
+            }
+        }
+        let messages = try link(&root).messages
+        return (root, messages)
+    }
+
+    private static func file(_ text: String) throws(SchemaError) -> ProtoFile {
+        try SchemaLimits.checkSize(of: text)
+        let words = text.utf8.split(maxSplits: 1) { $0 <= UInt8(ascii: " ") }
+        let isOneWord = !words.isEmpty && words.dropFirst().joined().allSatisfy { $0 <= 0x20 }
+        let descriptor = isOneWord ? Base64.bytes(String(utf8: words[0])) : nil
+        var file: ProtoFile
+        if let descriptor {
+            file = try DescriptorReader.file(descriptor)
+        } else {
+            file = try ProtoParser.file(text)
+        }
+        var seen: Set<String> = []
+        file.imports.removeAll { !seen.insert($0.path).inserted }
+        try DeclarationRules.check(file)
+        return file
+    }
+
+    /// Links an import behind its own imports.
+    ///
+    /// Their chain may be too long for recursion.
+    private mutating func load(_ path: String) throws(SchemaError) {
+        var pending = [path]
+        var waiting: [String: ProtoFile] = [:]
+        while let path = pending.last {
+            do throws(SchemaError) {
+                if exports[path] != nil {
+                    pending.removeLast()
+                } else if var file = waiting.removeValue(forKey: path) {
+                    exports[path] = try link(&file)
+                } else if texts[path] == nil, path == "google/protobuf/descriptor.proto" {
+                    definitions.symbols.replaceableFile = nil
+                    exports[path] = Exports(files: [0], messages: [])
+                } else {
+                    guard let text = texts[path] ?? BuiltInFiles.text(of: path) else {
+                        throw SchemaError("it is neither a reference nor built in")
+                    }
+                    let file = try Self.file(text)
+                    waiting[path] = file
+                    guard file.imports.allSatisfy({ waiting[$0.path] == nil }) else {
+                        throw SchemaError("its imports lead back to it")
+                    }
+                    pending += file.imports.reversed().map(\.path)
+                }
+            } catch {
+                throw SchemaError("the import \(path.printable): \(error)")
+            }
+        }
+    }
+
+    private mutating func link(_ file: inout ProtoFile) throws(SchemaError) -> Exports {
+        var result = Exports(files: [fileCount], messages: [])
+        (definitions.symbols.file, definitions.symbols.visibleFiles) = (fileCount, [])
+        fileCount += 1
+        for item in file.imports {
+            let files = exports[item.path]?.files ?? []
+            try definitions.symbols.keep(bytes: files.count)
+            definitions.symbols.visibleFiles.formUnion(files)
+            if item.kind == .public { result.files.formUnion(files) }
+        }
+        try NameResolver(definitions, package: file.package).resolve(&file)
+        // Options may be of the file's own types, and the features among them change those types.
+        let syntax = file.syntax
+        try LayoutBuilder(definitions: definitions, syntax: syntax, knowsOptions: false).build(
+            file.root)
+        try OptionInterpreter(definitions: definitions, syntax: syntax).interpret(&file)
+        try LayoutBuilder(definitions: definitions, syntax: syntax, knowsOptions: true).build(
+            file.root)
+        result.messages = file.root.messages.map(\.index)
+        // A file that only passes another one on has that one's messages.
+        let passedOn = file.imports.filter { $0.kind == .public }
+        if result.messages.isEmpty, file.root.enums.isEmpty, passedOn.count == 1 {
+            result.messages = exports[passedOn[0].path]?.messages ?? []
+        }
+        return result
+    }
+}
