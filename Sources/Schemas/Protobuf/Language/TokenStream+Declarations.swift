@@ -57,9 +57,10 @@ extension TokenStream {
         var result = Enumeration(name: try word(), place: start)
         try expect("{")
         while try !take("}") {
-            if token.text == "option" {
+            if token.text == "option", peek() != "=" {
                 try option(into: &result.options)
-            } else if try take("reserved") {
+            } else if token.text == "reserved", peek() != "=" {
+                try expect("reserved")
                 try reserved(Enumeration.numbers, syntax, into: &result.reserved)
             } else if try !take(";") {
                 let (start, name) = (place, try word())

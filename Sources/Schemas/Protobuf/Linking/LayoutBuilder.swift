@@ -40,10 +40,10 @@ struct LayoutBuilder {
 
     let definitions: Definitions
     let syntax: Syntax
-    /// False for the first layout, by which options are read.
+    /// False for the layouts by which options are read.
     ///
     /// The rules that options change are not checked then.
-    let knowsOptions: Bool
+    var knowsOptions: Bool = false
 
     func build(_ root: Message) throws(SchemaError) {
         try buildEnums(in: root, Features(syntax))

@@ -114,13 +114,7 @@ struct Linker {
             if item.kind == .public { result.files.formUnion(files) }
         }
         try NameResolver(definitions, package: file.package).resolve(&file)
-        // Options may be of the file's own types, and the features among them change those types.
-        let syntax = file.syntax
-        try LayoutBuilder(definitions: definitions, syntax: syntax, knowsOptions: false).build(
-            file.root)
-        try OptionInterpreter(definitions: definitions, syntax: syntax).interpret(&file)
-        try LayoutBuilder(definitions: definitions, syntax: syntax, knowsOptions: true).build(
-            file.root)
+        try layOut(&file)
         result.messages = file.root.messages.map(\.index)
         // A file that only passes another one on has that one's messages.
         let passedOn = file.imports.filter { $0.kind == .public }
@@ -128,5 +122,20 @@ struct Linker {
             result.messages = exports[passedOn[0].path]?.messages ?? []
         }
         return result
+    }
+
+    /// Options may be of the file's own types, and the features among them change how those are written.
+    private func layOut(_ file: inout ProtoFile) throws(SchemaError) {
+        let options = OptionInterpreter(definitions: definitions, syntax: file.syntax)
+        var layouts = LayoutBuilder(definitions: definitions, syntax: file.syntax)
+        try layouts.build(file.root)
+        if file.syntax.isEdition {
+            var draft = file
+            try options.interpret(&draft)
+            try layouts.build(draft.root)
+        }
+        try options.interpret(&file)
+        layouts.knowsOptions = true
+        try layouts.build(file.root)
     }
 }

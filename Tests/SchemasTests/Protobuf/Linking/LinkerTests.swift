@@ -1,0 +1,37 @@
+import Testing
+
+@Suite struct ProtobufLinkerTests {
+    @Test func `a file sees its imports and their public imports, and no others`() {
+        let text = "import 'a'; message M { optional B b = 1; }"
+        let cases: [(a: String, b: String, result: String)] = [
+            ("import public 'b';", "message B {}", "accepted"),
+            ("import 'b';", "message B {}", "line 1, column 25: the type B is unknown"),
+            ("import public 'b';", "edition = '2024'; local message B {}", "the type B is unknown"),
+            (
+                "import 'b';", "import 'a';",
+                "line 1, column 1: the import b: its imports lead back to it"
+            ),
+            ("import 'c';", "", "the import c: it is neither a reference nor built in"),
+            ("\nmessage {", "", "the import a: line 2, column 9: expected a name, found \"{\""),
+        ]
+        for (a, b, result) in cases {
+            let found = Proto.refusal(text, [("b", b), ("a", a)])
+            #expect(found.hasSuffix(result), "\(found)")
+        }
+    }
+
+    @Test func `a chain of a thousand imports is linked`() {
+        let files = (0..<1000).map {
+            ("\($0)", $0 == 0 ? "message A {}" : "import public '\($0 - 1)';")
+        }
+        #expect(Proto.refusal("import '999'; message M { optional A a = 1; }", files) == "accepted")
+    }
+
+    @Test func `a reference replaces the built-in file of its path`() {
+        for path in ["google/protobuf/descriptor.proto", "google/protobuf/any.proto"] {
+            let text = "import '\(path)'; message M { optional google.protobuf.Own a = 1; }"
+            let own = "package google.protobuf; message Own {} message FileOptions {}"
+            #expect(Proto.refusal(text, [(path, own)]) == "accepted")
+        }
+    }
+}
