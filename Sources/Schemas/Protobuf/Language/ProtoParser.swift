@@ -4,17 +4,27 @@ import SchemaCore
 ///
 /// It checks the grammar; `DeclarationRules` checks the rest.
 struct ProtoParser {
+    /// A pair of braces that can have messages or groups in it.
+    private enum Block {
+        case message, oneof
+        case extend(TypeName)
+    }
+
     private var tokens: TokenStream
     private var file: ProtoFile = ProtoFile()
     /// The messages whose end has not been read, behind the file's root.
     private var open: [Message] = [Message(name: "")]
+    /// The blocks whose end has not been read.
+    ///
+    /// Recursion would need too much stack for them.
+    private var blocks: [Block] = []
     /// Bytes of options that several ranges of extensions share.
     private var copiedBytes: Int = 0
 
     static func file(_ text: String) throws(SchemaError) -> ProtoFile {
         var parser = ProtoParser(tokens: try TokenStream(Array(text.utf8)))
         try parser.syntax()
-        while parser.tokens.token.kind != .end { try parser.fileStatement() }
+        while parser.tokens.token.kind != .end || !parser.blocks.isEmpty { try parser.statement() }
         parser.file.root = parser.current
         return parser.file
     }
@@ -40,6 +50,38 @@ struct ProtoParser {
                 "expected syntax proto2 or proto3, or edition 2023 or 2024", at: place)
         }
         try tokens.expect(";")
+    }
+
+    private mutating func statement() throws(SchemaError) {
+        guard let block = blocks.last else { return try fileStatement() }
+        if try tokens.take("}") { return end() }
+        if try tokens.take(";") { return }
+        switch block {
+        case .message: try messageStatement()
+        case .extend(let extendee): try field(Field(extendee: extendee))
+        case .oneof:
+            let oneof = current.oneofs.count - 1
+            guard tokens.token.text == "option" else { return try field(Field(oneof: oneof)) }
+            try tokens.option(into: &open[open.count - 1].oneofs[oneof].options)
+        }
+    }
+
+    private mutating func begin(_ block: Block) throws(SchemaError) {
+        try tokens.expect("{")
+        blocks.append(block)
+    }
+
+    private mutating func begin(_ message: Message) throws(SchemaError) {
+        guard open.count <= SchemaLimits.depth else { throw .tooDeep(at: message.place) }
+        open.append(message)
+        try begin(.message)
+    }
+
+    private mutating func end() {
+        guard case .message = blocks.removeLast() else { return }
+        var message = open.removeLast()
+        if case .literal("true")? = message.options.take("map_entry") { message.isMapEntry = true }
+        current.messages.append(message)
     }
 
     private mutating func fileStatement() throws(SchemaError) {
@@ -77,56 +119,31 @@ struct ProtoParser {
             try tokens.option(into: &open[open.count - 1].options)
         } else if try tokens.take("message") {
             let place = tokens.place
-            try body(of: Message(name: try tokens.word(), place: place, visibility: visibility))
+            try begin(Message(name: try tokens.word(), place: place, visibility: visibility))
         } else if try tokens.take("enum") {
             var enumeration = try tokens.enumeration(in: file.syntax)
             enumeration.visibility = visibility
             current.enums.append(enumeration)
         } else if try tokens.take("extend") {
-            let extendee = TypeName(text: try tokens.dottedName())
-            try tokens.expect("{")
-            while try !tokens.take("}") {
-                if try !tokens.take(";") { try field(Field(extendee: extendee)) }
-            }
+            try begin(.extend(TypeName(text: try tokens.dottedName())))
         } else {
             return try tokens.take(";")
         }
         return true
     }
 
-    private mutating func body(of message: Message) throws(SchemaError) {
-        guard open.count <= SchemaLimits.depth else { throw .tooDeep(at: message.place) }
-        open.append(message)
-        try tokens.expect("{")
-        while try !tokens.take("}") {
-            if try tokens.take("oneof") {
-                try oneof()
-            } else if try tokens.take("extensions") {
-                try extensionRanges()
-            } else if try tokens.take("reserved") {
-                try tokens.reserved(
-                    Field.numbers, file.syntax, into: &open[open.count - 1].reserved)
-            } else if try !sharedStatement() {
-                try field(Field())
-            }
+    private mutating func messageStatement() throws(SchemaError) {
+        if try tokens.take("oneof") {
+            let (place, name) = (tokens.place, try tokens.word())
+            current.oneofs.append(Oneof(name: name, place: place))
+            try begin(.oneof)
+        } else if try tokens.take("extensions") {
+            try extensionRanges()
+        } else if try tokens.take("reserved") {
+            try tokens.reserved(Field.numbers, file.syntax, into: &open[open.count - 1].reserved)
+        } else if try !sharedStatement() {
+            try field(Field())
         }
-        if case .literal("true")? = current.options.take("map_entry") { current.isMapEntry = true }
-        let finished = open.removeLast()
-        current.messages.append(finished)
-    }
-
-    private mutating func oneof() throws(SchemaError) {
-        let place = tokens.place
-        var oneof = Oneof(name: try tokens.word(), place: place)
-        try tokens.expect("{")
-        while try !tokens.take("}") {
-            if tokens.token.text == "option" {
-                try tokens.option(into: &oneof.options)
-            } else if try !tokens.take(";") {
-                try field(Field(oneof: current.oneofs.count))
-            }
-        }
-        current.oneofs.append(oneof)
     }
 
     private mutating func extensionRanges() throws(SchemaError) {
@@ -147,6 +164,7 @@ struct ProtoParser {
     /// Reads a field, of which `start` has what its surroundings say.
     private mutating func field(_ start: Field) throws(SchemaError) {
         var field = start
+        var body: Message?
         field.place = tokens.place
         for label in [Field.Label.optional, .required, .repeated] where field.label == .unlabeled {
             if try tokens.take(label.word) { field.label = label }
@@ -159,7 +177,7 @@ struct ProtoParser {
             (field.name, field.type, field.typeName) = (
                 name.lowercased(), .group, .init(text: name)
             )
-            try body(of: Message(name: name, place: field.place))
+            body = Message(name: name, place: field.place)
         } else {
             try tokens.type(of: &field)
             try tokens.nameAndNumber(of: &field)
@@ -170,6 +188,7 @@ struct ProtoParser {
         } else {
             current.extensions.append(field)
         }
+        if let body { try begin(body) }
     }
 
     private mutating func map(_ field: inout Field) throws(SchemaError) {
