@@ -25,7 +25,7 @@ package struct ProtobufSchema: Schema {
 
     /// Why this schema cannot replace `writer`, by the rules of Confluent; at most a hundred changes.
     package func incompatibilities(reading writer: Self) throws(SchemaError) -> [String] {
-        var comparison = Comparison(writer: writer.types, reader: types)
+        var comparison = ProtobufComparison(writer: writer.types, reader: types)
         let reasons = try comparison.incompatibilities(old: writer.messages, new: messages)
         guard file.package != writer.file.package else { return reasons }
         return ["the package changed from \"\(writer.file.package)\" to \"\(file.package)\""]

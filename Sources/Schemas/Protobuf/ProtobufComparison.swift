@@ -1,7 +1,7 @@
 import SchemaCore
 
 /// Finds the changes between two schemas that Confluent's registry calls incompatible.
-struct Comparison {
+struct ProtobufComparison {
     /// A message in the writer's table and one in the reader's.
     private struct Pair: Hashable {
         let old: Int
