@@ -1,15 +1,72 @@
+import Encoding
 package import SchemaCore
 
-/// PLACEHOLDER.
+/// A schema by the specification of Avro 1.12.
 package struct AvroSchema: Schema {
+    package let canonicalText: String
+    let types: [AvroType]
+    let root: Int
+    private let names: [AvroName: Int]
+
     package init(parsing text: String, references: [SchemaSource]) throws(SchemaError) {
-        throw SchemaError("PLACEHOLDER")
-    }
-    package var canonicalText: String { "" }
-    package var normalizedText: String { "" }
-    package func incompatibilities(reading writer: Self) throws(SchemaError) -> [String] { [] }
-    package func codec(message: [Int]) throws(SchemaError) -> any Codec {
-        throw SchemaError("PLACEHOLDER")
+        try SchemaLimits.checkCount(of: references)
+        var parser = AvroParser()
+        var seen: Set<String> = []
+        for source in references where seen.insert(source.text).inserted {
+            do {
+                _ = try parser.parse(source.text, isReference: true)
+            } catch {
+                throw SchemaError("reference \(source.name.quoted): \(error)")
+            }
+        }
+        root = try parser.parse(text, isReference: false)
+        (types, names) = (parser.types, parser.names)
+        var printer = AvroPrinter(types: types, names: names, sorts: false)
+        canonicalText = printer.text(of: root)
+        guard !printer.isTooDeep else {
+            throw SchemaError(
+                "with each type defined at its first use, the schema nests deeper than \(JSON.deepest) levels"
+            )
+        }
     }
 
+    package var normalizedText: String {
+        var printer = AvroPrinter(types: types, names: names, sorts: true)
+        return printer.text(of: root)
+    }
+
+    package func incompatibilities(reading writer: Self) throws(SchemaError) -> [String] {
+        var resolution = Resolution(reader: types, writer: writer.types)
+        return try resolution.incompatibilities(of: root, reading: writer.root)
+    }
+
+    package func codec(message: [Int]) throws(SchemaError) -> any Codec {
+        AvroCodec(types: types, root: root)
+    }
+}
+
+private struct AvroCodec: Codec {
+    private let types: [AvroType]
+    private let root: Int
+    private let unions: [UnionChoice?]
+    private let table: StepTable
+
+    init(types: [AvroType], root: Int) {
+        (self.types, self.root) = (types, root)
+        unions = types.map { $0.kind == .union ? UnionChoice($0, in: types) : nil }
+        table = StepTable(types: types, unions: unions, root: root)
+    }
+
+    func decode(_ payload: RawSpan, into writer: inout JSONWriter) throws(DataError) {
+        var decoder = AvroDecoder(
+            payload, steps: table.steps.span, texts: unsafe table.texts.span.bytes,
+            limit: writer.count + SchemaLimits.decodedSize)
+        try decoder.decode(into: &writer)
+    }
+
+    func encode(_ value: JSON, into payload: inout [UInt8]) throws(DataError) {
+        var encoder = AvroEncoder(types: types, unions: unions)
+        try encoder.write(value, as: root, depth: 0)
+        payload += encoder.payload
+    }
 }

@@ -1,0 +1,83 @@
+import SchemaCore
+
+/// Reads Avro's binary forms from left to right.
+struct PayloadReader: ~Escapable {
+    let bytes: RawSpan
+    var position: Int = 0
+
+    @_lifetime(copy bytes) init(_ bytes: RawSpan) {
+        self.bytes = bytes
+    }
+
+    var remaining: Int { bytes.byteCount &- position }
+
+    @inline(__always) mutating func long() throws(DataError) -> Int64 {
+        var bits = UInt64(try fixed(UInt8.self))
+        if bits >= 0x80 { bits = try rest(after: bits) }
+        return Int64(bitPattern: (bits &>> 1) ^ (0 &- (bits & 1)))
+    }
+
+    @inline(__always) mutating func int() throws(DataError) -> Int64 {
+        let number = try long()
+        guard Int32(exactly: number) != nil else {
+            throw Self.error("an int has more than 32 bits")
+        }
+        return number
+    }
+
+    @inline(__always)
+    mutating func fixed<Number: FixedWidthInteger & BitwiseCopyable>(_: Number.Type)
+        throws(DataError) -> Number
+    {
+        let start = position
+        guard start <= bytes.byteCount &- MemoryLayout<Number>.size else { throw Self.ended }
+        position = start &+ MemoryLayout<Number>.size
+        return bytes.littleEndian(Number.self, at: start)
+    }
+
+    /// Takes `count` bytes.
+    @inline(__always) @_lifetime(copy self)
+    mutating func take(_ count: Int) throws(DataError) -> RawSpan {
+        guard count >= 0 else { throw Self.error("a length is negative") }
+        guard count <= remaining else { throw Self.ended }
+        let start = position
+        position = start &+ count
+        return unsafe bytes.extracting(unchecked: Range(uncheckedBounds: (start, position)))
+    }
+
+    /// Takes a length and as many bytes.
+    @inline(__always) @_lifetime(copy self)
+    mutating func counted() throws(DataError) -> RawSpan {
+        let count = try long()
+        return try take(Int(count))
+    }
+
+    /// The number of items in the next block of an array or a map; 0 at the end.
+    @inline(__always) mutating func block() throws(DataError) -> Int {
+        let count = try long()
+        if count >= 0 { return Int(count) }
+        // The block's size in bytes follows, for readers that skip it.
+        let size = try long()
+        guard size >= 0, count != .min else { throw Self.error("a length is negative") }
+        return Int(-count)
+    }
+
+    private mutating func rest(after first: UInt64) throws(DataError) -> UInt64 {
+        var (bits, shift): (UInt64, UInt64) = (first & 0x7f, 7)
+        while shift < 63 {
+            let byte = UInt64(try fixed(UInt8.self))
+            bits |= (byte & 0x7f) &<< shift
+            if byte < 0x80 { return bits }
+            shift &+= 7
+        }
+        let last = UInt64(try fixed(UInt8.self))
+        guard last <= 1 else { throw Self.error("a number has more than 64 bits") }
+        return bits | last &<< 63
+    }
+
+    private static var ended: DataError { error("the payload ends too early") }
+
+    @inline(never) static func error(_ reason: StaticString) -> DataError {
+        DataError(reason.description)
+    }
+}
