@@ -7,7 +7,8 @@ struct AvroDecoder: ~Escapable {
     private let texts: RawSpan
     /// The count of bytes that the writer may reach.
     private let limit: Int
-    private var depth: Int = 0
+    /// How many more arrays and objects may be opened.
+    private var levels: Int = SchemaLimits.depth
 
     @_lifetime(copy payload, copy steps, copy texts)
     init(_ payload: RawSpan, steps: Span<Step>, texts: RawSpan, limit: Int) {
@@ -81,8 +82,8 @@ struct AvroDecoder: ~Escapable {
     }
 
     @inline(__always) private mutating func descend() throws(DataError) {
-        guard depth < SchemaLimits.depth else { throw .tooDeep }
-        depth &+= 1
+        guard levels > 0 else { throw .tooDeep }
+        levels &-= 1
     }
 
     @inline(never)
@@ -99,7 +100,7 @@ struct AvroDecoder: ~Escapable {
             }
         }
         writer.write("}")
-        depth &-= 1
+        levels &+= 1
         guard writer.count <= limit else { throw Self.tooLarge }
     }
 
@@ -132,7 +133,7 @@ struct AvroDecoder: ~Escapable {
         }
         if done > 0 { writer.truncate(to: writer.count &- 1) }
         if isMap { writer.write("}") } else { writer.write("]") }
-        depth &-= 1
+        levels &+= 1
     }
 
     /// Decodes a branch that may need its name around it.
@@ -156,7 +157,7 @@ struct AvroDecoder: ~Escapable {
         writer.write(verbatim: text(of: index))
         try call(index, &writer)
         writer.write("}")
-        depth &-= 1
+        levels &+= 1
     }
 
     /// Whether the next map begins with a block of one key, which is the name of a branch.

@@ -123,6 +123,13 @@ struct DecimalNumber {
     ) -> Bool {
         guard bytes.byteCount > 0 else { return false }
         let isNegative = bytes.littleEndian(UInt8.self, at: 0) >= 0x80
+        if bytes.byteCount <= 4, scale > 0, scale < 8,
+            write(
+                small: bytes, isNegative: isNegative, precision: precision, scale: scale,
+                to: &writer)
+        {
+            return true
+        }
         let (start, hasPoint) = (writer.count, scale > 0 && scale <= 100)
         if isNegative { writer.write("-") }
         let first = writer.count
@@ -138,6 +145,26 @@ struct DecimalNumber {
             writer.write("e")
             writer.write(integer: Int64(-scale))
         }
+        return true
+    }
+
+    /// The short way for most amounts of money: up to eight digits, with the point among them.
+    @inline(__always) private static func write(
+        small bytes: RawSpan, isNegative: Bool, precision: Int, scale: Int,
+        to writer: inout JSONWriter
+    ) -> Bool {
+        var number: Int64 = isNegative ? -1 : 0
+        for index in 0..<bytes.byteCount {
+            number = number &<< 8 | Int64(bytes.littleEndian(UInt8.self, at: index))
+        }
+        guard number.magnitude < 100_000_000 else { return false }
+        let digits = JSONWriter.eightDigits(number.magnitude)
+        let (zeros, point) = ((digits & 0x0f0f_0f0f_0f0f_0f0f).trailingZeroBitCount / 8, 8 &- scale)
+        guard 8 &- zeros <= precision else { return false }
+        let first = min(zeros, point &- 1)
+        writer.write(packed: 0x2d, count: isNegative ? 1 : 0)
+        writer.write(packed: digits &>> (8 &* first), count: point &- first)
+        writer.write(packed: (digits &>> (8 &* point)) &<< 8 | 0x2e, count: scale &+ 1)
         return true
     }
 

@@ -63,6 +63,15 @@ struct PayloadReader: ~Escapable {
     }
 
     private mutating func rest(after first: UInt64) throws(DataError) -> UInt64 {
+        if remaining >= 8 {
+            let word = bytes.littleEndian(UInt64.self, at: position)
+            // The top bits of those of the next seven bytes that could be the last.
+            let ends: UInt64 = ~word & 0x80_8080_8080_8080
+            if ends != 0 {
+                position &+= ends.trailingZeroBitCount / 8 &+ 1
+                return Self.joined(word & (ends ^ (ends &- 1))) &<< 7 | first & 0x7f
+            }
+        }
         var (bits, shift): (UInt64, UInt64) = (first & 0x7f, 7)
         while shift < 63 {
             let byte = UInt64(try fixed(UInt8.self))
@@ -73,6 +82,13 @@ struct PayloadReader: ~Escapable {
         let last = UInt64(try fixed(UInt8.self))
         guard last <= 1 else { throw Self.error("a number has more than 64 bits") }
         return bits | last &<< 63
+    }
+
+    /// The low seven bits of each byte, side by side.
+    private static func joined(_ word: UInt64) -> UInt64 {
+        let pairs: UInt64 = word & 0x007f_007f_007f_007f | (word & 0x7f00_7f00_7f00_7f00) &>> 1
+        let fours: UInt64 = pairs & 0x0000_3fff_0000_3fff | (pairs & 0x3fff_0000_3fff_0000) &>> 2
+        return fours & 0x0fff_ffff | (fours &>> 32) &<< 28
     }
 
     private static var ended: DataError { error("the payload ends too early") }

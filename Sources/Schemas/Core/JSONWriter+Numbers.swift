@@ -93,20 +93,25 @@ extension JSONWriter {
         let above: UInt64 = 10 &* unit &- below
         // The lower neighbour of a power of two is half as far away.
         let weight: UInt64 = significand & (significand &- 1) == 0 ? 4 : 2
-        let digits: UInt64
-        if below &* weight < gap {
-            digits = units / 10 &* 10
-        } else if above &* 2 < gap {
-            digits = units / 10 &* 10 &+ 10
-        } else {
-            digits = 2 &* rest &+ (units & 1) > unit ? units &+ 1 : units
-        }
+        // No processor predicts these choices, so they are made by the signs of differences.
+        let isDown: UInt64 = (below &* weight &- gap) &>> 63
+        let isUp: UInt64 = (above &* 2 &- gap) &>> 63
+        let nearest: UInt64 = units &+ (unit &- 2 &* rest &- (units & 1)) &>> 63
+        let tens: UInt64 = (units / 10 &+ isUp) &* 10
+        let digits: UInt64 = nearest &+ (tens &- nearest) &* (isDown | isUp)
         let whole = significand &>> UInt64(truncatingIfNeeded: min(halvings, 63))
         var fraction = digits &- (whole &* gap) &<< UInt64(truncatingIfNeeded: places)
         write(packed: 0x2d, count: isNegative ? 1 : 0)
-        write(unsigned: whole)
-        guard fraction != 0 else { return write(packed: 0x302e, count: 2) }
-        write(".")
+        if whole < 100 {
+            let ten: UInt64 = (whole &* 103) &>> 10
+            let word: UInt64 = ten | (whole &- ten &* 10) &<< 8 | 0x2e_3030
+            let zeros = ten == 0 ? 1 : 0
+            write(packed: word &>> (8 &* zeros), count: 3 &- zeros)
+        } else {
+            write(unsigned: whole)
+            write(".")
+        }
+        guard fraction != 0 else { return write("0") }
         while places > 8, fraction % 100_000_000 == 0 {
             fraction /= 100_000_000
             places &-= 8
