@@ -54,6 +54,7 @@ let layers = [
     Row("Protobuf", in: "Schemas/Protobuf", [unchecked, small], imports: "Text Encoding SchemaCore"),
     Row("JSONSchemas", in: "Schemas/JSONSchema", [unchecked, small], imports: "Text Encoding Security SchemaCore"),
     Row("SchemaFormats", in: "Schemas/Formats", [small], imports: "Text Encoding SchemaCore Avro Protobuf JSONSchemas"),
+    Row("SchemaClient", in: "Schemas/Client", [small], imports: "Text Encoding Syscalls Security Configuration Web SchemaCore Protobuf SchemaFormats"),
     Row("Raft", [optimized], imports: "Scheduling"),
     Row("KafkaProtocol", imports: "Bytes CShims CZlib CSnappy CLZ4 CZstd"),
     Row("KafkaMessages", without: "Schema", imports: "Bytes KafkaProtocol"),
@@ -108,7 +109,7 @@ let testTargets = [
     Row("SyscallsTests", imports: "Syscalls"),
     Row("TLSTests", imports: "TLS Configuration Syscalls"),
     Row("TelemetryTests", imports: "Telemetry Syscalls Encoding"),
-    Row("stromTests", imports: "strom KafkaClient KafkaMessages KafkaProtocol LogEngine/* Configuration Security TLS Telemetry Server Syscalls Bytes Encoding"),
+    Row("stromTests", imports: "strom KafkaClient KafkaMessages KafkaProtocol LogEngine/* Schemas/* Configuration Security TLS Telemetry Server Syscalls Bytes Encoding"),
     Row("ServerTests", imports: "Server GatewayNetwork LogEngine/* Configuration Security Telemetry Syscalls Bytes"),
     Row("LogEngineTests", imports: "LogEngine/* ObjectStorage Simulation Configuration KafkaProtocol Syscalls Bytes"),
     Row("EventLoopTests", imports: "EventLoop Syscalls"),
@@ -199,7 +200,7 @@ let programs: [Target] = [
         dependencies: dependencies(
             """
             Admin GatewayNetwork KafkaGateway Services/* Cluster/* LogEngine/* Schemas/* ObjectStorage
-            KafkaClient KafkaMessages KafkaProtocol EventLoop TLS OAuth Configuration Security
+            KafkaClient KafkaMessages KafkaProtocol EventLoop TLS Web OAuth Configuration Security
             Telemetry Server Scheduling Syscalls Text Bytes Encoding ArgumentParser
             """),
         swiftSettings: strict + [small, withoutRegex],

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
+import SchemaClient
 import Server
 import Syscalls
 
@@ -23,6 +24,8 @@ enum Strom {
         } catch let failure as Failure {
             end(failure)
         } catch let error as ClientError {
+            end(Failure(error))
+        } catch let error as RegistryError {
             end(Failure(error))
         } catch {
             end(error)
@@ -78,7 +81,8 @@ struct Root: ParsableCommand {
             """,
         version: "strom \(Version.number)",
         subcommands: [
-            Serve.self, Topic.self, Produce.self, Consume.self, Group.self, Txn.self,
+            Serve.self, Topic.self, Produce.self, Consume.self, SchemaCommand.self, Group.self,
+            Txn.self,
             ClusterCommand.self, Config.self, User.self, AclCommand.self, Quota.self, Cert.self,
             Storage.self, Doctor.self, Mirror.self, LogCommand.self, TierCommand.self, Perf.self,
         ])

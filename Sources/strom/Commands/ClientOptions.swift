@@ -24,7 +24,7 @@ struct ClientOptions: ParsableArguments {
     var givenTimeout: LengthOfTime?
 
     /// How long a request is tried.
-    var timeout: LengthOfTime { givenTimeout ?? LengthOfTime(seconds: 30) }
+    var timeout: LengthOfTime { givenTimeout ?? .defaultTimeout }
 
     @Option(
         name: .customLong("command-config"),
@@ -89,8 +89,16 @@ struct ClientOptions: ParsableArguments {
         try ClientProperties(file: propertiesFile, given: givenProperties)
     }
 
-    func validate() throws {
-        guard 1...Int64(Int32.max) ~= timeout.milliseconds else {
+    func validate() throws { try timeout.checkAsTimeout() }
+}
+
+extension LengthOfTime {
+    /// How long a request is tried without --timeout.
+    static var defaultTimeout: LengthOfTime { LengthOfTime(seconds: 30) }
+
+    /// Throws if --timeout cannot be this long.
+    func checkAsTimeout() throws {
+        guard 1...Int64(Int32.max) ~= milliseconds else {
             throw ValidationError(
                 "--timeout must be positive, and at most \(Int32.max / 1000) seconds.")
         }

@@ -39,7 +39,8 @@ extension ClientProperties {
         return BasicLogin(user: user, password: password)
     }
 
-    private func loginModule() throws(Failure) -> JaasEntry? {
+    /// The entry of `sasl.jaas.config`, if there is one.
+    func loginModule() throws(Failure) -> JaasEntry? {
         guard let text = self["sasl.jaas.config"] else { return nil }
         do throws(JaasError) {
             return try JaasEntry(text)

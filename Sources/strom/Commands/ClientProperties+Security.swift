@@ -13,9 +13,13 @@ extension ClientProperties {
                 "security.protocol=\(name) is not valid", advice: "It takes \(known).",
                 exitCode: ExitStatus.usage)
         }
-        guard security.usesTLS else { return ClientSecurity() }
+        return security.usesTLS ? ClientSecurity(tls: try tlsContext()) : ClientSecurity()
+    }
+
+    /// Reads the certificates.
+    func tlsContext() throws(Failure) -> TLSContext {
         do {
-            return ClientSecurity(tls: try TLSContext(try tlsConfiguration(), for: .client))
+            return try TLSContext(try tlsConfiguration(), for: .client)
         } catch let error as TLSError {
             throw Failure(
                 (error.setting.map { "\($0): " } ?? "") + error.sentence, advice: error.advice)

@@ -47,6 +47,17 @@ struct ClientProperties {
         return value
     }
 
+    /// The properties whose names have a prefix, without it; nil unless one of them then begins with `group`.
+    func behind(_ prefix: String, ifAnyBeginsWith group: String) -> ClientProperties? {
+        guard values.keys.contains(where: { $0.hasPrefix(prefix + group) }) else { return nil }
+        var inner = self
+        inner.values = [:]
+        for (name, value) in values where name.hasPrefix(prefix) {
+            inner.values[String(name.dropFirst(prefix.count))] = value
+        }
+        return inner
+    }
+
     /// Whether the property is given, also without a value.
     func isGiven(_ name: String) -> Bool { values[name] != nil }
 

@@ -11,6 +11,10 @@ struct Consume: ParsableCommand {
             Prints the values of all records that the topic has now, one per line and
             partition by partition. With --follow it then waits for new records.
 
+            --decode prints Avro, Protobuf and JSON Schema as JSON, by the schemas in a
+            registry (see `strom help schema`). A record that cannot be decoded is printed
+            as it is and named on standard error, and the exit code is then 1.
+
             PLACES (--from, --to)
               beginning, end         of each partition
               1234                   an offset
@@ -32,6 +36,7 @@ struct Consume: ParsableCommand {
               strom consume orders --partition 0 --from 100 --count 5 --json
               strom consume orders --format '%k: %s\\n' --from 2026-12-01
               strom consume orders --group billing --follow
+              strom consume orders --decode --registry http://localhost:8081
               strom consume --matching 'orders-.*' --isolation-level read_committed
             """)
 
@@ -93,6 +98,7 @@ struct Consume: ParsableCommand {
             valueName: "key=value", visibility: .hidden))
     var properties: [KeyValue] = []
 
+    @OptionGroup var decoding: DecodingOptions
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -129,8 +135,9 @@ struct Consume: ParsableCommand {
         for (place, option) in [(from, "--from"), (to, "--to")] {
             if case .time(let time)? = place { Notice.print(time, for: option) }
         }
+        let decoder = try decoding.decoder(properties, timeout: options.timeout)
         var run = ConsumeRun(
-            client: client, printer: try printer(),
+            client: client, printer: try printer(), decoder: decoder,
             isolation: try properties.value(of: "isolation.level") ?? isolationLevel,
             left: count ?? .max, follows: follow, idleMs: idleTimeout?.milliseconds)
         let source = PartitionSource(topic: topic, pattern: matching, only: partition)
@@ -138,10 +145,12 @@ struct Consume: ParsableCommand {
             throw Failure.noMatch(matching)
         }
         if let group = group ?? properties["group.id"] {
-            return try run.read(source, as: group, from: from)
+            try run.read(source, as: group, from: from)
+        } else {
+            try run.plan(source, from: from, to: to)
+            follow ? try run.follow(source) : try run.read()
         }
-        try run.plan(source, from: from, to: to)
-        follow ? try run.follow(source) : try run.read()
+        try decoder?.finish()
     }
 }
 

@@ -18,6 +18,7 @@ struct ConsumeRun {
 
     let client: KafkaClient
     let printer: RecordPrinter
+    private let decoder: RecordDecoder?
     let isolation: IsolationLevel
     /// How many records may still be printed.
     private(set) var left: Int
@@ -33,15 +34,19 @@ struct ConsumeRun {
 
     /// How long a fetch waits for new records, in all partitions together.
     private static let timeoutMs: Int32 = 500
+    /// A few bytes can be decoded to many. After so many, the rest of a fetch is fetched again.
+    private static let mostDecodedBytes = 64 << 20
     /// How often new partitions are looked for.
     static let refreshMs: Int64 = 3000
 
     init(
-        client: KafkaClient, printer: RecordPrinter, isolation: IsolationLevel, left: Int,
+        client: KafkaClient, printer: RecordPrinter, decoder: RecordDecoder?,
+        isolation: IsolationLevel, left: Int,
         follows: Bool, idleMs: Int64?
     ) {
         self.client = client
         self.printer = printer
+        self.decoder = decoder
         self.isolation = isolation
         self.left = left
         self.follows = follows
@@ -99,7 +104,8 @@ struct ConsumeRun {
         } catch {
             failure = error
         }
-        left -= lines.count
+        // Without its registry the run ends in good order: a group gets the offsets of what was printed.
+        left = decoder?.failure == nil ? left - lines.count : 0
         if !lines.isEmpty { lastRecord = .now() }
         for line in lines { try output.add(line) }
         guard let failure else { return try checkProgress(of: positions[index], from: before) }
@@ -127,6 +133,8 @@ struct ConsumeRun {
     ) throws(ClientError) -> Offset {
         let fetched = try fetched(position.partition, from: position.next, waitMs: waitMs)
         var isBeyond = false
+        var unprinted: Offset?
+        var room = decoder == nil ? Int.max : Self.mostDecodedBytes
         let next = try fetched.forEachRecord { place, record in
             guard place.offset < position.end ?? Offset(rawValue: .max) else {
                 isBeyond = true
@@ -135,13 +143,17 @@ struct ConsumeRun {
             guard lines.count < left else { return false }
             guard place.offset >= position.first else { return true }
             let partition = position.partition
-            lines.append(
-                printer.bytes(
-                    of: PrintedRecord(record, at: place, of: partition.topic, partition.index)))
+            var printed = PrintedRecord(record, at: place, of: partition.topic, partition.index)
+            guard room > 0, decoder?.decode(&printed) ?? true else {
+                unprinted = place.offset
+                return false
+            }
+            lines.append(printer.bytes(of: printed))
+            room -= lines[lines.count - 1].count
             // What lies after the end is not looked at: it may be damaged.
             return lines.count < left && place.offset.advanced(by: 1) != position.end
         }
-        return isBeyond ? position.end ?? next : next
+        return unprinted ?? (isBeyond ? position.end ?? next : next)
     }
 
     /// Fetches from an offset on, or from the first record if retention has passed the offset.

@@ -2,6 +2,7 @@ import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import SchemaClient
 import Server
 import Syscalls
 
@@ -9,6 +10,7 @@ import Syscalls
 struct LineSender {
     private let command: Produce
     private let syntax: LineSyntax
+    private let encoder: RecordEncoder?
     private let headers: [(name: String, value: [UInt8]?)]
     private let key: [UInt8]?
     private let client: KafkaClient
@@ -19,10 +21,12 @@ struct LineSender {
     private var hasWarned = false
 
     init(
-        _ command: Produce, _ syntax: LineSyntax, _ client: KafkaClient, _ producer: RecordProducer
+        _ command: Produce, _ syntax: LineSyntax, _ encoder: RecordEncoder?, _ client: KafkaClient,
+        _ producer: RecordProducer
     ) {
         self.command = command
         self.syntax = syntax
+        self.encoder = encoder
         self.client = client
         self.producer = producer
         headers = command.header.map { ($0.key, Arguments.bytes(of: $0.value)) }
@@ -31,23 +35,53 @@ struct LineSender {
 
     /// Sends the record that a line stands for.
     mutating func send(_ line: RawSpan, number: Int) throws {
-        if command.records { return try send(edited: line.array, number: number) }
-        if command.options.json {
-            let bytes = line.array
-            if let record = ProducedRecord(bytes) { return try send(record, number: number) }
-            if !hasWarned, ProducedRecord.resembles(bytes) {
-                warn(
-                    "line \(number) looks like an edited record, but such lines are stored whole, "
-                        + "as values. --records reads their key, value and headers")
-            }
-        }
-        let parts: LineSyntax.Parts
         do {
-            parts = try syntax.parts(of: line)
-        } catch {
+            if command.records { return try send(edited: line.array, number: number) }
+            if command.options.json, let record = try record(printed: line.array, number: number) {
+                return try send(record, number: number)
+            }
+            try send(divided: line, number: number)
+        } catch let error as InputError {
             throw Failure("line \(number): \(error)")
+        } catch let error as RegistryError {
+            throw Failure(error).at(line: number)
+        } catch let failure as Failure {
+            throw failure.at(line: number)
         }
-        let headers = parts.headers.map { (name: $0.name, value: $0.value) } + headers
+    }
+
+    /// The record of a line that `strom consume --json` has printed; nil for any other line.
+    private mutating func record(printed line: [UInt8], number: Int) throws -> ProducedRecord? {
+        let record =
+            if let encoder { try encoder.record(printed: line) } else { ProducedRecord(line) }
+        guard record == nil, !hasWarned, ProducedRecord.resembles(line) else { return record }
+        if encoder == nil, ProducedRecord.isDecoded(line) {
+            warn("line \(number) is a decoded record, but is stored whole. --schema encodes it")
+        } else {
+            warn(
+                "line \(number) looks like an edited record, but such lines are stored whole, "
+                    + "as values. --records reads their key, value and headers")
+        }
+        return nil
+    }
+
+    private mutating func send(divided line: RawSpan, number: Int) throws {
+        let parts = try syntax.parts(of: line)
+        let own = parts.headers.map { (name: $0.name, value: $0.value) }
+        if let encoder {
+            guard !line.isEmpty || parts.value == nil || encoder.value.choice == nil else {
+                guard !hasWarned else { return }
+                return warn(
+                    "line \(number): empty lines are skipped; --empty-is-null makes tombstones of them"
+                )
+            }
+            let bytes = line.array
+            var record = ProducedRecord(
+                key: key ?? parts.key.map { Array(bytes[$0]) },
+                value: parts.value.map { Array(bytes[$0]) }, headers: own)
+            try encoder.encode(&record)
+            return try send(record, number: number)
+        }
         let keyOfAll = key ?? []
         let key =
             key != nil
@@ -55,17 +89,12 @@ struct LineSender {
             : parts.key == nil ? nil : line.extracting(parts.key ?? 0..<0)
         try producer.send(
             key: key, value: parts.value == nil ? nil : line.extracting(parts.value ?? 0..<0),
-            headers: headers, partition: command.partition, timestamp: .now(), number: number)
+            headers: own + headers, partition: command.partition, timestamp: .now(), number: number)
     }
 
     private mutating func send(edited line: [UInt8], number: Int) throws {
         guard !line.isEmpty else { return }
-        let record: ProducedRecord
-        do {
-            record = try ProducedRecord(edited: line)
-        } catch {
-            throw Failure("line \(number): \(error)")
-        }
+        let record = try encoder?.record(edited: line) ?? ProducedRecord(edited: line)
         if !hasWarned, let name = record.unknownField {
             warn("line \(number): a record has no field \(name); such fields are not stored")
         }
@@ -98,6 +127,12 @@ struct LineSender {
             partitionCounts[topic] = source?.partitions.count ?? 0
         }
         return partitionCounts[topic] == producer.partitionCount ? partition : nil
+    }
+}
+
+extension Failure {
+    fileprivate func at(line number: Int) -> Failure {
+        Failure("line \(number): \(sentence)", advice: advice)
     }
 }
 

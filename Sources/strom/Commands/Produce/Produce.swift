@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
+import SchemaFormats
 
 /// `strom produce`.
 struct Produce: ParsableCommand {
@@ -22,6 +23,11 @@ struct Produce: ParsableCommand {
             stays in its partition if the topics have as many; without the field partition
             its key decides.
 
+            --schema encodes JSON as Avro, Protobuf or JSON Schema, by a schema in a
+            registry (see `strom help schema`). A line that does not fit stops the command:
+            the lines before it are written, and those after it are not. Lines of
+            `strom consume --decode --json` keep their schemas, unless options name others.
+
             EXAMPLES
               echo hello | strom produce greetings
               tail -f app.log | strom produce logs
@@ -29,6 +35,8 @@ struct Produce: ParsableCommand {
               strom produce orders --file orders.txt --header source=import --acks 1
               strom consume orders --json | strom produce copy --json
               strom consume a --json | jq -c '{key, value}' | strom produce b --records
+              strom produce orders --schema < orders.jsonl
+              strom consume a --decode --json | strom produce b --schema --json
             """)
 
     @Argument(help: "The topic.")
@@ -82,6 +90,7 @@ struct Produce: ParsableCommand {
             valueName: "key=value", visibility: .hidden))
     var properties: [KeyValue] = []
 
+    @OptionGroup var encoding: EncodingOptions
     @OptionGroup var options: ClientOptions
 
     func validate() throws {
@@ -94,6 +103,10 @@ struct Produce: ParsableCommand {
                 "--records cannot be used with --key, --key-separator, --property or --empty-is-null."
             )
         }
+        let hasKeys = key != nil || records || options.json || (try? syntax())?.hasKey != false
+        guard hasKeys || encoding.choice(for: .key) == nil else {
+            throw ValidationError("A schema for keys needs --key-separator, --key or --records.")
+        }
         do { _ = try syntax() } catch { throw ValidationError("--property: \(error).") }
     }
 
@@ -101,13 +114,17 @@ struct Produce: ParsableCommand {
         let client = try options.producingClient()
         let properties = try options.properties()
         let codec = try properties.value(of: "compression.type") ?? codec
+        let isJSON = options.json || records
+        let encoder = try encoding.encoder(for: topic, properties, timeout: options.timeout)
+        try encoder?.prepare(forRecords: isJSON)
         let producer = try RecordProducer(
             client, topic: topic, compression: Compression(codec.codec),
             acknowledged: try properties.value(of: "acks") ?? acks,
             batchBytes: try properties.value(of: "batch.size") ?? batchBytes)
-        let isJSON = options.json || records
-        let longest = { client.longestLine(of: topic, codec: codec, isJSON: isJSON) }
-        var sender = LineSender(self, try syntax(), client, producer)
+        // A line can be much longer than the record that a schema makes of it.
+        let least = encoder == nil ? 0 : RecordEncoder.longestLine
+        let longest = { max(least, client.longestLine(of: topic, codec: codec, isJSON: isJSON)) }
+        var sender = LineSender(self, try syntax(), encoder, client, producer)
         do {
             var lines = try LineReader(file, limit: longest)
             while true {

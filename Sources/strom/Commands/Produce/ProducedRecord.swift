@@ -1,4 +1,5 @@
 import Encoding
+import SchemaFormats
 
 /// A record that is read from a line of JSON, with the fields that `strom consume --json` prints.
 struct ProducedRecord {
@@ -6,19 +7,30 @@ struct ProducedRecord {
     let topic: String?
     let partition: Int32?
     let timestamp: Int64?
-    let key: [UInt8]?
-    let value: [UInt8]?
-    let headers: [(name: String, value: [UInt8]?)]
+    var key: [UInt8]?
+    var value: [UInt8]?
+    var headers: [(name: String, value: [UInt8]?)]
     /// The first field of the line that no record has.
     let unknownField: String?
 
     private static let contents = ["key", "key64", "value", "value64"]
     private static let fields = contents + ["topic", "partition", "offset", "timestamp", "headers"]
 
+    /// A record that has not been anywhere.
+    init(key: [UInt8]?, value: [UInt8]?, headers: [(name: String, value: [UInt8]?)]) {
+        (self.key, self.value, self.headers) = (key, value, headers)
+        (topic, partition, timestamp, unknownField) = (nil, nil, nil, nil)
+    }
+
     /// Reads a line as `strom consume --json` has printed it; nil for any other line, also for other JSON.
     init?(_ line: [UInt8]) {
-        guard line.first == UInt8(ascii: "{"), let json = JSON(reading: line),
-            json.names.count == 7, json["offset"]?.integer != nil, json["headers"]?.items != nil,
+        guard line.first == UInt8(ascii: "{"), let json = JSON(reading: line) else { return nil }
+        self.init(printed: json)
+    }
+
+    /// The same for a line that has been parsed.
+    init?(printed json: JSON) {
+        guard json.names.count == 7, json["offset"]?.integer != nil, json["headers"]?.items != nil,
             let record = try? ProducedRecord(json), record.unknownField == nil,
             record.topic != nil, record.partition != nil, record.timestamp != nil,
             json["key"] != nil || json["key64"] != nil
@@ -28,10 +40,28 @@ struct ProducedRecord {
 
     /// Reads a line that may lack any field but the value, and have others.
     init(edited line: [UInt8]) throws(InputError) {
-        guard let json = JSON(reading: line), case .object = json else {
+        try self.init(edited: JSON(reading: line) ?? .null)
+    }
+
+    /// The same for a line that has been parsed.
+    init(edited json: JSON) throws(InputError) {
+        guard case .object = json else {
             throw InputError("this is no JSON object on one line")
         }
         try self.init(json)
+    }
+
+    subscript(part: RecordPart) -> [UInt8]? {
+        get { part == .key ? key : value }
+        set { if part == .key { key = newValue } else { value = newValue } }
+    }
+
+    /// Whether a line is one that `strom consume --decode --json` has printed with a schema.
+    static func isDecoded(_ line: [UInt8]) -> Bool {
+        let json = JSON(reading: line)
+        return RecordPart.allCases.contains {
+            json?[$0.schemaField].flatMap(SchemaFrame.init) != nil
+        }
     }
 
     /// Whether a line has fields of a record, or begins an object that is printed on several lines.

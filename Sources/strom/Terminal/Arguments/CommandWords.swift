@@ -32,6 +32,8 @@ enum CommandWords {
         "consumer-perf-test": "perf consume", "bench": "perf", "group reset-offsets": "group reset",
         "users": "user", "user create": "user add", "user describe": "user list",
         "user passwd": "user password", "quota describe": "quota list",
+        "schemas": "schema", "schema register": "schema add", "schema create": "schema add",
+        "schema describe": "schema get", "schema show": "schema get",
         "config list": "config describe",
         "config alter": "config set", "version": "--version", "-v": "--version", "-V": "--version",
     ]

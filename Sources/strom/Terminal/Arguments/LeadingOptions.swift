@@ -5,7 +5,7 @@ enum LeadingOptions {
     private static let options: [String: Bool] = [
         "-b": true, "--bootstrap": true, "--bootstrap-server": true, "--bootstrap-servers": true,
         "--bootstrap-controller": true, "--broker-list": true, "--command-config": true,
-        "--command-property": true, "--timeout": true, "--json": false,
+        "--command-property": true, "--timeout": true, "--registry": true, "--json": false,
     ]
 
     /// The arguments with the words of the command first.

@@ -98,6 +98,11 @@ extension OptionSpelling {
         "--resource-pattern-type": .option("--pattern"), "--force": .ignored(hasValue: false),
     ]
 
+    /// Without it, `--version` would print the version of the program, and succeed.
+    private static let schemas: [String: OptionSpelling] = [
+        "--version": .option("--schema-version")
+    ]
+
     /// Of kcat: it ends by itself here, and prints nothing but records.
     private static let kcat: [String: OptionSpelling] = [
         "-C": .ignored(hasValue: false), "-P": .ignored(hasValue: false),
@@ -170,6 +175,7 @@ extension OptionSpelling {
             "--skip-message-on-error": .ignored(hasValue: false),
             "--enable-systest-events": .ignored(hasValue: false),
         ]) { $1 },
+        "schema get": schemas, "schema check": schemas, "schema delete": schemas,
         "group list": [
             "--state": .optional("--state", fallback: ["--state", ""]),
             "--type": .optional("--type", fallback: ["--type", ""]),

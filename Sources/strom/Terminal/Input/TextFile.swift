@@ -3,12 +3,18 @@ import Server
 
 /// A small text file, in UTF-8 or in UTF-16 with a byte-order mark.
 enum TextFile {
-    /// The lines, with their numbers from 1.
-    static func lines(of path: FilePath) throws(Failure) -> [(number: Int, text: String)] {
+    /// The lines, with their numbers from 1. A file that has more than `mostBytes` as UTF-8 is refused.
+    static func lines(of path: FilePath, mostBytes: Int = .max) throws(Failure) -> [(
+        number: Int, text: String
+    )] {
         var lines: [(number: Int, text: String)] = []
+        let tooLarge = Failure("\(path.text) has more than \(mostBytes) bytes")
+        var size = 0
         do {
-            var reader = try LineReader(path)
+            var reader = try LineReader(path, limit: { mostBytes })
             while try reader.advance() {
+                size += reader.line.byteCount + (lines.isEmpty ? 0 : 1)
+                guard size <= mostBytes else { throw tooLarge }
                 guard let text = String(validating: reader.line.array, as: UTF8.self) else {
                     throw Failure(
                         "\(path.text): line \(reader.number) is not valid UTF-8",
@@ -18,6 +24,8 @@ enum TextFile {
             }
         } catch let failure as Failure {
             throw failure
+        } catch is LineTooLong {
+            throw tooLarge
         } catch {
             throw Failure("cannot read \(path.text): \(error)")
         }
@@ -25,7 +33,7 @@ enum TextFile {
     }
 
     /// The whole text.
-    static func text(of path: FilePath) throws(Failure) -> String {
-        try lines(of: path).map(\.text).joined(separator: "\n")
+    static func text(of path: FilePath, mostBytes: Int = .max) throws(Failure) -> String {
+        try lines(of: path, mostBytes: mostBytes).map(\.text).joined(separator: "\n")
     }
 }

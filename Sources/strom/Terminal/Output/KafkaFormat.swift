@@ -1,4 +1,5 @@
 import KafkaClient
+import SchemaFormats
 
 /// How records are printed with the formatter properties of Kafka's console consumer.
 struct KafkaFormat {
@@ -48,8 +49,8 @@ struct KafkaFormat {
             case "offset": Array("Offset:\(record.place.offset)".utf8)
             case "epoch": Array("Epoch:\(record.place.leaderEpoch)".utf8)
             case "headers": headers(of: record)
-            case "key": text(record.key, "key")
-            default: text(record.value, "value")
+            case "key": text(.key, of: record)
+            default: text(.value, of: record)
             }
         }
         return Array(fields.joined(separator: keySeparator)) + lineSeparator
@@ -65,6 +66,10 @@ struct KafkaFormat {
         guard !record.headers.isEmpty else { return Array("NO_HEADERS".utf8) }
         let texts = record.headers.map { Array("\($0.name):".utf8) + text($0.value, "headers") }
         return Array(texts.joined(separator: headersSeparator))
+    }
+
+    private func text(_ part: RecordPart, of record: PrintedRecord) -> [UInt8] {
+        record.decoded[part].map { Array($0.text.utf8) } ?? text(record.stored(part), part.rawValue)
     }
 
     private func text(_ bytes: [UInt8]?, _ field: String) -> [UInt8] {

@@ -2,6 +2,7 @@ import Bytes
 import Encoding
 import KafkaClient
 import KafkaProtocol
+import SchemaFormats
 
 /// A record as it is printed.
 struct PrintedRecord {
@@ -11,6 +12,8 @@ struct PrintedRecord {
     let key: [UInt8]?
     let value: [UInt8]?
     let headers: [(name: String, value: [UInt8]?)]
+    /// The parts that are printed as JSON in the place of their bytes.
+    var decoded: [RecordPart: DecodedPart] = [:]
 
     init(
         topic: String, partition: Int32, place: RecordPlace, key: [UInt8]?, value: [UInt8]?,
@@ -38,24 +41,30 @@ struct PrintedRecord {
         self.headers = headers
     }
 
+    /// The bytes that the broker has.
+    func stored(_ part: RecordPart) -> [UInt8]? { part == .key ? key : value }
+
+    /// The bytes that are printed.
+    func shown(_ part: RecordPart) -> [UInt8]? {
+        decoded[part].map { Array($0.text.utf8) } ?? stored(part)
+    }
+
     /// Keys and values that are not UTF-8 are printed as base64, as `key64` and `value64`.
     ///
     /// ``ProducedRecord`` reads it again.
     var json: JSON {
-        .object([
+        var members: [(String, JSON)] = [
             ("topic", .string(topic)), ("partition", JSON(partition)),
             ("offset", JSON(place.offset.rawValue)), ("timestamp", JSON(place.timestamp)),
-            Self.member("key", key), Self.member("value", value),
-            (
-                "headers",
-                .array(
-                    headers.map { header in
-                        .object([
-                            ("name", .string(header.name)), Self.member("value", header.value),
-                        ])
-                    })
-            ),
-        ])
+        ]
+        for part in RecordPart.allCases {
+            members +=
+                decoded[part]?.members(for: part) ?? [Self.member(part.rawValue, stored(part))]
+        }
+        let listed = headers.map { header in
+            JSON.object([("name", .string(header.name)), Self.member("value", header.value)])
+        }
+        return .object(members + [("headers", .array(listed))])
     }
 
     private static func member(_ name: String, _ bytes: [UInt8]?) -> (String, JSON) {

@@ -1,4 +1,5 @@
 import KafkaClient
+import SchemaFormats
 
 /// How records are printed: text with tokens, as kcat has them.
 struct RecordFormat {
@@ -56,9 +57,9 @@ struct RecordFormat {
         case "t": Array(record.topic.utf8)
         case "p": Array("\(record.partition)".utf8)
         case "o": Array("\(record.place.offset)".utf8)
-        case "k": record.key ?? []
+        case "k": record.shown(.key) ?? []
         case "K": Array("\(record.key?.count ?? -1)".utf8)
-        case "s": record.value ?? []
+        case "s": record.shown(.value) ?? []
         case "S": Array("\(record.value?.count ?? -1)".utf8)
         case "T": Array("\(record.place.timestamp)".utf8)
         case "h": headers(of: record)

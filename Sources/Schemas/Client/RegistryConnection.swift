@@ -1,0 +1,109 @@
+import Encoding
+package import Web
+
+/// Sends requests to the servers of one registry: to the one that answered last, and then to the others.
+package final class RegistryConnection {
+    /// Gives the value of the header `Authorization` for a request.
+    package typealias Login = () throws(RegistryError) -> String
+
+    private let addresses: [RegistryAddress]
+    private let login: Login?
+    private let headers: [(name: String, value: String)]
+    private let http: HttpClient
+    private var current = 0
+
+    private static let mediaType = "application/vnd.schemaregistry.v1+json"
+    /// Escapes make the largest schema six times as long.
+    private static let largestAnswer = 32 << 20
+
+    /// Nothing is connected yet. The servers share `timeoutMs`, and a login in a URL takes precedence.
+    package init(
+        _ addresses: [RegistryAddress], trust: HttpClient.Trust, login: Login?,
+        headers: [(name: String, value: String)], timeoutMs: Int
+    ) throws(RegistryError) {
+        precondition(!addresses.isEmpty, "a registry has an address")
+        self.addresses = addresses
+        self.login = login
+        self.headers = headers + [("Accept", "\(Self.mediaType), application/json")]
+        var timeouts = HttpTimeouts()
+        timeouts.leastMilliseconds = max(1, timeoutMs / addresses.count)
+        timeouts.connectMilliseconds = timeouts.leastMilliseconds
+        timeouts.stallSeconds = 0
+        timeouts.growsWithSize = false
+        do throws(HttpFailure) {
+            http = try HttpClient(trust: trust, timeouts: timeouts)
+        } catch {
+            throw .unsent(error.reason)
+        }
+    }
+
+    /// Makes a request, and returns what `read` finds in the answer. It must do no harm to repeat the request.
+    func ask<Answer>(
+        _ method: String, _ path: String, body: JSON? = nil, read: (JSON) -> Answer?
+    ) throws(RegistryError) -> Answer {
+        let bytes = try askAny(method, path, body: body)
+        guard let json = bytes.isEmpty ? .null : JSON(reading: bytes), let answer = read(json)
+        else {
+            throw .malformed(
+                address: addresses[current].url,
+                reason: "the answer to \(method) \(path) is not the expected JSON")
+        }
+        return answer
+    }
+
+    private func askAny(
+        _ method: String, _ path: String, body: JSON?
+    ) throws(RegistryError) -> [UInt8] {
+        // What a server has said tells more than the silence of another one.
+        var refusal: RegistryError?
+        var silent: [(address: String, reason: String)] = []
+        for _ in addresses {
+            do throws(RegistryError) {
+                return try ask(addresses[current], method, path, body: body)
+            } catch {
+                switch error {
+                case .unreachable(let address, let reason): silent.append((address, reason))
+                case .untrusted: refusal = error
+                case .refused(_, let status, _, _) where status >= 500 || status == 429:
+                    refusal = error
+                default: throw error
+                }
+            }
+            current = (current + 1) % addresses.count
+        }
+        throw refusal
+            ?? .unreachable(
+                address: silent.map(\.address).joined(separator: ", "),
+                reason: silent.map(\.reason).joined(separator: "; "))
+    }
+
+    private func ask(
+        _ address: RegistryAddress, _ method: String, _ path: String, body: JSON?
+    ) throws(RegistryError) -> [UInt8] {
+        var request = HttpRequest(
+            method: method, url: address.url + path, headers: headers, room: Self.largestAnswer,
+            ignoresProxy: true)
+        if let authorization = address.authorization {
+            request.headers.append(("Authorization", authorization))
+        } else if let login {
+            request.headers.append(("Authorization", try login()))
+        }
+        if let body {
+            request.headers.append(("Content-Type", Self.mediaType))
+            request.body = Array(body.text.utf8)
+        }
+        let reply: HttpReply
+        do throws(HttpFailure) {
+            reply = try http.perform(request)
+        } catch {
+            switch error {
+            case .unreachable: throw .unreachable(address: address.url, reason: error.reason)
+            case .untrusted: throw .untrusted(address: address.url, reason: error.reason)
+            case .tooLarge: throw .malformed(address: address.url, reason: error.reason)
+            case .missingLibrary, .badHeader: throw .unsent(error.reason)
+            }
+        }
+        guard reply.status >= 300 else { return reply.body }
+        throw RegistryError(status: reply.status, body: reply.errorBody, from: address.url)
+    }
+}

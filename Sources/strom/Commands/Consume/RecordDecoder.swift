@@ -1,0 +1,74 @@
+import KafkaClient
+import KafkaProtocol
+import SchemaClient
+import SchemaCore
+import SchemaFormats
+import Server
+
+/// Turns the keys and values that have a schema into JSON.
+final class RecordDecoder {
+    private let catalog: SchemaCatalog
+    private let parts: [RecordPart]
+    /// How many records were left as they are although they name a schema.
+    private var undecoded = 0
+    /// Why no more records can be decoded.
+    private(set) var failure: RegistryError?
+
+    init(_ parts: [RecordPart], by client: RegistryClient) {
+        self.parts = parts
+        catalog = SchemaCatalog(client)
+    }
+
+    /// Decodes what can be decoded, and names the rest on standard error.
+    ///
+    /// - Returns: false if the registry has failed. The record must not be printed then.
+    func decode(_ record: inout PrintedRecord) -> Bool {
+        var flaws: [(part: RecordPart, reason: String)] = []
+        for part in parts {
+            do {
+                record.decoded[part] = try decoded(part, of: record)
+            } catch let error as RegistryError {
+                guard case .unusable(let reason) = error else {
+                    failure = error
+                    return false
+                }
+                flaws.append((part, reason))
+            } catch {
+                flaws.append((part, "\(error)"))
+            }
+        }
+        for (part, reason) in flaws {
+            Notice.print(
+                "topic \(record.topic), partition \(record.partition), offset \(record.place.offset): "
+                    + "the \(part.rawValue) is not decoded: \(reason)")
+        }
+        if !flaws.isEmpty { undecoded += 1 }
+        return true
+    }
+
+    /// Throws if a record was not decoded.
+    func finish() throws(Failure) {
+        if let failure { throw Failure(failure) }
+        guard undecoded > 0 else { return }
+        throw Failure(
+            undecoded == 1
+                ? "1 record could not be decoded, and was printed as it is"
+                : "\(undecoded) records could not be decoded, and were printed as they are",
+            advice: parts.count == 1
+                ? nil : "If keys or values only look as if they had a schema, use --decode-only.")
+    }
+
+    private func decoded(_ part: RecordPart, of record: PrintedRecord) throws -> DecodedPart? {
+        guard let data = record.stored(part) else { return nil }
+        let header = record.headers.last { $0.name == part.header }?.value
+        guard let identifier = try SchemaFrame.identifier(of: data, header: header) else {
+            return nil
+        }
+        let schema = try catalog.schema(identifier, near: part.subject(of: record.topic))
+        let (frame, count) = try SchemaFrame.read(header ?? data, identifier, schema.type)
+        let payload = Array(data.dropFirst(header == nil ? count : 0))
+        var writer = JSONWriter()
+        try unsafe schema.decode(payload.span.bytes, message: frame.message, into: &writer)
+        return DecodedPart(text: writer.text, frame: frame)
+    }
+}
