@@ -3,7 +3,9 @@ import Protobuf
 package import SchemaCore
 package import SchemaFormats
 
-/// A schema of a registry that has been parsed. It compiles the steps for each of its messages once.
+/// A schema of a registry that has been parsed.
+///
+/// It compiles the steps for each of its messages once.
 package final class CompiledSchema {
     package let registered: RegisteredSchema
     package let type: SchemaType

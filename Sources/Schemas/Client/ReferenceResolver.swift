@@ -1,6 +1,8 @@
 package import SchemaCore
 
-/// Collects the schemas that a schema refers to, directly or not. Each is fetched once while the cache has it.
+/// Collects the schemas that a schema refers to, directly or not.
+///
+/// Each is fetched once while the cache has it.
 package struct ReferenceResolver {
     /// Gives a version of a subject.
     package typealias Fetch = (_ subject: String, _ version: Int) throws(RegistryError) ->

@@ -1,7 +1,9 @@
 package import Encoding
 package import SchemaFormats
 
-/// A schema as a registry has it. What the registry has not told is nil.
+/// A schema as a registry has it.
+///
+/// What the registry has not told is nil.
 package struct RegisteredSchema: Equatable, Sendable {
     package var subject: String?
     package let version: Int?
@@ -35,7 +37,9 @@ package struct RegisteredSchema: Equatable, Sendable {
         guid = json["guid"]?.string.flatMap { SchemaIdentifier(guid: $0) }
     }
 
-    /// The body of a request. Old registries know only Avro, and refuse other members than `schema`.
+    /// The body of a request.
+    ///
+    /// Old registries know only Avro, and refuse other members than `schema`.
     var request: JSON {
         var members: [(String, JSON)] = [("schema", .string(text))]
         if type != SchemaType.avro.rawValue { members.append(("schemaType", .string(type))) }

@@ -28,7 +28,9 @@ package struct RegistryAddress: Equatable, Sendable {
         return addresses.count == urls.count && !urls.isEmpty ? addresses : nil
     }
 
-    /// Reads `[SCHEME://][USER:PASSWORD@]HOST[:PORT][/PATH]`. The password need not be escaped.
+    /// Reads `[SCHEME://][USER:PASSWORD@]HOST[:PORT][/PATH]`.
+    ///
+    /// The password need not be escaped.
     private init?(_ text: String) {
         let schemeEnd = text.firstRange(of: "://")?.upperBound
         let scheme = schemeEnd.map { String(text[..<$0]) } ?? "http://"

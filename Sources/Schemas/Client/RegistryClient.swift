@@ -2,7 +2,9 @@ import Encoding
 package import SchemaFormats
 import Text
 
-/// The requests of Confluent's REST API. A version that is nil is the latest one.
+/// The requests of Confluent's REST API.
+///
+/// A version that is nil is the latest one.
 package struct RegistryClient {
     /// What can be set for a subject, for a context or for all.
     package enum Setting: String, CaseIterable, Sendable {
@@ -41,7 +43,9 @@ package struct RegistryClient {
         return schema
     }
 
-    /// The schema with an id or a GUID. Each context has its own ids; `subject` tells which one is meant.
+    /// The schema with an id or a GUID.
+    ///
+    /// Each context has its own ids; `subject` tells which one is meant.
     package func schema(
         _ identifier: SchemaIdentifier, near subject: String?
     ) throws(RegistryError) -> RegisteredSchema {
@@ -104,7 +108,9 @@ package struct RegistryClient {
         return try ask(Self.path(subject, version: version))
     }
 
-    /// Deletes a version, or all for nil. A permanent deletion includes the soft one that must come before it.
+    /// Deletes a version, or all for nil.
+    ///
+    /// A permanent deletion includes the soft one that must come before it.
     package func delete(_ subject: String, only version: Int?, permanent: Bool)
         throws(RegistryError)
     {
@@ -134,7 +140,9 @@ package struct RegistryClient {
         }
     }
 
-    /// Sets a value, or removes it for nil. The mode IMPORT needs `force` where there are schemas.
+    /// Sets a value, or removes it for nil.
+    ///
+    /// The mode IMPORT needs `force` where there are schemas.
     package func set(
         _ setting: Setting, to value: String?, for subject: String?, force: Bool = false
     ) throws(RegistryError) {

@@ -16,7 +16,9 @@ package final class RegistryConnection {
     /// Escapes make the largest schema six times as long.
     private static let largestAnswer = 32 << 20
 
-    /// Nothing is connected yet. The servers share `timeoutMs`, and a login in a URL takes precedence.
+    /// Nothing is connected yet.
+    ///
+    /// The servers share `timeoutMs`, and a login in a URL takes precedence.
     package init(
         _ addresses: [RegistryAddress], trust: HttpClient.Trust, login: Login?,
         headers: [(name: String, value: String)], timeoutMs: Int
@@ -37,7 +39,9 @@ package final class RegistryConnection {
         }
     }
 
-    /// Makes a request, and returns what `read` finds in the answer. It must do no harm to repeat the request.
+    /// Makes a request, and returns what `read` finds in the answer.
+    ///
+    /// It must do no harm to repeat the request.
     func ask<Answer>(
         _ method: String, _ path: String, body: JSON? = nil, read: (JSON) -> Answer?
     ) throws(RegistryError) -> Answer {

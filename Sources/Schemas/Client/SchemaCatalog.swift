@@ -2,7 +2,9 @@ import SchemaCore
 package import SchemaFormats
 import Syscalls
 
-/// The schemas of a registry, ready for records. Each is fetched and parsed once while the cache has it.
+/// The schemas of a registry, ready for records.
+///
+/// Each is fetched and parsed once while the cache has it.
 package final class SchemaCatalog {
     private struct Key: Hashable {
         let identifier: SchemaIdentifier
@@ -55,7 +57,9 @@ package final class SchemaCatalog {
         }
     }
 
-    /// A version of a subject, or the latest for nil. The registry is asked each time.
+    /// A version of a subject, or the latest for nil.
+    ///
+    /// The registry is asked each time.
     package func schema(of subject: String, version: Int?) throws(RegistryError) -> CompiledSchema {
         try compile(client.schema(of: subject, version: version), named: "subject \(subject)")
     }

@@ -11,7 +11,9 @@ package struct SchemaFrame: Equatable, Sendable {
         self.message = message
     }
 
-    /// The schema of a key or a value; nil if it has none. A header takes precedence.
+    /// The schema of a key or a value; nil if it has none.
+    ///
+    /// A header takes precedence.
     package static func identifier(
         of data: [UInt8], header: [UInt8]?
     ) throws(DataError) -> SchemaIdentifier? {
@@ -37,7 +39,9 @@ package struct SchemaFrame: Equatable, Sendable {
         return (SchemaFrame(identifier, message: message), rest.startIndex)
     }
 
-    /// The frame as a record has it. A single 0 stands for the first message of a file.
+    /// The frame as a record has it.
+    ///
+    /// A single 0 stands for the first message of a file.
     package var bytes: [UInt8] {
         guard !message.isEmpty else { return identifier.bytes }
         let numbers = message == [0] ? [0] : [message.count] + message

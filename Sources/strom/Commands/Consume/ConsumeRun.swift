@@ -34,7 +34,9 @@ struct ConsumeRun {
 
     /// How long a fetch waits for new records, in all partitions together.
     private static let timeoutMs: Int32 = 500
-    /// A few bytes can be decoded to many. After so many, the rest of a fetch is fetched again.
+    /// A few bytes can be decoded to many.
+    ///
+    /// After so many, the rest of a fetch is fetched again.
     private static let mostDecodedBytes = 64 << 20
     /// How often new partitions are looked for.
     static let refreshMs: Int64 = 3000

@@ -12,7 +12,9 @@ final class PartEncoder {
     private let subject: String
     private let usesHeader: Bool
     private let catalog: SchemaCatalog
-    /// The schema of the options. It stays the same when versions are added.
+    /// The schema of the options.
+    ///
+    /// It stays the same when versions are added.
     private var chosen: CompiledSchema?
 
     init(
@@ -32,8 +34,9 @@ final class PartEncoder {
         _ = try frame(of: chosenSchema(), printed: nil, inHeader: usesHeader)
     }
 
-    /// The bytes of a value. `printed` is what its line says of its schema, which holds unless the options name one.
+    /// The bytes of a value.
     ///
+    /// `printed` is what its line says of its schema, which holds unless the options name one.
     /// A header that names a schema is replaced or removed, because readers would believe it.
     func encode(
         _ value: JSON, printed: SchemaFrame?, headers: inout [(name: String, value: [UInt8]?)]

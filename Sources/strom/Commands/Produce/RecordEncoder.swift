@@ -11,7 +11,9 @@ struct RecordEncoder {
     /// The bytes of a line with the largest key and the largest value that are decoded.
     static let longestLine = 2 * SchemaLimits.decodedSize
 
-    /// Fetches the schemas that the options name. Lines that are whole records may need no other.
+    /// Fetches the schemas that the options name.
+    ///
+    /// Lines that are whole records may need no other.
     func prepare(forRecords: Bool) throws {
         for encoder in [key, value] where !forRecords || encoder.choice?.namesSchema == true {
             try encoder.prepare()
@@ -41,7 +43,9 @@ struct RecordEncoder {
         return record
     }
 
-    /// The record of such a line that may lack fields. The options decide for a part without that of its schema.
+    /// The record of such a line that may lack fields.
+    ///
+    /// The options decide for a part without that of its schema.
     func record(edited line: [UInt8]) throws -> ProducedRecord {
         let json = (try? JSON.read(line, numbers: .exact)) ?? .null
         let encoders = [key, value].filter { encoder in

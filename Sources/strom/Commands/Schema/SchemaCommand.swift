@@ -20,7 +20,9 @@ struct SchemaCommand: ParsableCommand {
         ])
 }
 
-/// The name of a subject. An empty one would mean the whole registry in some requests.
+/// The name of a subject.
+///
+/// An empty one would mean the whole registry in some requests.
 struct SubjectName: ExpressibleByArgument {
     let text: String
 

@@ -59,7 +59,9 @@ struct SchemaDelete: ParsableCommand {
         try Output.print(["\(subject): \(version) \(existed ? "deleted" : "does not exist")"])
     }
 
-    /// Deletes; false if there is nothing, and that is allowed. A refusal leaves other subjects to be tried.
+    /// Deletes; false if there is nothing, and that is allowed.
+    ///
+    /// A refusal leaves other subjects to be tried.
     private func exists(_ delete: () throws -> Void) throws -> Bool {
         do {
             try delete()

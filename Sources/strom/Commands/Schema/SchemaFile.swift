@@ -3,7 +3,9 @@ import SchemaCore
 import SchemaFormats
 import Server
 
-/// A file with a schema. Its failures name it.
+/// A file with a schema.
+///
+/// Its failures name it.
 struct SchemaFile {
     let name: String
     /// Its lines end with LF, so that the file is the same schema wherever it was saved.

@@ -48,7 +48,9 @@ struct SchemaFileOptions: ParsableArguments {
         return RegisteredSchema(type, text: file.text, references: references)
     }
 
-    /// Divides `SUBJECT[:VERSION]`. The name of a subject can have colons itself, as after its context.
+    /// Divides `SUBJECT[:VERSION]`.
+    ///
+    /// The name of a subject can have colons itself, as after its context.
     static func version(in text: String) -> (subject: String, number: Int?) {
         guard let colon = text.lastIndex(of: ":"),
             let version = SchemaVersion(argument: String(text[colon...].dropFirst()))

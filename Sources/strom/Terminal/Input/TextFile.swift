@@ -3,7 +3,9 @@ import Server
 
 /// A small text file, in UTF-8 or in UTF-16 with a byte-order mark.
 enum TextFile {
-    /// The lines, with their numbers from 1. A file that has more than `mostBytes` as UTF-8 is refused.
+    /// The lines, with their numbers from 1.
+    ///
+    /// A file that has more than `mostBytes` as UTF-8 is refused.
     static func lines(of path: FilePath, mostBytes: Int = .max) throws(Failure) -> [(
         number: Int, text: String
     )] {

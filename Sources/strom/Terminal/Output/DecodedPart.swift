@@ -7,7 +7,9 @@ struct DecodedPart {
     let text: String
     let frame: SchemaFrame
 
-    /// The members of a printed record. JSON writes a decimal's text as it is, whatever value it spells.
+    /// The members of a printed record.
+    ///
+    /// JSON writes a decimal's text as it is, whatever value it spells.
     func members(for part: RecordPart) -> [(String, JSON)] {
         [(part.rawValue, .decimal(text)), (part.schemaField, frame.json)]
     }
