@@ -31,6 +31,10 @@ def descriptors(files, name):
         return descriptor_pb2.FileDescriptorSet.FromString(pathlib.Path(home, "out").read_bytes()).file
 
 
+def is_descriptor(request):
+    return request.get("schemaType") == "PROTOBUF" and " " not in request["schema"]
+
+
 def context(subject):
     return subject[: subject.index(":", 1) + 1] if subject.startswith(":.") else ""
 
@@ -135,6 +139,9 @@ class Registry:
                 return self.versions(subject, query)
             case "GET", "subjects", subject, "versions", name:
                 return self.version(subject, name, query)
+            case "POST", "subjects", subject, *_ if is_descriptor(body):
+                # A real registry would find out that the descriptor is that of this text.
+                return self.version(subject, "latest", {})
             case "POST", "subjects", subject, "versions":
                 if "BREAKING" in body["schema"]:
                     raise Refusal(409, "Schema being registered is incompatible with an earlier schema" + '"' * 9000)

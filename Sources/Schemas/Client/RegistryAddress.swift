@@ -15,15 +15,14 @@ package struct RegistryAddress: Equatable, Sendable {
     /// Reads URLs that are separated by commas; nil if one is not valid.
     package static func list(_ text: String) -> [RegistryAddress]? {
         var urls: [String] = []
-        let hasLogin = text.contains("@")
+        // A password can have commas, so what has a login and no scheme goes back to the last scheme.
+        var start = 0
         for item in text.split(separator: ",", omittingEmptySubsequences: false) {
-            // A password can have commas.
-            if hasLogin, !item.contains("://"), urls.last?.contains("@") == false {
-                urls[urls.count - 1] += ",\(item)"
-            } else if !trimmed(item).isEmpty {
-                urls.append(String(item))
-            }
+            if item.contains("://") { start = urls.count }
+            urls.append(String(item))
+            if item.contains("@") { urls[start...] = [urls[start...].joined(separator: ",")] }
         }
+        urls.removeAll { trimmed($0).isEmpty }
         let addresses = urls.compactMap { RegistryAddress(trimmed($0)) }
         return addresses.count == urls.count && !urls.isEmpty ? addresses : nil
     }

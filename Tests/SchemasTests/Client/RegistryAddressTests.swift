@@ -7,7 +7,7 @@ struct RegistryAddressTests {
     private static let lists: [(String, [String]?)] = [
         ("a:1, HTTPS://b:443/v7/,", ["http://a:1", "https://b/v7"]),
         ("http://[::1]:8081", ["http://[::1]:8081"]),
-        ("http://u:1,@/%41%@a,https://b", ["u:1,@/A% http://a", "https://b"]),
+        ("http://u:1,@/,%41%@a,https://b", ["u:1,@/,A% http://a", "https://b"]),
         ("http://a,http://u@b,c", ["http://a", "u: http://b", "http://c"]),
         ("", nil), ("a,b:port", nil), ("file:///a", nil), ("http://a?b", nil), ("http://a b", nil),
     ]

@@ -102,9 +102,8 @@ def protobuf_goes_both_ways(user):
         user.sees("schema", "add", subject, "-", "--reference", "shop/money.proto=shop/money.proto",
                   input=PROTO_FILES["order.proto"])
     value = order(price={"cents": LARGEST}, note="käse\n😀", photo=b"\0\xff")
-    latest = {"auto.register.schemas": False, "use.latest.version": True}
     printed, is_exact = both_ways(
-        user, "protobuf", lambda conf: ProtobufSerializer(order, client, conf | latest),
+        user, "protobuf", lambda conf: ProtobufSerializer(order, client, conf),
         ProtobufDeserializer(order, schema_registry_client=client), value,
         "--message", "shop.Cart.Order", "--key-message", "shop.Cart.Order")
     assert is_exact and int(printed["price"]["cents"]) == LARGEST and printed["photo"] == "AP8=", printed
