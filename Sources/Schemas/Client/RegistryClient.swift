@@ -49,12 +49,7 @@ package struct RegistryClient {
     package func schema(
         _ identifier: SchemaIdentifier, near subject: String?
     ) throws(RegistryError) -> RegisteredSchema {
-        guard case .id(let id) = identifier else {
-            let path = "/schemas/guids/\(identifier.text)"
-            var schema = try connection.ask("GET", path) { RegisteredSchema($0) }
-            schema.guid = identifier
-            return schema
-        }
+        guard case .id(let id) = identifier else { return try self.schema(guid: identifier) }
         let hasContext = subject?.hasPrefix(":.") ?? false
         var schema: RegisteredSchema
         do throws(RegistryError) {
@@ -151,6 +146,19 @@ package struct RegistryClient {
             Self.path(setting, subject) + Self.query(["force": force]),
             body: value.map { JSON.object([(setting.rawValue, .string($0))]) }
         ) { _ in () }
+    }
+
+    /// Only some registries have GUIDs, whereas one without the route for ids has a wrong URL.
+    private func schema(guid: SchemaIdentifier) throws(RegistryError) -> RegisteredSchema {
+        do throws(RegistryError) {
+            let path = "/schemas/guids/\(guid.text)"
+            var schema = try connection.ask("GET", path) { RegisteredSchema($0) }
+            schema.guid = guid
+            return schema
+        } catch {
+            guard error.isUnsupported else { throw error }
+            throw .unusable("the registry cannot look up schemas by their GUIDs")
+        }
     }
 
     private static func reasons(in answer: JSON) -> [String]? {

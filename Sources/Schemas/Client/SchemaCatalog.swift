@@ -70,10 +70,6 @@ package final class SchemaCatalog {
         do throws(RegistryError) {
             return try client.schema(identifier, near: subject)
         } catch {
-            // Only some registries have GUIDs. Without the route for ids, the URL is wrong.
-            if case .guid = identifier, error.isUnsupported {
-                throw .unusable("the registry cannot look up the \(identifier)")
-            }
             guard error.isMissing else { throw error }
             throw .unusable("the registry has no schema with \(identifier)")
         }

@@ -19,6 +19,7 @@ extension Failure {
             "Log in with USER:PASSWORD@ in the URL, or with basic.auth.user.info or bearer.auth.token in "
                 + "the file of --command-config."
         case .refused(_, 403, _, _): "The user may not do this."
+        case .refused(_, 405, _, _): "This registry does not support the request."
         case .refused(_, 409, _, _):
             "`strom schema check` lists the reasons, and `strom schema config` shows the level."
         case .refused(_, _, 40401, _): "`strom schema list` shows all subjects."

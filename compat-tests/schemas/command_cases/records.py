@@ -83,7 +83,7 @@ def the_options_choose_the_schema(user):
     for subject, schema in (("chosen-value", '"int"'), ("chosen-value", '"long"'), ("other", ORDER)):
         user.registry.add(subject, schema)
     user.sees("produce", "chosen", "--schema", "-K", "\t", input="a\t1\n")
-    user.sees("produce", "chosen", "--schema-version", "1", "--key-schema-id", "2", "--key", "3", input="1\n")
+    user.sees("produce", "chosen", "--version", "1", "--key-schema-id", "2", "--key", "3", input="1\n")
     user.sees("produce", "chosen", "--subject", "other", "--empty-is-null", "-H", "a=b", input='{"id":1}\n\n')
     user.sees("produce", "chosen", "--key-subject", "other", "-K", "\t", input='{"id":1}\ttext\n')
     assert user.finds("chosen") == [

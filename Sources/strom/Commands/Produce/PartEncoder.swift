@@ -76,7 +76,7 @@ final class PartEncoder {
     ) throws(Failure) -> SchemaFrame {
         let id = schema.registered.id.map(SchemaIdentifier.id)
         guard let identifier = inHeader ? schema.registered.guid : id else {
-            throw Failure("the registry tells no \(inHeader ? "GUID" : "id") of the schema")
+            throw Failure("the registry does not tell the schema's \(inHeader ? "GUID" : "id")")
         }
         if let name = choice?.message {
             guard let position = schema.position(ofMessage: name) else {
