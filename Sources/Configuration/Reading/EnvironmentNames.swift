@@ -34,7 +34,7 @@ package enum EnvironmentNames {
         "KAFKA_JMX_PORT", "KAFKA_JMX_HOSTNAME", "KAFKA_GC_LOG_OPTS", "KAFKA_LOG4J_OPTS",
         "KAFKA_LOG4J_ROOT_LOGLEVEL", "KAFKA_LOG4J_LOGGERS", "KAFKA_TOOLS_LOG4J_LOGLEVEL",
         "KAFKA_VERSION", "KAFKA_HOME", "KAFKA_ENABLE_KRAFT", "KAFKA_SKIP_KRAFT_STORAGE_INIT",
-        "STROM_BOOTSTRAP",
+        "STROM_BOOTSTRAP", "STROM_REGISTRY",
     ]
 
     private static func decoded(_ name: Substring) -> String {

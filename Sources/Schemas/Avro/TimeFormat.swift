@@ -1,3 +1,4 @@
+import Encoding
 import SchemaCore
 
 /// A logical type for dates and times, and its text by ISO 8601.
@@ -40,10 +41,6 @@ enum TimeFormat: UInt8, CaseIterable {
         }
     }
 
-    /// The days from 0000-03-01 to 1970-01-01.
-    ///
-    /// In years that begin in March, the leap day is the last.
-    private static var epoch: Int { 719_468 }
     /// The days of the years 1 to 9999, counted from 1970.
     private static var days: ClosedRange<Int> { -719_162...2_932_896 }
 
@@ -52,17 +49,19 @@ enum TimeFormat: UInt8, CaseIterable {
         let (seconds, fraction): (Int, Int) =
             switch places {
             case 0: (Int(number) &* 86_400, 0)
-            case 3: Self.divide(Int(number), by: 1_000)
-            case 6: Self.divide(Int(number), by: 1_000_000)
-            default: Self.divide(Int(number), by: 1_000_000_000)
+            case 3: Int(number).quotientAndRemainder(dividingByFloored: 1_000)
+            case 6: Int(number).quotientAndRemainder(dividingByFloored: 1_000_000)
+            default: Int(number).quotientAndRemainder(dividingByFloored: 1_000_000_000)
             }
-        let (day, second) = Self.divide(seconds, by: 86_400)
+        let (day, second) = seconds.quotientAndRemainder(dividingByFloored: 86_400)
         guard hasDate ? Self.days.contains(day) : day == 0 else {
             return writer.write(integer: number)
         }
         writer.write("\"")
         if hasDate {
-            let digits = JSONWriter.eightDigits(UInt64(Self.date(of: day)))
+            let date = CivilDate(daysSinceEpoch: day)
+            let digits = JSONWriter.eightDigits(
+                UInt64(date.year &* 10_000 &+ date.month &* 100 &+ date.day))
             let month: UInt64 = (digits &<< 8) & 0x00ff_ff00_0000_0000
             writer.write(packed: digits & 0xffff_ffff | month | 0x2d00_002d_0000_0000, count: 8)
             // The day, and a T if a time follows.
@@ -98,35 +97,13 @@ enum TimeFormat: UInt8, CaseIterable {
         return Int64(exactly: units + Int128(fraction))
     }
 
-    /// Divides so that the rest is never negative.
-    @inline(__always) private static func divide(_ number: Int, by divisor: Int) -> (Int, Int) {
-        let (quotient, rest) = number.quotientAndRemainder(dividingBy: divisor)
-        return rest < 0 ? (quotient &- 1, rest &+ divisor) : (quotient, rest)
-    }
-
-    /// The date of one of `days`, as the number yyyymmdd.
-    private static func date(of day: Int) -> UInt32 {
-        let quarters: UInt32 = 4 &* UInt32(truncatingIfNeeded: day &+ epoch) &+ 3
-        let inCentury: UInt32 = quarters % 146_097 | 3
-        let year: UInt32 = quarters / 146_097 &* 100 &+ inCentury / 1461
-        let fifths: UInt32 = inCentury % 1461 / 4 &* 5 &+ 2
-        let (month, dayOfMonth): (UInt32, UInt32) = (fifths / 153, fifths % 153 / 5 &+ 1)
-        let months: UInt32 = month < 10 ? year &* 100 &+ month &+ 3 : year &* 100 &+ month &+ 91
-        return months &* 100 &+ dayOfMonth
-    }
-
     private static func day(_ scanner: inout TextScanner) -> Int? {
         guard let year = scanner.number(widths: 4...4), scanner.take("-"),
             let month = scanner.number(below: 13), scanner.take("-"),
-            let dayOfMonth = scanner.number(below: 32)
+            let dayOfMonth = scanner.number(below: 32),
+            let day = CivilDate(year: year, month: month, day: dayOfMonth)?.daysSinceEpoch
         else { return nil }
-        let years = month > 2 ? year : year - 1
-        let leapDays: Int = years / 4 - years / 100 + years / 400
-        let inYear: Int = (153 * ((month + 9) % 12) + 2) / 5 + dayOfMonth - 1
-        let day: Int = years * 365 + leapDays + inYear - epoch
-        // February 30 comes back as another date.
-        let written: Int = year * 10_000 + month * 100 + dayOfMonth
-        return days.contains(day) && Int(date(of: day)) == written ? day : nil
+        return days.contains(day) ? day : nil
     }
 
     private static func minutes(_ scanner: inout TextScanner) -> Int? {

@@ -1,3 +1,5 @@
+import Encoding
+
 /// The fields of a `Timestamp` or a `Duration`, and their text in JSON.
 struct Time: Equatable {
     /// From the year 1 to the year 9999.
@@ -12,15 +14,11 @@ struct Time: Equatable {
         guard Self.timestamps.contains(seconds), nanos >= 0, nanos < 1_000_000_000 else {
             return nil
         }
-        let (days, time) = (seconds - Self.timestamps.lowerBound).quotientAndRemainder(
-            dividingBy: 86400)
-        var (year, month) = (days / 366 + 1, 1)
-        while Self.days(before: year + 1, 1) <= days { year += 1 }
-        while Self.days(before: year, month + 1) <= days { month += 1 }
-        let date = [month, days - Self.days(before: year, month) + 1].map { Self.digits($0, 2) }
+        let (days, time) = seconds.quotientAndRemainder(dividingByFloored: 86400)
+        let date = CivilDate(daysSinceEpoch: days)
         let clock = [time / 3600, time / 60 % 60, time % 60].map { Self.digits($0, 2) }
-        return
-            "\(Self.digits(year, 4))-\(date[0])-\(date[1])T\(clock.joined(separator: ":"))\(fraction)Z"
+        let day = [Self.digits(date.year, 4), Self.digits(date.month, 2), Self.digits(date.day, 2)]
+        return "\(day.joined(separator: "-"))T\(clock.joined(separator: ":"))\(fraction)Z"
     }
 
     /// Such as `-1.500s`; nil if it is out of range, or its parts differ in sign.
@@ -42,16 +40,6 @@ struct Time: Equatable {
     private static func digits(_ number: Int, _ count: Int) -> String {
         String(String(1_000_000_000 + number).suffix(count))
     }
-
-    /// Days from the start of the year 1 to that of a month.
-    ///
-    /// The month may be 13.
-    private static func days(before year: Int, _ month: Int) -> Int {
-        let leapYearsUntil = month > 2 ? year : year - 1
-        let leapDays = leapYearsUntil / 4 - leapYearsUntil / 100 + leapYearsUntil / 400
-        let inYear = (367 * month - 362) / 12 - (month > 2 ? 2 : 0)
-        return (year - 1) * 365 + leapDays + inYear
-    }
 }
 
 extension Time {
@@ -69,13 +57,11 @@ extension Time {
             else { return nil }
             offset = (zone[0] * 3600 + zone[1] * 60) * (sign == UInt8(ascii: "+") ? 1 : -1)
         }
-        let (year, month, day) = (parts[0], parts[1], parts[2])
-        let days = Self.days(before: year, month) + day - 1
-        guard year > 0, month > 0, month < 13, day > 0, days < Self.days(before: year, month + 1),
+        guard parts[0] > 0, let date = CivilDate(year: parts[0], month: parts[1], day: parts[2]),
             parts[3] < 24, parts[4] < 60, parts[5] < 60
         else { return nil }
         let time: Int = parts[3] * 3600 + parts[4] * 60 + parts[5] - offset
-        self.init(seconds: Self.timestamps.lowerBound + days * 86400 + time, nanos: nanos)
+        self.init(seconds: date.daysSinceEpoch * 86400 + time, nanos: nanos)
         guard Self.timestamps.contains(seconds) else { return nil }
     }
 
