@@ -32,14 +32,15 @@ struct AvroDecoder: ~Escapable {
     /// Only the loops over fields and items have a copy of this code; all else uses `call`.
     @inline(__always)
     private mutating func value(_ first: Int, _ writer: inout JSONWriter) throws(DataError) {
-        var index = first
-        if steps[index].action == .union {
+        var (index, action) = (first, steps[first].action)
+        if action == .union {
             index = try part(of: first)
+            action = steps[index].action
             guard steps[index].bareness == .always else {
                 return try branch(index, of: first, &writer)
             }
         }
-        switch steps[index].action {
+        switch action {
         case .null: writer.writeNull()
         case .boolean:
             let byte = try reader.fixed(UInt8.self)

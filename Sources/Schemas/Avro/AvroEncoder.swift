@@ -159,7 +159,7 @@ struct AvroEncoder {
             return payload.append(plain: number ?? value, as: type)
         case .decimal?, .bigDecimal?:
             // A short number may be filled up to a fixed of any size.
-            guard budget.spend(type.size / 64) else {
+            guard budget.spend(type.size / 16) else {
                 throw DataError("a decimal of \(type.size) bytes is too large to fill")
             }
             bytes = DecimalNumber.bytes(of: value, as: type)

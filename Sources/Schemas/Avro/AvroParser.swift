@@ -187,8 +187,8 @@ struct AvroParser {
         let text = try node.member("name")
         let name = AvroName(try text.string(), in: node["namespace"]?.value.string ?? outer)
         _ = try Self.name(text, name.simple)
-        guard name.namespace.utf8.count <= AvroName.longest else {
-            throw node.error("the namespace is longer than \(AvroName.longest) bytes")
+        guard name.namespace.utf8.count <= AvroName.longestNamespace else {
+            throw node.error("the namespace is longer than \(AvroName.longestNamespace) bytes")
         }
         // Registries hold namespaces such as "my-app", which Java accepted for years.
         guard

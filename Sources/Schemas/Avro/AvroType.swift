@@ -54,10 +54,10 @@ struct AvroType {
 
 /// The name of a record, an enum or a fixed.
 struct AvroName: Hashable {
-    /// The bytes that a name or a namespace may have.
-    ///
-    /// Each type repeats its namespace in memory.
+    /// The bytes that a name may have.
     static let longest: Int = 1_000
+    /// The bytes that a namespace may have: memory holds it once for each branch of a union.
+    static let longestNamespace: Int = 255
 
     /// Empty for the null namespace.
     let namespace: String

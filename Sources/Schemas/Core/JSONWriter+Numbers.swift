@@ -81,6 +81,7 @@ extension JSONWriter {
     /// This is the idea of Giulietti's Schubfach, in a range where 128 bits are exact. With `places` decimal places,
     /// neighbouring numbers lie 1 to 10 units apart. So at most one multiple of ten stands for this number. If there is
     /// none, the nearest unit is the shortest form.
+    @inline(__always)
     private mutating func write(significand: UInt64, halvings: Int, isNegative: Bool) {
         var places = (halvings &* 1233 &+ 4095) &>> 12
         let shift = UInt64(truncatingIfNeeded: halvings &- places)

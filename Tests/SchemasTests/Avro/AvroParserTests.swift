@@ -23,8 +23,8 @@ import Testing
             "the name is longer than 1000 bytes"
         ),
         (
-            AvroExample.record(String(repeating: "a", count: 1_001) + ".R"),
-            "the namespace is longer than 1000 bytes"
+            AvroExample.record(String(repeating: "a", count: 256) + ".R"),
+            "the namespace is longer than 255 bytes"
         ),
         (AvroExample.record("a\\n.R"), "'a\\n' is no namespace"),
         (
