@@ -104,7 +104,7 @@ def protobuf_goes_both_ways(user):
     value = order(price={"cents": LARGEST}, note="käse\n😀", photo=b"\0\xff")
     printed, is_exact = both_ways(
         user, "protobuf", lambda conf: ProtobufSerializer(order, client, conf),
-        ProtobufDeserializer(order, schema_registry_client=client), value,
+        ProtobufDeserializer(order, schema_registry_client=SchemaRegistryClient({"url": user.registry.url})), value,
         "--message", "shop.Cart.Order", "--key-message", "shop.Cart.Order")
     assert is_exact and int(printed["price"]["cents"]) == LARGEST and printed["photo"] == "AP8=", printed
     user.sees("produce", "first", "--subject", "protobuf-value", input="{}")
