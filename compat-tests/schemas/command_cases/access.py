@@ -82,6 +82,10 @@ def a_token_is_given_or_fetched(user):
         user.sees("schema", "config", *settings(user, *lines, f"bearer.auth.client.secret={CLIENT[1]}"))
         assert provider.requests == ["/token"]
         user.is_told("bearer.auth.client.secret is not set", "schema", "list", *settings(user, *lines))
+        user.sees("schema", "list", *settings(
+            user, "bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT",
+            f"sasl.oauthbearer.token.endpoint.url={provider.url}/token",
+            f"sasl.oauthbearer.client.id={CLIENT[0]}", f"sasl.oauthbearer.client.secret={CLIENT[1]}"))
         wrong = settings(user, *lines, "bearer.auth.client.secret=s3cr")
         assert "s3cr" not in user.is_told("no token for the registry", "schema", "list", *wrong)
 
@@ -93,6 +97,8 @@ def certificates_are_named_as_java_or_librdkafka_does(user):
     with Registry(certificate=server, clients=authority) as registry:
         command, prefix = ("schema", "list", "--registry", registry.url), "schema.registry.ssl"
         user.is_told("schema.registry.ssl.truststore.location", *command)
+        system = settings(user, f"{prefix}.truststore.location=", f"ssl.truststore.location={authority}")
+        user.is_told("cannot trust", *command, *system)
         user.is_told("cannot reach", *command, *settings(user, f"{prefix}.ca.location={authority}"))
         user.is_told(f"line 1: {prefix}.ca.location", *command, *settings(user, f"{prefix}.ca.location=missing.pem"))
         for lines in ([f"{prefix}.truststore.location={authority}", f"{prefix}.keystore.location={own}",

@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import pty
+import re
 
 from cli.cases.command import run
 
@@ -20,7 +21,9 @@ class User:
         done = run(*words, broker=self.broker, input=input.encode() if isinstance(input, str) else input,
                    cwd=self.home, environment={"STROM_REGISTRY": registry or self.registry.url}, **more)
         assert done.returncode == code, f"{words}: exit {done.returncode}, not {code}: {done.stderr.decode()}"
-        return (done.stdout or b"").decode(errors="replace"), done.stderr.decode()
+        # On a busy machine any command may say that it waits.
+        errors = re.sub(r"(?m)^strom: waiting for .*\n", "", done.stderr.decode())
+        return (done.stdout or b"").decode(errors="replace"), errors
 
     def sees(self, *words, **more):
         """The output of a command that succeeds without a remark."""
