@@ -1,16 +1,18 @@
 /// Values by their keys, up to a sum of costs; the oldest ones make room.
-struct BoundedCache<Key: Hashable, Value> {
+package struct BoundedCache<Key: Hashable, Value> {
     private let limit: Int
     private var entries: [Key: (value: Value, cost: Int)] = [:]
     private var order: ArraySlice<Key> = []
-    private var sum = 0
+    /// Of the costs.
+    package private(set) var sum: Int = 0
 
-    init(limit: Int) { self.limit = limit }
+    /// An empty cache.
+    package init(limit: Int) { self.limit = limit }
 
-    subscript(key: Key) -> Value? { entries[key]?.value }
+    package subscript(key: Key) -> Value? { entries[key]?.value }
 
     /// Keeps a value; the only one stays even if it costs more than the limit.
-    mutating func keep(_ value: Value, for key: Key, cost: Int) {
+    package mutating func keep(_ value: Value, for key: Key, cost: Int) {
         let replaced = entries.updateValue((value, cost), forKey: key)
         if replaced == nil { order.append(key) }
         sum += cost - (replaced?.cost ?? 0)
@@ -19,3 +21,5 @@ struct BoundedCache<Key: Hashable, Value> {
         }
     }
 }
+
+extension BoundedCache: Sendable where Key: Sendable, Value: Sendable {}

@@ -19,7 +19,8 @@ package struct ReferenceResolver {
     /// Of the texts that one schema refers to, and of those in the cache.
     private static let mostBytes = 32 << 20
 
-    init(fetch: @escaping Fetch) { self.fetch = fetch }
+    /// Takes the versions from anywhere.
+    package init(fetch: @escaping Fetch) { self.fetch = fetch }
 
     /// A reference holds also when its version is soft-deleted.
     package init(_ client: RegistryClient) {

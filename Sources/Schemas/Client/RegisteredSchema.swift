@@ -60,7 +60,8 @@ package struct SchemaReference: Hashable, Sendable {
         self.version = version
     }
 
-    init?(_ json: JSON) {
+    /// Reads what a registry writes.
+    package init?(_ json: JSON) {
         guard let name = json["name"]?.string, let subject = json["subject"]?.string,
             let version = json["version"]?.integer
         else { return nil }

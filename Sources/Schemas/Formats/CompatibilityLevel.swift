@@ -10,6 +10,12 @@ package enum CompatibilityLevel: String, CaseIterable, Sendable {
     case fullTransitive = "FULL_TRANSITIVE"
     case unchecked = "NONE"
 
+    /// Those of the earlier versions, of which the oldest is first, that a new one is compared with.
+    package func compared<Version>(of earlier: [Version]) -> ArraySlice<Version> {
+        self == .unchecked
+            ? [] : rawValue.hasSuffix("TRANSITIVE") ? earlier[...] : earlier.suffix(1)
+    }
+
     /// Why a schema may not follow the earlier ones, of which the oldest is first; empty if it may.
     ///
     /// Each reason begins with the names of the two schemas.
@@ -17,9 +23,8 @@ package enum CompatibilityLevel: String, CaseIterable, Sendable {
         of new: (name: String, schema: any Schema),
         after earlier: [(name: String, schema: any Schema)]
     ) throws(SchemaError) -> [String] {
-        guard self != .unchecked else { return [] }
         var reasons: [String] = []
-        for old in rawValue.hasSuffix("TRANSITIVE") ? earlier[...] : earlier.suffix(1) {
+        for old in compared(of: earlier) {
             var pairs = [(reader: new, writer: old), (reader: old, writer: new)]
             if rawValue.hasPrefix("BACKWARD") { pairs.removeLast() }
             if rawValue.hasPrefix("FORWARD") { pairs.removeFirst() }

@@ -1,3 +1,5 @@
+import Encoding
+
 /// A schema registry as a value: records of `_schemas` make its state, and requests read it.
 ///
 /// Answers are `mutating` only because they fill caches. One can take as long as parsing and comparing schemas does.
@@ -9,30 +11,109 @@ package struct Registry: Sendable {
     package struct Decision: Sendable {
         /// To be given once all batches are committed.
         package let answer: RegistryAnswer
-        /// To be appended in this order, each as one batch of less than 1 MiB. It is safe to stop behind any of them.
+        /// To be appended in this order, each as one batch of less than 1 MiB.
+        ///
+        /// It is safe to stop behind any of them.
         package let batches: [[RegistryRecord]]
     }
 
+    private let clusterID: String
+    private var state = RegistryState()
+    private var parsed = ParsedSchemas()
+
     /// An empty registry, which gives this id at `/v1/metadata/id`.
-    package init(clusterID: String) {}
+    package init(clusterID: String) { self.clusterID = clusterID }
 
     /// The bytes that it holds, roughly.
-    package var memory: Int { 0 }
+    package var memory: Int { state.memory + parsed.memory }
 
     /// Applies the next record of the topic, and says why if it was skipped.
-    package mutating func apply(_ record: RegistryRecord, at offset: Int64) -> String? { nil }
+    package mutating func apply(_ record: RegistryRecord, at offset: Int64) -> String? {
+        state.apply(record, at: offset)
+    }
 
     /// Answers a request that changes nothing; lists have only what the principal may see.
     package mutating func answer(_ request: RegistryRequest, allowing rights: Rights)
         -> RegistryAnswer
     {
-        RegistryAnswer(error: 404, "HTTP 404 Not Found")
+        precondition(!request.mayChange)
+        return decide(request, allowing: rights).answer
     }
 
     /// Decides any request without applying its records.
     ///
     /// All records of the topic must have been applied, also those of the decision before.
     package mutating func decide(_ request: RegistryRequest, allowing rights: Rights) -> Decision {
-        Decision(answer: answer(request, allowing: rights), batches: [])
+        withoutActuallyEscaping(rights) { rights in
+            do throws(RegistryAnswer) {
+                var change = Change(to: state)
+                let answer = try perform(Call(request, state.settings, rights: rights), &change)
+                return Decision(answer: answer, batches: change.batches)
+            } catch {
+                return Decision(answer: error, batches: [])
+            }
+        }
+    }
+
+    private mutating func perform(_ call: Call, _ change: inout Change) throws(RegistryAnswer)
+        -> RegistryAnswer
+    {
+        let state = state
+        var search: Search { Search(call, state) }
+        var list: Listing { Listing(call, state) }
+        func show(_ version: Version, _ form: (Presentation) -> [UInt8]) throws(RegistryAnswer)
+            -> RegistryAnswer
+        {
+            let body = form(try Presentation(of: version, call, state, &parsed))
+            // What was found in another context may be in the default one for a broker that is not behind.
+            let isElsewhere =
+                version.subject.isQualified && !call.subject.isQualified && !search.hint.isQualified
+                && call.route.action != .schemaOfGUID
+            return RegistryAnswer(status: 200, body: body, isMiss: isElsewhere)
+        }
+        switch call.route.action {
+        case .root: return RegistryAnswer(.object([]))
+        case .clusterID: return RegistryAnswer(identity)
+        case .types: return RegistryAnswer(.array(["JSON", "PROTOBUF", "AVRO"]))
+        case .associations: return RegistryAnswer(.array([]))
+        case .listSubjects: return list.subjects()
+        case .listVersions: return try list.versions()
+        case .listSchemas: return try list.schemas()
+        case .listContexts: return list.contexts()
+        case .listReferrers: return list.referrers(of: try search.version(evenIfDeleted: true))
+        case .subjectsOfID: return list.holders(like: try search.holderOfID(), withNumbers: false)
+        case .versionsOfID: return list.holders(like: try search.holderOfID(), withNumbers: true)
+        case .idsOfGUID: return list.ids(search.idsOfGUID())
+        case .schemaOfID: return try show(search.holderOfID()) { $0.schema }
+        case .textOfID: return try show(search.holderOfID()) { $0.text }
+        case .schemaOfGUID: return try show(search.holderOfGUID()) { $0.schema }
+        case .version: return try show(search.version()) { $0.whole }
+        case .textOfVersion: return try show(search.version()) { $0.text }
+        case .versionWithMetadata: return try show(search.versionWithMetadata()) { $0.whole }
+        case .lookUp: return try show(search.lookUp(&parsed)) { $0.whole }
+        case .checkCompatibility: return try search.checkCompatibility(&parsed)
+        case .register:
+            let version = try Registration(call, state).decide(&change, &parsed)
+            return try show(version) { $0.registered }
+        case .deleteSubject: return try Deletion(call, state).deleteSubject(&change)
+        case .deleteVersion: return try Deletion(call, state).deleteVersion(&change)
+        case .deleteContext: return try Deletion(call, state).deleteContext(&change)
+        case .getConfig: return try Scope(call, state).config()
+        case .putConfig: return try Scope(call, state).putConfig(&change)
+        case .deleteConfig: return try Scope(call, state).deleteConfig(&change)
+        case .getMode: return try Scope(call, state).mode()
+        case .putMode: return try Scope(call, state).putMode(&change)
+        case .deleteMode: return try Scope(call, state).deleteMode(&change)
+        }
+    }
+
+    private var identity: JSON {
+        let clusters = JSON.object([
+            ("kafka-cluster", .string(clusterID)), ("schema-registry-cluster", "schema-registry"),
+        ])
+        return .object([
+            ("scope", .object([("path", .array([])), ("clusters", clusters)])),
+            ("id", .string(clusterID)),
+        ])
     }
 }

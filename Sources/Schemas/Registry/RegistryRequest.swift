@@ -1,3 +1,5 @@
+import Security
+
 /// A request of the REST API.
 package struct RegistryRequest: Sendable {
     /// The first segments of the API's paths; `/` belongs to it too.
@@ -10,6 +12,7 @@ package struct RegistryRequest: Sendable {
     package let segments: [String]
     package let query: [(name: String, value: String)]
     package let body: [UInt8]
+    let route: Result<Route, RegistryAnswer>
 
     package init(
         method: String, segments: [String], query: [(name: String, value: String)] = [],
@@ -19,11 +22,16 @@ package struct RegistryRequest: Sendable {
         self.segments = segments
         self.query = query
         self.body = body
+        route = Result { () throws(RegistryAnswer) in try Route(method: method, segments: segments)
+        }
     }
 
     /// Whether only the leader of `_schemas` may answer it, with ``Registry/decide(_:allowing:)``.
-    package var mayChange: Bool { method != "GET" }
+    package var mayChange: Bool { (try? route.get())?.mayChange ?? false }
 
     /// The rights that it needs, as far as the path tells; the registry asks for further ones itself.
-    package var rights: [RegistryRight] { [] }
+    package var rights: [RegistryRight] {
+        guard let route = try? route.get(), let operation = route.operation else { return [] }
+        return [route.subject.right(to: operation)]
+    }
 }

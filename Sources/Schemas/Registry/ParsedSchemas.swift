@@ -1,0 +1,106 @@
+import SchemaClient
+import SchemaCore
+import SchemaFormats
+
+/// Parses stored schemas when they are needed, and keeps what is worth keeping.
+struct ParsedSchemas: Sendable {
+    private var cache = BoundedCache<Version.Key, any Schema>(limit: Self.mostBytes)
+    /// The table's count of removals for which the cache holds.
+    private var removals: Int = 0
+    /// The GUIDs of foreign schemas, by the GUID that they would have with a normalized text.
+    private var foreign: [UInt128: [UInt128]] = [:]
+    /// The foreign schemas that have been tried.
+    private var tried: Set<UInt128> = []
+    /// How many of the state's foreign versions have been tried in their order.
+    private var triedVersions: Int = 0
+
+    private static let mostBytes = 4 << 20
+
+    /// The bytes that it holds, roughly.
+    var memory: Int { cache.sum + 128 * tried.count }
+
+    /// Parses a definition as a schema of this subject, and says how many bytes of text that has read.
+    static func parse(
+        _ definition: Definition, of subject: Subject, in table: SchemaTable
+    ) throws(RegistryAnswer) -> (schema: any Schema, size: Int) {
+        guard let type = SchemaType(rawValue: definition.type) else {
+            throw RegistryAnswer(error: 42201, "Invalid schema type \(definition.type)")
+        }
+        var resolver = ReferenceResolver { name, number throws(RegistryError) in
+            let subject = Subject(name)
+            let version =
+                number == -1
+                ? table.latest(of: subject) : table[.init(subject: subject, number: number)]
+            guard let found = version?.schema.definition else {
+                throw .unusable("there is no version \(number) of subject \(name) to refer to")
+            }
+            return RegisteredSchema(type, text: found.text, references: found.references)
+        }
+        do {
+            let sources = try resolver.sources(for: definition.references, of: subject.description)
+            let size = sources.reduce(definition.text.utf8.count) { $0 + $1.text.utf8.count }
+            return (try type.parse(definition.text, references: sources), size)
+        } catch {
+            throw RegistryAnswer(
+                error: 42201, "Invalid schema of type \(type.rawValue), details: \(error)")
+        }
+    }
+
+    /// The schema of a version.
+    mutating func schema(of version: Version, in table: SchemaTable) throws(RegistryAnswer)
+        -> any Schema
+    {
+        if removals != table.removals {
+            (cache, removals) = (BoundedCache(limit: Self.mostBytes), table.removals)
+        }
+        // A version that is only decided may never be committed.
+        let isStored = table[version.key]?.schema === version.schema
+        if isStored, let known = cache[version.key] { return known }
+        do {
+            let (schema, size) = try Self.parse(
+                version.schema.definition, of: version.subject, in: table)
+            let cost = 2048 + 16 * size
+            if isStored, cost <= Self.mostBytes { cache.keep(schema, for: version.key, cost: cost) }
+            return schema
+        } catch {
+            throw .invalidSchema(
+                "version \(version.number) of subject \(version.subject) cannot be parsed: \(error.message)"
+            )
+        }
+    }
+
+    /// The GUIDs of foreign schemas that are this one in another spelling.
+    ///
+    /// It has all those of `subject`, or without one all those of the registry. Each is parsed once.
+    mutating func respellings(
+        of definition: Definition, _ schema: any Schema, under subject: Subject?,
+        in state: RegistryState
+    ) -> [UInt128] {
+        if let subject {
+            for version in state.table.versions(of: subject) { learn(version, in: state.table) }
+        } else {
+            for key in state.foreignVersions[triedVersions...] {
+                if let version = state.table[key] { learn(version, in: state.table) }
+            }
+            triedVersions = state.foreignVersions.count
+        }
+        return foreign.isEmpty ? [] : foreign[Self.normalGUID(of: definition, schema)] ?? []
+    }
+
+    private mutating func learn(_ version: Version, in table: SchemaTable) {
+        guard version.schema.isForeign, tried.insert(version.schema.guid).inserted else { return }
+        let definition = version.schema.definition
+        guard let parsed = try? Self.parse(definition, of: version.subject, in: table) else {
+            return
+        }
+        foreign[Self.normalGUID(of: definition, parsed.schema), default: []].append(
+            version.schema.guid)
+    }
+
+    /// Karapace sorts the members of the texts that it stores, so their order cannot count.
+    private static func normalGUID(of definition: Definition, _ schema: any Schema) -> UInt128 {
+        var normal = definition
+        normal.text = definition.type + schema.normalizedText
+        return normal.guid
+    }
+}

@@ -1,0 +1,48 @@
+import Encoding
+import Protobuf
+import SchemaCore
+
+/// Makes an answer of a version, in the `format` that a request asks for.
+struct Presentation {
+    private let state: RegistryState
+    private let call: Call
+    private var version: Version
+
+    init(
+        of version: Version, _ call: Call, _ state: RegistryState, _ parsed: inout ParsedSchemas
+    ) throws(RegistryAnswer) {
+        (self.state, self.call, self.version) = (state, call, version)
+        guard call["format"] == "serialized" else { return }
+        var definition = version.schema.definition
+        guard definition.type == "PROTOBUF",
+            let schema = try parsed.schema(of: version, in: state.table) as? ProtobufSchema
+        else { return }
+        definition.text = Base64.text(schema.serializedDescriptor)
+        self.version.schema = StoredSchema(definition, digest: version.schema.guid)
+    }
+
+    /// All that is known of a version.
+    static func body(of version: Version) -> [UInt8] {
+        version.schema.body(
+            after: RecordKey.schema(version.key).members + [("id", JSON(version.id))],
+            before: version.isDeleted ? [("deleted", .bool(true))] : [])
+    }
+
+    var whole: [UInt8] { Self.body(of: version) }
+
+    /// Nothing but the text, which for Protobuf is no JSON.
+    var text: [UInt8] { Array(version.schema.definition.text.utf8) }
+
+    /// The answer to a registration.
+    var registered: [UInt8] {
+        version.schema.body(after: [("id", JSON(version.id)), ("version", JSON(version.number))])
+    }
+
+    /// The answer to a look-up by id or GUID, which names the version only if the request names a subject.
+    var schema: [UInt8] {
+        let highest = call.has("fetchMaxId") ? state.highestIDs[version.subject.context] : nil
+        return version.schema.body(
+            after: call["subject"] == nil ? [] : RecordKey.schema(version.key).members,
+            before: highest.map { [("maxId", JSON($0))] } ?? [])
+    }
+}
