@@ -14,7 +14,9 @@ struct Candidate {
     /// Nil while the text is as it was sent.
     private var schema: (any Schema)?
 
-    /// Gives each reference to the latest version its number. The principal must be allowed to read all that are named.
+    /// Gives each reference to the latest version its number.
+    ///
+    /// The principal must be allowed to read all that are named.
     init(
         _ definition: Definition, for subject: Subject, _ call: Call, _ state: RegistryState
     ) throws(RegistryAnswer) {

@@ -75,7 +75,9 @@ struct Deletion {
     /// Whether this kind of deletion sees a version.
     private func holds(_ version: Version) -> Bool { isPermanent || !version.isDeleted }
 
-    /// The newest go first, for they may refer to older ones. The settings go with the last version.
+    /// The newest go first, for they may refer to older ones.
+    ///
+    /// The settings go with the last version.
     private func remove(_ affected: [Version], _ change: inout Change) throws(RegistryAnswer) {
         for version in affected.dropFirst().reversed() { try change.remove(.schema(version.key)) }
         if affected.count == versions.count {

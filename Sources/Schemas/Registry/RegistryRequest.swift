@@ -2,11 +2,6 @@ import Security
 
 /// A request of the REST API.
 package struct RegistryRequest: Sendable {
-    /// The first segments of the API's paths; `/` belongs to it too.
-    package static let roots = [
-        "subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations", "v1",
-    ]
-
     package let method: String
     /// The parts of the path, each decoded after the split.
     package let segments: [String]

@@ -12,7 +12,9 @@ struct RegistryState: Sendable {
     private(set) var highestIDs: [Subject: Int32] = [:]
     /// The same, as far as a record says so that outlives the versions.
     private(set) var recordedIDs: [Subject: Int32] = [:]
-    /// The spellings of keys in the topic, other than Confluent's. Compaction compares bytes, so each needs a tombstone.
+    /// The spellings of keys in the topic, other than Confluent's.
+    ///
+    /// Compaction compares bytes, so each needs a tombstone.
     private(set) var spellings: [RecordKey: Set<[UInt8]>] = [:]
     /// Versions that came with a text in another registry's spelling, in the order of their records.
     private(set) var foreignVersions: [Version.Key] = []

@@ -1,0 +1,34 @@
+import Testing
+
+@Suite struct RegistryStateTests {
+    @Test func `a text is served as it was written, and found in any spelling`() {
+        var topic = RegistryTopic()
+        topic.write(
+            #"{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}"#,
+            #"{"id":4,"schema":"{\"type\": \"int\"}"}"#)
+        topic.write(
+            #"{"keytype":"SCHEMA","subject":"a","version":2,"magic":1}"#,
+            #"{"id":5,"schema":"broken"}"#)
+        topic.expect([
+            ("GET /schemas/ids/4/schema", "", #"{"type": "int"}"#),
+            ("POST /subjects/a", #"{"schema":"\"int\""}"#, #""id":4"#),
+            ("POST /subjects/a", #"{"schema":"broken"}"#, #""id":5"#),
+            ("POST /subjects/b/versions", #"{"schema":"\"int\""}"#, #"{"id":4,"version":1,"#),
+        ])
+    }
+
+    @Test func `records that cannot be read or have lost a race are skipped`() {
+        var topic = RegistryTopic()
+        let reasons = [
+            topic.write("key", "{}"),
+            topic.write(#"{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}"#, "[]"),
+            topic.write(
+                #"{"keytype":"SCHEMA","subject":"a","version":1,"magic":1,"seq":9}"#,
+                #"{"id":1,"schema":"x"}"#),
+        ]
+        #expect(!reasons.contains(nil))
+        topic.expect([
+            ("GET /subjects", "", "[]")
+        ])
+    }
+}
