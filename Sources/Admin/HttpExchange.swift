@@ -1,4 +1,5 @@
 package import ClusterBroker
+import Syscalls
 
 /// A request from its head to its answer; it belongs to the thread of its server.
 package final class HttpExchange {
@@ -35,8 +36,11 @@ package final class HttpExchange {
     /// Answers, after the last piece of the body.
     package func answer() -> HttpAnswer {
         switch course {
-        case .routed(let route): route.answer(request)
-        case .refused(let answer): answer
+        case .routed(let route):
+            let given = Lock(HttpAnswer(503, "no answer yet"))
+            route.answer(request, HttpReply { answer in given.withLock { $0 = answer } })
+            return given.withLock { $0 }
+        case .refused(let answer): return answer
         }
     }
 }

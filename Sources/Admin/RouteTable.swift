@@ -86,7 +86,7 @@ private func segments(of path: String) -> [String] {
 }
 
 extension HttpRoute {
-    fileprivate var methods: [String] { method == "GET" ? ["GET", "HEAD"] : [method] }
+    fileprivate var methods: [String] { method == "GET" ? ["GET", "HEAD"] : [method ?? ""] }
 
     fileprivate func takes(_ method: String) -> Bool { methods.contains(method) }
 

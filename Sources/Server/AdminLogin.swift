@@ -10,7 +10,7 @@ final class AdminLogin: Sendable {
     private let nextWarning = Lock(Instant(nanoseconds: 0))
 
     init(_ startup: Startup) {
-        users = startup.configuration.adminUsers
+        users = startup.configuration.admin.users
         log = startup.logs.log("broker")
     }
 

@@ -296,7 +296,7 @@ extension Broker {
         return try starting { () throws(Errno) in
             try Gateway(
                 .answered, configuration: configuration, memory: broker.memory,
-                isMetered: configuration.adminListener != nil, listeners: listeners,
+                isMetered: !configuration.admin.listeners.isEmpty, listeners: listeners,
                 published: PublishedPort(startup.publishedPort, of: listeners[0].name),
                 log: log
             ) { mailbox in
@@ -312,7 +312,7 @@ extension Broker {
     private static func adminListener(
         _ startup: Startup, _ log: Log
     ) throws(Failure) -> BoundListener? {
-        guard let endpoint = startup.configuration.adminListener else { return nil }
+        guard let endpoint = startup.configuration.admin.listeners.first else { return nil }
         do {
             try HttpServer.load()
         } catch {
@@ -339,7 +339,7 @@ extension Broker {
     ) throws(Failure) -> AdminServer {
         let login = AdminLogin(startup)
         // The settings were checked when the certificates were read.
-        let tls = try? startup.configuration.adminListener.flatMap(startup.configuration.tls)
+        let tls = try? startup.configuration.admin.listeners.first.flatMap(startup.configuration.tls)
         do {
             let own = listener.tls.flatMap { IssuedCertificate(of: $0.context) }
             let identity = own.map {

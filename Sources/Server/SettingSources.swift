@@ -8,6 +8,8 @@ package struct SettingSources {
     /// Where the first listener takes connections.
     package var host: String?
     package var port: UInt16?
+    /// Where all services are served over HTTP, for this machine.
+    package var http: HttpPort?
     package var environment: [String: String]
     /// The path of a properties file.
     package var configFile: String?

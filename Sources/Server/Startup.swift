@@ -24,6 +24,8 @@ package struct Startup {
     let publishedPort: Int
     /// Ports on which the first listener takes connections too, if they are free.
     let sparePorts: [UInt16]
+    /// Whether the admin listener takes a free port if its own is in use.
+    let mayMoveAdminPort: Bool
     let given: GivenSettings
     let host: any NodeHost
     let metadataLocation: MetadataLocation
@@ -65,6 +67,7 @@ package struct Startup {
         publishedPort = Int(Self.value("strom.published.port", given)) ?? 0
         // A client in the container is told the same port as one on the host.
         sparePorts = given.sparePorts + (publishedPort > 0 ? [UInt16(publishedPort)] : [])
+        mayMoveAdminPort = sources.http == .auto && given.hasHttpFlag
         notes = given.notes
         warnings =
             given.warnings + unused.map(given.explained)
@@ -165,6 +168,7 @@ package struct Startup {
             flags: sources.flags, environment: sources.environment.map { ($0.key, $0.value) },
             file: file, defaults: sources.defaults.map { ($0.key, $0.value) })
         given.listen(host: sources.host, port: sources.port)
+        if let http = sources.http { given.serveHttp(on: http) }
         return given
     }
 

@@ -55,6 +55,26 @@ extension GivenSettings {
         origins[key] = .flag(host == nil ? "--port" : "--host")
     }
 
+    /// Applies the flag `--http`: all services, for this machine only.
+    ///
+    /// It does nothing beside an `--override` of the listener, whose address may be open to others.
+    package mutating func serveHttp(on port: HttpPort) {
+        let (listener, services) = ("strom.admin.listener", "strom.admin.services")
+        if case .flag = origins[listener] { return }
+        if port == .auto, origins[listener] != nil { return }
+        values[listener] = "HTTP://localhost:\(port.number)"
+        origins[listener] = .flag("--http")
+        if case .flag = origins[services] { return }
+        values[services] = "all"
+        origins[services] = .flag("--http")
+    }
+
+    /// Whether the admin listener is that of the flag `--http`.
+    package var hasHttpFlag: Bool {
+        guard case .flag("--http") = origins["strom.admin.listener"] else { return false }
+        return true
+    }
+
     /// The protocols by the names of listeners; none if the map cannot be read, which is reported later.
     var protocols: [String: SecurityProtocol] {
         (try? ListenerEndpoint.parseProtocols(text("listener.security.protocol.map"))) ?? [:]

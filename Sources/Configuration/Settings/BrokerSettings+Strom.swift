@@ -29,7 +29,15 @@ extension BrokerSettings {
             "Maximum number of partitions in one transaction."),
         Setting(
             "strom.admin.listener", .string, "",
-            "Address of the metrics and health pages, such as HTTP://localhost:9644. HTTPS encrypts them, with the certificates of ssl.keystore.location. An empty value turns them off."
+            "Addresses of the metrics and health pages and of strom.admin.services, such as HTTP://localhost:9644, with commas between them. HTTPS encrypts them, with the certificates of ssl.keystore.location. An empty value turns them off."
+        ),
+        Setting(
+            "strom.admin.services", .string, "metrics",
+            "What strom.admin.listener serves: a list of metrics and registry, or all. Metrics and health are always served."
+        ),
+        Setting(
+            "strom.admin.hosts", .string, "",
+            "Host names by which clients without a login may call strom.admin.services. IP addresses, names without a dot and advertised names need no entry."
         ),
         Setting(
             "strom.admin.kafka.metrics", .boolean, "false",

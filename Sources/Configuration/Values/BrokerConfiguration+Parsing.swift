@@ -21,27 +21,8 @@ extension BrokerConfiguration {
         authorization = try AuthorizationConfiguration(values)
         tier = try TierConfiguration(values)
         hasKafkaMetrics = values.flag("strom.admin.kafka.metrics")
-        adminListener = try ListenerEndpoint.parseAdmin(values.text("strom.admin.listener") ?? "")
-        try readAdminUsers(values)
+        admin = try AdminConfiguration(values)
         try checkTogether(values)
-    }
-
-    private mutating func readAdminUsers(_ values: SettingValues) throws(SettingError) {
-        let (key, option) = ("strom.admin.users", "strom.sasl.plain.without.tls")
-        // An empty value, such as that of a missing secret, must not open the listener.
-        guard let text = layers.given[key] else { return }
-        let items = listItems(text)
-        adminUsers = items.compactMap { BasicLogin($0) }
-        guard !items.isEmpty, adminUsers.count == items.count else {
-            throw .conflict([key], "\(key) is not a list like NAME:PASSWORD,NAME:PASSWORD")
-        }
-        guard let adminListener, !adminListener.security.usesTLS, !adminListener.isLoopback,
-            !values.flag(option)
-        else { return }
-        throw .conflict(
-            ["strom.admin.listener", option],
-            "strom.admin.listener would receive the passwords of \(key) without encryption. "
-                + "Use HTTPS, or set \(option)=true")
     }
 
     private mutating func readFirstUsers(_ values: SettingValues) throws(SettingError) {

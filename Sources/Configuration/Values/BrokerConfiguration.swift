@@ -34,10 +34,8 @@ package struct BrokerConfiguration: Sendable, Equatable {
     package var logins: [String: SaslConfiguration] = [:]
     /// The users that a new cluster has from the beginning (`strom.add.scram`).
     package var firstUsers: [ScramUser] = []
-    /// Where metrics and health are served; nil for nowhere.
-    package var adminListener: ListenerEndpoint?
-    /// Who may read the metrics; empty for everybody.
-    package var adminUsers: [BasicLogin] = []
+    /// Where metrics, health and services are served over HTTP.
+    package var admin = AdminConfiguration()
     /// Whether metrics are told under Kafka's names too.
     package var hasKafkaMetrics = false
 

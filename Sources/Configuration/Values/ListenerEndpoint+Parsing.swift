@@ -24,15 +24,17 @@ extension ListenerEndpoint {
         return result
     }
 
-    /// Reads `strom.admin.listener`; nil where it is empty.
-    static func parseAdmin(_ text: String) throws(SettingError) -> ListenerEndpoint? {
-        guard !text.isEmpty else { return nil }
-        guard let address = ListenerAddress(text), ["HTTP", "HTTPS"].contains(address.name) else {
-            throw .badValue(
-                "strom.admin.listener", value: text,
-                allowed: "HTTP://host:port or HTTPS://host:port with a port from 0 to 65535")
+    /// Reads `strom.admin.listener`.
+    static func parseAdmin(_ text: String) throws(SettingError) -> [ListenerEndpoint] {
+        try listItems(text).map { item throws(SettingError) in
+            guard let address = ListenerAddress(item), ["HTTP", "HTTPS"].contains(address.name)
+            else {
+                throw .badValue(
+                    "strom.admin.listener", value: text,
+                    allowed: "HTTP://host:port or HTTPS://host:port with a port from 0 to 65535")
+            }
+            return ListenerEndpoint(address, address.name == "HTTPS" ? .ssl : .plaintext)
         }
-        return ListenerEndpoint(address, address.name == "HTTPS" ? .ssl : .plaintext)
     }
 
     /// Reads `listener.security.protocol.map`.

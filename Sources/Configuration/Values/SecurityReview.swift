@@ -92,7 +92,9 @@ package struct SecurityReview {
             listeners[name] = configuration.protocols[name] ?? .plaintext
         }
         for endpoint in configuration.listeners { listeners[endpoint.name] = endpoint.security }
-        if configuration.adminListener?.security == .ssl { listeners["HTTPS"] = .ssl }
+        for endpoint in configuration.admin.listeners where endpoint.security == .ssl {
+            listeners[endpoint.name] = .ssl
+        }
     }
 
     /// Whether a setting is about TLS, logins or rights, or is meant for one listener.

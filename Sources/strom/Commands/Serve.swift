@@ -30,6 +30,7 @@ struct Serve: ParsableCommand {
               strom serve
               strom serve --data-dir /var/lib/strom --host 0.0.0.0
               strom serve --config server.properties --override num.partitions=6
+              strom serve --http 8081
               strom serve --port 0 --log-format json
               strom serve --host 0.0.0.0 --join broker1:9092
             """)
@@ -51,6 +52,12 @@ struct Serve: ParsableCommand {
             "The port to listen on. 0 chooses a free port. (listeners, default: 9092)",
             valueName: "port"))
     var port: UInt16?
+
+    @Option(
+        help: ArgumentHelp(
+            "Serve metrics, health and all services over HTTP on this port of localhost. 0 chooses a free port; auto is 9644, or a free port if that is taken. (strom.admin.listener, strom.admin.services)",
+            valueName: "port"))
+    var http: HttpPort?
 
     @Option(
         help: ArgumentHelp("A properties file, such as Kafka's.", valueName: "file"),
@@ -111,6 +118,7 @@ struct Serve: ParsableCommand {
         options.dataDirectory = dataDir
         options.host = host
         options.port = port
+        options.http = http
         options.configFile = config
         options.overrides = overrides
         options.defaults = defaults
@@ -124,6 +132,12 @@ struct Serve: ParsableCommand {
 extension LogFormat: ExpressibleByArgument {
     init?(argument: String) {
         self.init(rawValue: argument.lowercased())
+    }
+}
+
+extension HttpPort: ExpressibleByArgument {
+    init?(argument: String) {
+        self.init(argument)
     }
 }
 

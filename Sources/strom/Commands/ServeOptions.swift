@@ -8,6 +8,7 @@ struct ServeOptions: Equatable {
     var dataDirectory: String?
     var host: String?
     var port: UInt16?
+    var http: HttpPort?
     var configFile: String?
     var overrides: [KeyValue] = []
     var defaults: [KeyValue] = []
@@ -49,6 +50,9 @@ struct ServeOptions: Equatable {
         case "--port":
             guard let number = UInt16(value) else { return false }
             port = number
+        case "--http":
+            guard let port = HttpPort(value) else { return false }
+            http = port
         case "--config": configFile = value
         case "--override":
             guard let override = KeyValue(argument: value) else { return false }
@@ -82,7 +86,7 @@ struct ServeOptions: Equatable {
     var sources: SettingSources {
         var sources = SettingSources(environment: Environment.all())
         sources.flags = flags
-        (sources.host, sources.port) = (host, port)
+        (sources.host, sources.port, sources.http) = (host, port, http)
         sources.configFile = configFile
         sources.defaults = defaults.map { ($0.key, $0.value) }
         sources.join = join

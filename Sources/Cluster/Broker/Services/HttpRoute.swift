@@ -1,38 +1,78 @@
+package import Configuration
 package import Security
 
-/// A row in the table of the admin listener: a method, a path, and what answers them.
+/// A row in the table of the admin listener: which requests it takes, and what answers them.
 ///
 /// The broker's own rows are `AdminPages.routes`, and a service has its own in ``Service/routes(of:)``. The first row
-/// that fits answers. The table refuses other methods (405), other paths (404), a wrong login (401) and a body that is
-/// too large (413).
+/// that fits answers; rows with a whole path come before those with a prefix. The table refuses other methods (405),
+/// other paths (404), a wrong login (401) and a body that is too large (413).
 package struct HttpRoute: Sendable {
-    /// A row for GET also answers HEAD.
-    package let method: String
+    /// Words a refusal of the listener as the row's clients expect it.
+    package typealias Refusal = @Sendable (_ status: Int, _ reason: String) -> HttpAnswer
+
+    /// The row exists only where `strom.admin.services` has its service.
+    package let service: AdminService
+    /// A row for GET also answers HEAD. Nil takes every method, and every path below ``path``.
+    package let method: String?
     /// A segment in braces stands for any that is not empty: `/subjects/{subject}/versions`.
     package let path: String
     /// Whether it answers without a login, as the probes of containers need it.
     package let isOpen: Bool
     /// The most bytes that a body may have; with nil a body is read and dropped.
     package let largestBody: Int?
-    /// Runs on the listener's one thread, so probes wait for it.
+    package let refusal: Refusal
+    /// Runs on a thread of the listener that probes need too: it hands over whatever may wait or take long.
+    package let answer: @Sendable (RouteRequest, HttpReply) -> Void
+
+    /// A page beside the metrics, which shows no more than they do and answers at once.
     ///
     /// It is also asked while the broker joins its cluster.
-    package let answer: @Sendable (RouteRequest) -> HttpAnswer
-
     package init(
         _ method: String, _ path: String, isOpen: Bool = false, largestBody: Int? = nil,
         answer: @escaping @Sendable (RouteRequest) -> HttpAnswer
     ) {
+        self.init(method, path, isOpen: isOpen, largestBody: largestBody) { request, reply in
+            reply.send(answer(request))
+        }
+    }
+
+    /// A page beside the metrics that may answer later.
+    package init(
+        _ method: String, _ path: String, isOpen: Bool = false, largestBody: Int? = nil,
+        later answer: @escaping @Sendable (RouteRequest, HttpReply) -> Void
+    ) {
+        service = .metrics
         self.method = method
         self.path = path
         self.isOpen = isOpen
         self.largestBody = largestBody
+        refusal = { HttpAnswer($0, $1) }
+        self.answer = answer
+    }
+
+    /// All requests of a service, at `prefix` and below it; `/` takes every path that no other row has.
+    ///
+    /// Its clients log in as Kafka's do. It is asked only while the broker serves.
+    package init(
+        of service: AdminService, below prefix: String, largestBody: Int,
+        refusal: @escaping Refusal, answer: @escaping @Sendable (RouteRequest, HttpReply) -> Void
+    ) {
+        self.service = service
+        method = nil
+        path = prefix
+        isOpen = false
+        self.largestBody = largestBody
+        self.refusal = refusal
         self.answer = answer
     }
 }
 
 /// What a route is asked; percent signs are decoded.
 package struct RouteRequest: Sendable {
+    /// In capitals. HEAD is asked as GET, and the listener leaves the body out.
+    package var method = "GET"
+    /// The segments of the path below the row's prefix, without empty ones: `/subjects/a%2Fb/` has `subjects` and `a/b`.
+    package var segments: [String] = []
     /// The segments of the path that stand where the route has braces, in their order.
     package var parameters: [String] = []
     /// The query in its order; a name may come several times.
@@ -42,6 +82,8 @@ package struct RouteRequest: Sendable {
     package var body: [UInt8] = []
     /// Who has logged in; anonymous for an open route, and on a listener without logins.
     package var principal = Principal.anonymous
+    /// What the principal may do.
+    package var rights = RouteRights.all
 
     package init() {}
 

@@ -1,0 +1,31 @@
+package import Security
+
+/// What the principal of a request over HTTP may do, by the ACLs of the moment; any thread may ask.
+package struct RouteRights: Sendable {
+    /// Decides on a right to the resource of a name, and writes the audit log if `isAudited`.
+    package typealias Decision = @Sendable (Right, _ name: String, _ isAudited: Bool) -> Bool
+
+    /// The rights on a broker without an authorizer.
+    package static let all = RouteRights { _, _, _ in true }
+
+    private let decide: Decision
+
+    package init(_ decide: @escaping Decision) {
+        self.decide = decide
+    }
+
+    /// Whether an operation on a topic is allowed; refusals and changes are logged, as for Kafka's requests.
+    package func allows(_ operation: AclOperation, onTopic name: String) -> Bool {
+        decide(Right(operation, .topic), name, true)
+    }
+
+    /// Whether an operation on the cluster is allowed; refusals and changes are logged.
+    package func allowsOnCluster(_ operation: AclOperation) -> Bool {
+        decide(Right(operation, .cluster), ResourceType.clusterName, true)
+    }
+
+    /// Whether a list may show an entry that needs an operation on a topic; nothing is logged.
+    package func shows(_ operation: AclOperation, onTopic name: String) -> Bool {
+        decide(Right(operation, .topic), name, false)
+    }
+}
