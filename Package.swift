@@ -79,7 +79,7 @@ let layers = [
     Row("Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
     Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring Authorization"),
     Row("GatewayNetwork", in: "KafkaGateway/Network", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterBroker KafkaGateway"),
-    Row("Admin", [small], imports: "Text Syscalls Telemetry Security Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
+    Row("Admin", [small], imports: "Text Syscalls Scheduling Telemetry Security Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
     Row("Server", [small], imports: "Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin"),
 ]
 

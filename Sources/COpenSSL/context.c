@@ -269,3 +269,30 @@ tls_flaw tls_trust(tls_context *context, const void *bytes, size_t count) {
     int lists = revoke(store, bytes, count);
     return lists < 0 ? TLS_DAMAGED : number || lists ? TLS_FINE : TLS_NO_CERTIFICATE;
 }
+
+size_t tls_client_subject(const tls_context *context, const void *chain, size_t count, void *room,
+                          size_t size) {
+    STACK *all = openssl.OPENSSL_sk_new_null();
+    const unsigned char *rest = chain, *end = rest + count;
+    int is_whole = all != NULL;
+    while (is_whole && rest < end) {
+        X509 *next = openssl.d2i_X509(NULL, &rest, end - rest);
+        is_whole = next && openssl.OPENSSL_sk_push(all, next);
+        if (!is_whole) openssl.X509_free(next);
+    }
+    X509 *own = is_whole ? openssl.OPENSSL_sk_value(all, 0) : NULL;
+    X509_STORE_CTX *check = openssl.X509_STORE_CTX_new();
+    size_t written = 0;
+    if (own && check &&
+        openssl.X509_STORE_CTX_init(check, openssl.SSL_CTX_get_cert_store(context), own, all) &&
+        openssl.X509_STORE_CTX_set_default(check, "ssl_client")) {
+        openssl.X509_STORE_CTX_set_verify_cb(check, verify);
+        openssl.X509_VERIFY_PARAM_set_auth_level(openssl.X509_STORE_CTX_get0_param(check),
+                                                 openssl.SSL_CTX_get_security_level(context));
+        if (openssl.X509_verify_cert(check) > 0) written = tls_subject(own, room, size);
+    }
+    openssl.X509_STORE_CTX_free(check);
+    free_certificates(all);
+    openssl.ERR_clear_error();
+    return written;
+}

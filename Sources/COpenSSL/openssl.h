@@ -126,6 +126,18 @@ typedef int PASSWORD(char *room, int size, int is_writing, void *context);
     F(int, X509_STORE_add_cert, (X509_STORE *store, X509 *certificate)) \
     F(int, X509_STORE_add_crl, (X509_STORE *store, X509_CRL *list)) \
     F(int, X509_STORE_set_flags, (X509_STORE *store, unsigned long flags)) \
+    F(X509 *, d2i_X509, (X509 **certificate, const unsigned char **bytes, long count)) \
+    F(int, SSL_CTX_get_security_level, (const SSL_CTX *context)) \
+    F(X509_STORE_CTX *, X509_STORE_CTX_new, (void)) \
+    F(void, X509_STORE_CTX_free, (X509_STORE_CTX *check)) \
+    F(int, X509_STORE_CTX_init, \
+      (X509_STORE_CTX *check, X509_STORE *store, X509 *certificate, STACK *chain)) \
+    F(int, X509_STORE_CTX_set_default, (X509_STORE_CTX *check, const char *purpose)) \
+    F(void, X509_STORE_CTX_set_verify_cb, \
+      (X509_STORE_CTX *check, int (*callback)(int, X509_STORE_CTX *))) \
+    F(X509_VERIFY_PARAM *, X509_STORE_CTX_get0_param, (const X509_STORE_CTX *check)) \
+    F(void, X509_VERIFY_PARAM_set_auth_level, (X509_VERIFY_PARAM *rules, int level)) \
+    F(int, X509_verify_cert, (X509_STORE_CTX *check)) \
     F(int, X509_STORE_CTX_get_error, (const X509_STORE_CTX *check)) \
     F(void, X509_STORE_CTX_set_error, (X509_STORE_CTX *check, int error)) \
     F(const char *, X509_verify_cert_error_string, (long error)) \

@@ -29,6 +29,11 @@ package struct BasicLogin: Equatable, Sendable {
         String(decoding: bytes.prefix { $0 != UInt8(ascii: ":") }, as: UTF8.self)
     }
 
+    /// What follows the first colon.
+    package var password: String {
+        String(decoding: bytes.drop { $0 != UInt8(ascii: ":") }.dropFirst(), as: UTF8.self)
+    }
+
     /// The value of an `Authorization` header.
     package var header: String { "Basic \(Base64.text(bytes))" }
 

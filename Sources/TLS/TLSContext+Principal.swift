@@ -6,7 +6,21 @@ extension TLSContext {
     package var ownPrincipal: Principal? {
         var subject = [UInt8](repeating: 0, count: unsafe tls_own_subject(pointer, nil, 0))
         unsafe _ = tls_own_subject(pointer, &subject, subject.count)
-        return DistinguishedName(der: subject).flatMap { principals.name(for: $0.description) }
+        return principal(named: subject)
+    }
+
+    /// Whom a listener with these settings takes a client for; nil if it does not trust it, or no rule applies.
+    ///
+    /// `chain` has the client's certificates in DER, its own first. The caller knows that it has the key.
+    package func principal(ofClient chain: [UInt8]) -> Principal? {
+        var subject = [UInt8](repeating: 0, count: chain.count)
+        let size = unsafe tls_client_subject(pointer, chain, chain.count, &subject, subject.count)
+        guard size > 0, size <= subject.count else { return nil }
+        return principal(named: Array(subject[..<size]))
+    }
+
+    private func principal(named subject: [UInt8]) -> Principal? {
+        DistinguishedName(der: subject).flatMap { principals.name(for: $0.description) }
             .map { Principal(name: $0) }
     }
 }

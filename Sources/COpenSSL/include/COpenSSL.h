@@ -96,6 +96,11 @@ int64_t tls_own_expiry(const tls_context *context);
 /// Writes the subject of this side's certificate in DER if it fits, and returns its size; 0 if there is none.
 size_t tls_own_subject(const tls_context *context, void *room, size_t size);
 
+/// Verifies a client's certificates (DER, its own first) as a handshake would. Writes the subject in DER if it fits,
+/// and returns its size; 0 if the client is not trusted.
+size_t tls_client_subject(const tls_context *context, const void *chain, size_t count, void *room,
+                          size_t size);
+
 /// The private key and the certificates of this side in PEM, each freed with `tls_free_text`. Returns 0 without them.
 int tls_export(const tls_context *context, char **key, char **certificates);
 

@@ -21,25 +21,15 @@ package struct HttpRoute: Sendable {
     /// The most bytes that a body may have; with nil a body is read and dropped.
     package let largestBody: Int?
     package let refusal: Refusal
-    /// Runs on a thread of the listener that probes need too: it hands over whatever may wait or take long.
     package let answer: @Sendable (RouteRequest, HttpReply) -> Void
 
-    /// A page beside the metrics, which shows no more than they do and answers at once.
+    /// A page beside the metrics, which shows no more than they do.
     ///
-    /// It is also asked while the broker joins its cluster.
+    /// `answer` may wait: open rows share one thread, and the others another. It is also asked while the broker joins
+    /// its cluster.
     package init(
         _ method: String, _ path: String, isOpen: Bool = false, largestBody: Int? = nil,
         answer: @escaping @Sendable (RouteRequest) -> HttpAnswer
-    ) {
-        self.init(method, path, isOpen: isOpen, largestBody: largestBody) { request, reply in
-            reply.send(answer(request))
-        }
-    }
-
-    /// A page beside the metrics that may answer later.
-    package init(
-        _ method: String, _ path: String, isOpen: Bool = false, largestBody: Int? = nil,
-        later answer: @escaping @Sendable (RouteRequest, HttpReply) -> Void
     ) {
         service = .metrics
         self.method = method
@@ -47,12 +37,13 @@ package struct HttpRoute: Sendable {
         self.isOpen = isOpen
         self.largestBody = largestBody
         refusal = { HttpAnswer($0, $1) }
-        self.answer = answer
+        self.answer = { request, reply in reply.send(answer(request)) }
     }
 
     /// All requests of a service, at `prefix` and below it; `/` takes every path that no other row has.
     ///
-    /// Its clients log in as Kafka's do. It is asked only while the broker serves.
+    /// Its clients log in as Kafka's do. `answer` is asked only while the broker serves, on the thread of the socket.
+    /// Probes need that thread too, so it hands over whatever may wait or take long.
     package init(
         of service: AdminService, below prefix: String, largestBody: Int,
         refusal: @escaping Refusal, answer: @escaping @Sendable (RouteRequest, HttpReply) -> Void
@@ -97,8 +88,17 @@ package struct HttpAnswer: Sendable {
     /// The `Content-Type`, of at most 63 bytes.
     package let type: String
     package let body: [UInt8]
+    /// Makes the pieces that follow ``body``, each when the client has taken the one before; nil if none follow.
+    package let rest: Pieces?
 
-    package init(_ status: Int, type: String = "text/plain; charset=utf-8", _ body: [UInt8]) {
+    /// Returns the next piece of a streamed answer, or nil at its end; it runs on the thread of the metrics.
+    package typealias Pieces = @Sendable () -> [UInt8]?
+
+    package init(
+        _ status: Int, type: String = "text/plain; charset=utf-8", _ body: [UInt8],
+        rest: Pieces? = nil
+    ) {
+        self.rest = rest
         self.status = status
         self.type = type
         self.body = body
