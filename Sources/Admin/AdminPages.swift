@@ -72,7 +72,21 @@ package struct AdminPages: Sendable {
         guard let report = gateway.report() else {
             return HttpAnswer(503, "an event loop does not respond")
         }
-        var page = MetricsPage()
+        let parts = MetricsParts([
+            { page in writeBroker(report, to: &page) },
+            { page in page.write(broker.replicas.all) },
+            { page in
+                for service in broker.services { service.writeMetrics(of: broker.core, to: &page) }
+                page.write(broker.lagMeter.groupLags(now: now))
+            },
+            { page in
+                if broker.configuration.hasKafkaMetrics { page.writeKafkaNames(broker, report) }
+            },
+        ])
+        return parts.answer()
+    }
+
+    private func writeBroker(_ report: GatewayReport, to page: inout MetricsPage) {
         page.begin(Metrics.info)
         page.sample(version, "\(broker.nodeID)", broker.clusterID, value: 1)
         page.write(report)
@@ -87,11 +101,6 @@ package struct AdminPages: Sendable {
         page.write(broker.replication.inSyncChanges, lags: broker.replication.followerLags)
         page.begin(Metrics.repairedBatches)
         page.sample(value: Int64(broker.repair.repairedBatches))
-        page.write(broker.replicas.all)
-        for service in broker.services { service.writeMetrics(of: broker.core, to: &page) }
-        page.write(broker.lagMeter.groupLags(now: now))
-        if broker.configuration.hasKafkaMetrics { page.writeKafkaNames(broker, report) }
-        return HttpAnswer(200, type: "text/plain; version=0.0.4; charset=utf-8", page.bytes)
     }
 
     private func writeMachine(to page: inout MetricsPage) {

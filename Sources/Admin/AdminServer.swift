@@ -2,7 +2,7 @@ import EventLoop
 package import GatewayNetwork
 package import Syscalls
 
-/// The listener on which a broker tells of itself: a server for each of its sockets.
+/// One address of the admin listener: a server for each of its sockets.
 package struct AdminServer: Sendable {
     /// Where it can be connected to.
     package let address: SocketAddress

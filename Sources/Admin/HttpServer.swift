@@ -5,6 +5,8 @@ package import Syscalls
 /// Serves HTTP on a socket, with a thread of its own: libmicrohttpd, loaded when this is made.
 @safe package final class HttpServer: Sendable {
     private let routes: RouteTable
+    /// What each connection counts in the ledger.
+    private let connectionBytes: Int
     private let running = Lock<Running?>(nil)
 
     /// The library's server; it locks by itself.
@@ -24,34 +26,38 @@ package import Syscalls
         throw Failure(reason: unsafe problem.map { unsafe String(cString: $0) } ?? "")
     }
 
-    /// Connections at a time; who comes to read figures needs one.
-    private static let connections: UInt32 = 16
-
     /// A private key and its certificates, both in PEM and without a password, and how they may be used.
     package struct Identity: Sendable {
         package let key: String
         package let certificates: String
         package let priorities: TLSPriorities
+        /// Whether clients are asked for a certificate; they need not have one.
+        package let asksForCertificate: Bool
 
-        package init(key: String, certificates: String, priorities: TLSPriorities) {
+        package init(
+            key: String, certificates: String, priorities: TLSPriorities, asksForCertificate: Bool
+        ) {
+            self.asksForCertificate = asksForCertificate
             self.key = key
             self.certificates = certificates
             self.priorities = priorities
         }
     }
 
-    /// Begins to serve the connections of a listening socket, with an identity over TLS; the routes are asked on the server's thread, one request at a time.
+    /// Begins to serve the connections of a listening socket, with an identity over TLS.
     package init(
         on socket: consuming FileDescriptor, as identity: Identity? = nil,
         routes: RouteTable
     ) throws(Failure) {
         self.routes = routes
+        connectionBytes = HttpCapacity.byteCount(ofConnectionWithTLS: identity != nil)
         var problem: UnsafePointer<CChar>? = nil
         // The server is stopped before this object goes.
         let context = unsafe Unmanaged.passUnretained(self).toOpaque()
         let started = unsafe http_start(
-            socket.release(), Self.connections, Self.handler, context, identity?.key,
-            identity?.certificates, identity?.priorities.description, &problem)
+            socket.release(), UInt32(routes.capacity.connections), Self.handler, context,
+            identity?.key, identity?.certificates, identity?.priorities.description,
+            identity?.asksForCertificate ?? false, &problem)
         guard let started = unsafe started else {
             throw Failure(reason: unsafe problem.map { unsafe String(cString: $0) } ?? "")
         }
@@ -61,7 +67,7 @@ package import Syscalls
 
     deinit { stop() }
 
-    /// Serves no more; on return nobody is being answered.
+    /// Answers the suspended requests with 503 and serves no more; on return nobody is being answered.
     package func stop() {
         let ended = running.withLock { running in
             defer { running = nil }
@@ -73,29 +79,77 @@ package import Syscalls
     /// The library holds each exchange from `begin` to `end`.
     private static var handler: http_handler {
         unsafe http_handler(
-            begin: { context, head in
-                guard let context = unsafe context else { return nil }
-                let server = unsafe Unmanaged<HttpServer>.fromOpaque(context).takeUnretainedValue()
+            count: { context, change in
+                guard let server = unsafe httpServer(context) else { return }
+                server.routes.capacity.memory.enter(Int(change) * server.connectionBytes)
+            },
+            begin: { context, connection, head in
+                guard let server = unsafe httpServer(context) else { return nil }
+                let connection = unsafe Connection(connection)
                 let exchange = unsafe server.routes.begin(
                     String(cString: head.method), String(cString: head.path),
-                    query: fields(head.query), headers: fields(head.headers))
+                    query: fields(head.query), headers: fields(head.headers), from: client(head)
+                ) { connection.wake() }
                 return unsafe Unmanaged.passRetained(exchange).toOpaque()
             },
+            takes_body: { held in unsafe exchange(held)?.takesBody ?? true },
             receive: { held, bytes, count in
-                unsafe exchange(held)?.receive(UnsafeRawBufferPointer(start: bytes, count: count))
+                let piece = unsafe Array(UnsafeRawBufferPointer(start: bytes, count: count))
+                unsafe exchange(held)?.receive(piece)
             },
             answer: { held, reply in
-                guard let answer = unsafe exchange(held)?.answer() else { return }
-                unsafe answer.body.withUnsafeBytes { body in
-                    unsafe http_fill(
-                        reply, UInt32(answer.status), answer.type, body.baseAddress, body.count)
+                guard let answer = unsafe exchange(held)?.answer() else { return false }
+                let status = UInt32(answer.status)
+                if answer.rest == nil {
+                    unsafe http_fill(reply, status, answer.type, answer.body, answer.body.count)
+                } else {
+                    unsafe http_stream(reply, status, answer.type)
+                }
+                return true
+            },
+            read: { held, room, size in
+                switch unsafe exchange(held)?.stream?.read(atMost: size) ?? .broken {
+                case .bytes(let bytes):
+                    let room = unsafe UnsafeMutableRawBufferPointer(start: room, count: size)
+                    unsafe bytes.withUnsafeBytes { unsafe room.copyMemory(from: $0) }
+                    return bytes.count
+                case .later: return HTTP_LATER
+                case .end: return HTTP_END
+                case .broken: return HTTP_BROKEN
                 }
             },
+            give_up: { held in unsafe exchange(held)?.giveUp() },
             end: { held in
                 guard let held = unsafe held else { return }
                 unsafe Unmanaged<HttpExchange>.fromOpaque(held).release()
             })
     }
+}
+
+/// A connection that can be woken, also after it has closed; it locks by itself.
+@safe private final class Connection: @unchecked Sendable {
+    private let pointer: OpaquePointer?
+
+    init(_ pointer: OpaquePointer?) {
+        unsafe self.pointer = pointer
+        unsafe http_retain(pointer)
+    }
+
+    deinit { unsafe http_release(pointer) }
+
+    func wake() { unsafe http_wake(pointer) }
+}
+
+private func httpServer(_ context: UnsafeMutableRawPointer?) -> HttpServer? {
+    guard let context = unsafe context else { return nil }
+    return unsafe Unmanaged<HttpServer>.fromOpaque(context).takeUnretainedValue()
+}
+
+private func client(_ head: http_head) -> HttpClient {
+    let chain = unsafe Array(
+        UnsafeBufferPointer(start: head.certificates, count: head.certificates_size))
+    let address = unsafe IPAddress(String(cString: head.peer))
+    return HttpClient(at: address ?? .any4, certificates: chain)
 }
 
 private func exchange(_ held: UnsafeMutableRawPointer?) -> HttpExchange? {

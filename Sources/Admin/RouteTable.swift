@@ -1,82 +1,112 @@
 package import ClusterBroker
+package import Configuration
 package import Security
+import Text
 
-/// The routes of a listener, and who may ask them.
+/// The routes of one address, and who may ask them.
 package struct RouteTable: Sendable {
-    /// Finds who sends an `Authorization` header, which may be empty; nil refuses the request.
+    /// Finds who sends an `Authorization` header for the metrics, which may be empty; nil refuses the request.
     package typealias Login = @Sendable (_ authorization: String) -> Principal?
+    /// Decides on a request for a service other than the metrics, by its head.
+    package typealias Door = @Sendable (RouteRequest, HttpClient, AdminService) -> Admission
 
-    private let routes: [HttpRoute]
+    private struct Row {
+        let route: HttpRoute
+        /// Those of the path; of a prefix, the ones that are not empty.
+        let segments: [String]
+    }
+
+    let capacity: HttpCapacity
+    /// The rows with a whole path, and those with a prefix.
+    private let pages: [Row]
+    private let services: [Row]
     private let login: Login
+    private let door: Door
 
-    package init(_ routes: [HttpRoute], login: @escaping Login = { _ in .anonymous }) {
-        self.routes = routes
+    /// Words the refusals of requests that have no row.
+    private static let nowhere = HttpRoute("GET", "") { _ in HttpAnswer(404, "not found") }
+
+    /// A table without `door` lets nobody use a service.
+    package init(
+        _ routes: [HttpRoute], _ capacity: HttpCapacity,
+        login: @escaping Login = { _ in .anonymous },
+        door: @escaping Door = { _, _, _ in .refused(status: 403, reason: "nobody may ask") }
+    ) {
+        pages = routes.filter { $0.method != nil }
+            .map { Row(route: $0, segments: segments(of: $0.path)) }
+        services = routes.filter { $0.method == nil }
+            .map { Row(route: $0, segments: segments(of: $0.path).filter { !$0.isEmpty }) }
+        self.capacity = capacity
         self.login = login
+        self.door = door
     }
 
     /// Begins a request whose head has come; `path` and `query` still have their percent signs.
     ///
-    /// The login comes first: who has none learns nothing of the routes, and no body of theirs is kept.
+    /// The login comes first: who has none learns nothing of the routes, and no body of theirs is kept. `wake` is
+    /// called, on any thread, when a step of the exchange that had no result may have one.
     package func begin(
         _ method: String, _ path: String, query: [(name: String, value: String)] = [],
-        headers: [(name: String, value: String)] = []
+        headers: [(name: String, value: String)] = [], from client: HttpClient,
+        wake: @escaping @Sendable () -> Void
     ) -> HttpExchange {
         var request = RouteRequest()
-        for (name, value) in query { request.query.append((decoded(name), decoded(value))) }
-        for (name, value) in headers { request.headers.append((name.lowercased(), value)) }
-        let asked = segments(of: path).map(decoded)
-        let ofPath = routes.filter { $0.parameters(in: asked) != nil }
-        let route = ofPath.first { $0.takes(method) }
-        if !(route?.isOpen ?? ofPath.contains { $0.isOpen }) {
-            guard let principal = login(request.header("authorization") ?? "") else {
-                return HttpExchange(HttpAnswer(401, "the user or the password is missing or wrong"))
-            }
-            request.principal = principal
+        request.method = method == "HEAD" ? "GET" : method
+        request.query = query.map { ($0.name.percentDecoded, $0.value.percentDecoded) }
+        request.headers = headers.map { ($0.name.lowercased(), $0.value) }
+        let asked = segments(of: path).map(\.percentDecoded)
+        request.segments = asked.filter { !$0.isEmpty }
+        let ofPath = pages.filter { parameters(of: $0, in: asked) != nil }
+        if ofPath.isEmpty,
+            let row = services.first(where: { request.segments.starts(with: $0.segments) })
+        {
+            request.segments.removeFirst(row.segments.count)
+            let admission = door(request, client, row.route.service)
+            return HttpExchange(row.route, request, admission, capacity, wake: wake)
         }
-        guard let route else {
-            return HttpExchange(refusal(of: method, by: ofPath.isEmpty ? routes : ofPath))
+        let row = ofPath.first { $0.route.takes(method) }
+        let isOpen = row?.route.isOpen ?? ofPath.contains { $0.route.isOpen }
+        var admission = Admission.refused(
+            status: 401, reason: "the user or the password is missing or wrong")
+        if let principal = isOpen ? .anonymous : login(request.header("authorization") ?? "") {
+            admission =
+                row == nil
+                ? refusal(of: method, by: ofPath.isEmpty ? pages : ofPath)
+                : .granted(principal, .all)
         }
-        request.parameters = route.parameters(in: asked) ?? []
-        return HttpExchange(route, request)
+        request.parameters = row.flatMap { parameters(of: $0, in: asked) } ?? []
+        return HttpExchange(row?.route ?? Self.nowhere, request, admission, capacity, wake: wake)
+    }
+
+    /// The segments that stand where the row's path has braces; nil if they are those of another path.
+    private func parameters(of row: Row, in asked: [String]) -> [String]? {
+        guard row.segments.count == asked.count else { return nil }
+        var parameters: [String] = []
+        for (own, asked) in zip(row.segments, asked) {
+            let isParameter = own.hasPrefix("{")
+            guard isParameter ? !asked.isEmpty : own == asked else { return nil }
+            if isParameter { parameters.append(asked) }
+        }
+        return parameters
     }
 
     /// Says what could be asked instead.
-    private func refusal(of method: String, by routes: [HttpRoute]) -> HttpAnswer {
-        var (methods, pages) = ([String](), [String]())
-        for route in routes {
+    private func refusal(of method: String, by rows: [Row]) -> Admission {
+        var (methods, paths) = ([String](), [String]())
+        for route in rows.map(\.route) {
             methods += route.methods.filter { !methods.contains($0) }
-            if route.takes("GET") { pages.append(route.path) }
+            if route.takes("GET") { paths.append(route.path) }
         }
         guard !methods.contains(method) else {
-            return HttpAnswer(404, "not found; try \(list(pages, "or"))")
+            return .refused(status: 404, reason: "not found; try \(list(paths, "or"))")
         }
-        return HttpAnswer(
-            405, "only \(list(methods, "and")) \(methods.count == 1 ? "is" : "are") supported")
+        let verb = methods.count == 1 ? "is" : "are"
+        return .refused(status: 405, reason: "only \(list(methods, "and")) \(verb) supported")
     }
 
     private func list(_ words: [String], _ conjunction: String) -> String {
         guard words.count > 1, let last = words.last else { return words.joined() }
         return "\(words.dropLast().joined(separator: ", ")) \(conjunction) \(last)"
-    }
-
-    /// Decodes percent signs (RFC 3986); one without two hexadecimal digits stays.
-    private func decoded(_ text: String) -> String {
-        var (bytes, rest) = ([UInt8](), Array(text.utf8)[...])
-        while let byte = rest.popFirst() {
-            guard byte == UInt8(ascii: "%"), let high = digit(rest.first),
-                let low = digit(rest.dropFirst().first)
-            else {
-                bytes.append(byte)
-                continue
-            }
-            bytes.append(high << 4 | low)
-            rest = rest.dropFirst(2)
-        }
-        return String(decoding: bytes, as: UTF8.self)
-    }
-
-    private func digit(_ byte: UInt8?) -> UInt8? {
-        byte.flatMap { UInt8(String(Unicode.Scalar($0)), radix: 16) }
     }
 }
 
@@ -86,20 +116,9 @@ private func segments(of path: String) -> [String] {
 }
 
 extension HttpRoute {
-    fileprivate var methods: [String] { method == "GET" ? ["GET", "HEAD"] : [method ?? ""] }
+    fileprivate var methods: [String] {
+        method.map { $0 == "GET" ? ["GET", "HEAD"] : [$0] } ?? []
+    }
 
     fileprivate func takes(_ method: String) -> Bool { methods.contains(method) }
-
-    /// The segments that stand where the path has braces; nil if they are those of another path.
-    fileprivate func parameters(in asked: [String]) -> [String]? {
-        let own = segments(of: path)
-        guard own.count == asked.count else { return nil }
-        var parameters: [String] = []
-        for (own, asked) in zip(own, asked) {
-            let isParameter = own.hasPrefix("{")
-            guard isParameter ? !asked.isEmpty : own == asked else { return nil }
-            if isParameter { parameters.append(asked) }
-        }
-        return parameters
-    }
 }

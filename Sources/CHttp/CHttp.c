@@ -1,69 +1,86 @@
 #include "CHttp.h"
+#include "connections.h"
 
-#include <dlfcn.h>
-#include <pthread.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-// What we need of <microhttpd.h> (the ABI of libmicrohttpd.so.12), so that nothing has to be
-// installed to build a broker.
-
-struct MHD_Daemon;
-struct MHD_Connection;
-struct MHD_Response;
-
-typedef int (*access_handler)(void *context, struct MHD_Connection *connection, const char *url,
-                              const char *method, const char *version, const char *upload,
-                              size_t *upload_size, void **request);
-typedef int (*field_handler)(void *context, int kind, const char *name, const char *value);
-
-enum { TLS = 2, INTERNAL_POLLING_THREAD = 8, POLL = 64, ITC = 1024 };
-enum { OPTION_END = 0, OPTION_CONNECTION_LIMIT = 2, OPTION_CONNECTION_TIMEOUT = 3,
-       OPTION_NOTIFY_COMPLETED = 4,
-       OPTION_HTTPS_KEY = 8, OPTION_HTTPS_CERTIFICATES = 9, OPTION_HTTPS_PRIORITIES = 11,
-       OPTION_LISTEN_SOCKET = 12, OPTION_UNESCAPE = 16 };
-enum { MUST_FREE = 1 };
-enum { HEADER_KIND = 1, QUERY_KIND = 8 };
 enum { UNAUTHORIZED = 401 };
 enum { TIMEOUT_SECONDS = 30 };
-
-/// The functions of the library, once it is loaded; set before any server is, and never again.
-static struct {
-    struct MHD_Daemon *(*start)(unsigned flags, uint16_t port, void *accept, void *accept_context,
-                                access_handler handler, void *context, ...);
-    void (*stop)(struct MHD_Daemon *daemon);
-    struct MHD_Response *(*response)(size_t size, void *buffer, int mode);
-    int (*header)(struct MHD_Response *response, const char *name, const char *value);
-    int (*queue)(struct MHD_Connection *connection, unsigned status, struct MHD_Response *response);
-    void (*destroy)(struct MHD_Response *response);
-    int (*fields)(struct MHD_Connection *connection, int kind, field_handler handler,
-                  void *context);
-} mhd;
+/// The library takes so many connections more while others close to make room for them.
+enum { SPARE_CONNECTIONS = 16 };
+enum { STREAM_BLOCK = 16 << 10 };
 
 struct http_server {
     struct MHD_Daemon *daemon;
     http_handler handler;
     void *context;
+    bool asks_for_certificate;
+    http_connections connections;
 };
 
+// MARK: Waiting
+
+/// Follows a step that has no result yet. Returns whether the step is to be asked again at once.
+static bool asks_again(http_connection *connection) {
+    http_suspension suspension = http_connection_suspend(connection);
+    if (suspension == STOPPING) connection->handler->give_up(connection->exchange);
+    return suspension != SUSPENDED;
+}
+
+// MARK: Answers
+
 struct http_reply {
+    http_connection *connection;
     unsigned status;
-    char type[64];
-    void *body;
-    size_t count;
+    /// Null without memory.
+    struct MHD_Response *response;
 };
+
+static void set_reply(http_reply *reply, unsigned status, const char *type,
+                      struct MHD_Response *response) {
+    reply->status = status;
+    reply->response = response;
+    if (!response) return;
+    mhd.header(response, "Content-Type", type);
+    if (status == UNAUTHORIZED)
+        mhd.header(response, "WWW-Authenticate", "Basic realm=\"strom\", charset=\"UTF-8\"");
+}
 
 void http_fill(http_reply *reply, unsigned status, const char *type, const void *bytes,
                size_t count) {
     void *body = malloc(count ? count : 1);
     if (!body) return;
     if (count) memcpy(body, bytes, count);
-    free(reply->body);
-    *reply = (http_reply){status, "", body, count};
-    strncpy(reply->type, type, sizeof reply->type - 1);
+    set_reply(reply, status, type, mhd.response(count, body, MUST_FREE));
+    if (!reply->response) free(body);
 }
+
+static ssize_t read_stream(void *context, uint64_t position, char *room, size_t size) {
+    (void)position;
+    http_connection *connection = context;
+    long count;
+    do count = connection->handler->read(connection->exchange, room, size);
+    while (count == HTTP_LATER && asks_again(connection));
+    return count;
+}
+
+void http_stream(http_reply *reply, unsigned status, const char *type) {
+    set_reply(reply, status, type,
+              mhd.stream(UINT64_MAX, STREAM_BLOCK, read_stream, reply->connection, NULL));
+}
+
+static int answer(http_connection *connection) {
+    http_reply reply = {connection, 0, NULL};
+    while (!connection->handler->answer(connection->exchange, &reply))
+        if (!asks_again(connection)) return 1;
+    if (!reply.response) return 0;
+    int result = mhd.queue(connection->library, reply.status, reply.response);
+    mhd.destroy(reply.response);
+    return result;
+}
+
+// MARK: Requests
 
 static int add_field(void *context, int kind, const char *name, const char *value) {
     (void)kind;
@@ -80,22 +97,45 @@ static http_fields list_fields(struct MHD_Connection *connection, int kind) {
     return fields;
 }
 
-static void *begin(const http_server *server, struct MHD_Connection *connection,
-                   const char *method, const char *path) {
-    http_head head = {method, path, list_fields(connection, QUERY_KIND),
-                      list_fields(connection, HEADER_KIND)};
-    void *exchange =
-        head.query.items && head.headers.items ? server->handler.begin(server->context, head) : NULL;
-    free(head.query.items);
-    free(head.headers.items);
-    return exchange;
+/// The certificates of a client, one after the other; null if it has sent none.
+static unsigned char *copy_certificates(struct MHD_Connection *connection, size_t *size) {
+    unsigned count = 0;
+    const gnutls_datum *all =
+        mhd.certificates(mhd.info(connection, INFO_TLS_SESSION)->pointer, &count);
+    size_t total = 0;
+    for (unsigned i = 0; all && i < count; i++) total += all[i].size;
+    unsigned char *bytes = total ? malloc(total) : NULL;
+    for (unsigned i = 0; bytes && i < count; i++) {
+        memcpy(bytes + *size, all[i].bytes, all[i].size);
+        *size += all[i].size;
+    }
+    return bytes;
 }
 
-static void complete(void *context, struct MHD_Connection *connection, void **request, int reason) {
-    (void)connection, (void)reason;
-    const http_server *server = context;
-    if (*request) server->handler.end(*request);
-    *request = NULL;
+static void *begin(const http_server *server, http_connection *connection, const char *method,
+                   const char *path) {
+    struct MHD_Connection *library = connection->library;
+    size_t size = 0;
+    unsigned char *chain = server->asks_for_certificate ? copy_certificates(library, &size) : NULL;
+    http_head head = {method, path, list_fields(library, QUERY_KIND),
+                      list_fields(library, HEADER_KIND), connection->peer, chain, size};
+    http_connection_use(connection);
+    connection->takes_body = false;
+    if (head.query.items && head.headers.items)
+        connection->exchange = server->handler.begin(server->context, connection, head);
+    free(head.query.items);
+    free(head.headers.items);
+    free(chain);
+    return connection->exchange;
+}
+
+static void complete(void *context, struct MHD_Connection *library, void **request, int reason) {
+    (void)context, (void)library, (void)reason;
+    http_connection *connection = *request;
+    if (!connection) return;
+    connection->handler->end(connection->exchange);
+    *request = connection->exchange = NULL;
+    http_connection_use(connection);
 }
 
 static size_t keep_escapes(void *context, struct MHD_Connection *connection, char *text) {
@@ -103,71 +143,69 @@ static size_t keep_escapes(void *context, struct MHD_Connection *connection, cha
     return strlen(text);
 }
 
-static int handle(void *context, struct MHD_Connection *connection, const char *url,
+/// The first call brings the head, the next ones the body, and the last one nothing. A call that has suspended the
+/// connection is repeated.
+static int handle(void *context, struct MHD_Connection *library, const char *url,
                   const char *method, const char *version, const char *upload,
                   size_t *upload_size, void **request) {
     (void)version;
-    const http_server *server = context;
-    // The first call brings the head, the next ones the body, and the last one nothing.
-    if (!*request) return (*request = begin(server, connection, method, url)) != NULL;
-    if (*upload_size) {
-        server->handler.receive(*request, upload, *upload_size);
-        *upload_size = 0;
+    http_connection *connection = mhd.info(library, INFO_CONTEXT)->pointer;
+    if (!*request && !(connection && begin(context, connection, method, url))) return 0;
+    *request = connection;
+    if (!connection->takes_body) {
+        do connection->takes_body = connection->handler->takes_body(connection->exchange);
+        while (!connection->takes_body && asks_again(connection));
         return 1;
     }
-    http_reply reply = {500, "text/plain", NULL, 0};
-    server->handler.answer(*request, &reply);
-    if (!reply.body && !(reply.body = malloc(1))) return 0;
-    struct MHD_Response *response = mhd.response(reply.count, reply.body, MUST_FREE);
-    if (!response) return free(reply.body), 0;
-    mhd.header(response, "Content-Type", reply.type);
-    if (reply.status == UNAUTHORIZED)
-        mhd.header(response, "WWW-Authenticate", "Basic realm=\"strom\", charset=\"UTF-8\"");
-    int result = mhd.queue(connection, reply.status, response);
-    mhd.destroy(response);
-    return result;
+    if (!*upload_size) return answer(connection);
+    connection->handler->receive(connection->exchange, upload, *upload_size);
+    *upload_size = 0;
+    return 1;
 }
 
-static void load(void) {
-    void *library = dlopen("libmicrohttpd.so.12", RTLD_NOW | RTLD_LOCAL);
-    if (!library) return;
-    *(void **)&mhd.start = dlsym(library, "MHD_start_daemon");
-    *(void **)&mhd.stop = dlsym(library, "MHD_stop_daemon");
-    *(void **)&mhd.response = dlsym(library, "MHD_create_response_from_buffer");
-    *(void **)&mhd.header = dlsym(library, "MHD_add_response_header");
-    *(void **)&mhd.queue = dlsym(library, "MHD_queue_response");
-    *(void **)&mhd.destroy = dlsym(library, "MHD_destroy_response");
-    *(void **)&mhd.fields = dlsym(library, "MHD_get_connection_values");
-}
+// MARK: Servers
 
-int http_load(const char **problem) {
-    static pthread_once_t once = PTHREAD_ONCE_INIT;
-    pthread_once(&once, load);
-    if (mhd.start && mhd.stop && mhd.response && mhd.header && mhd.queue && mhd.destroy &&
-        mhd.fields)
-        return 1;
-    *problem = "libmicrohttpd.so.12 cannot be loaded";
-    return 0;
+static void notice(void *context, struct MHD_Connection *library, void **own, int event) {
+    http_server *server = context;
+    http_connection *connection = *own;
+    if (event == CONNECTION_STARTED) {
+        if (!(*own = connection = http_connection_open(&server->connections, library))) return;
+        connection->handler = &server->handler;
+        server->handler.count(server->context, 1);
+        if (server->asks_for_certificate)
+            mhd.ask_for_certificate(mhd.info(library, INFO_TLS_SESSION)->pointer,
+                                    CERTIFICATE_REQUESTED);
+    } else if (connection) {
+        http_connection_close(connection);
+        server->handler.count(server->context, -1);
+    }
 }
 
 http_server *http_start(int listener, unsigned connections, http_handler handler, void *context,
                         const char *key, const char *certificates, const char *priorities,
-                        const char **problem) {
+                        bool asks_for_certificate, const char **problem) {
     http_server *server = calloc(1, sizeof *server);
     if (!server) {
         *problem = "there is no memory for it";
     } else if (http_load(problem)) {
         server->handler = handler;
         server->context = context;
+        server->asks_for_certificate =
+            key && asks_for_certificate && mhd.ask_for_certificate && mhd.certificates;
+        server->connections.most = connections;
+        TAILQ_INIT(&server->connections.open);
         // Not with epoll: there the library misses the end of a client that comes together with a part of
         // a request, and keeps its place until the time is up.
         server->daemon = mhd.start(
-            INTERNAL_POLLING_THREAD | POLL | ITC | (key ? TLS : 0), 0, NULL, NULL, handle, server,
-            OPTION_LISTEN_SOCKET, listener, OPTION_CONNECTION_LIMIT, connections,
+            INTERNAL_POLLING_THREAD | POLL | ITC | SUSPEND_RESUME | (key ? TLS : 0), 0, NULL,
+            NULL, handle, server, OPTION_LISTEN_SOCKET, listener,
+            OPTION_CONNECTION_LIMIT, connections + SPARE_CONNECTIONS,
             OPTION_CONNECTION_TIMEOUT, (unsigned)TIMEOUT_SECONDS,
-            OPTION_NOTIFY_COMPLETED, complete, server, OPTION_UNESCAPE, keep_escapes, NULL,
+            OPTION_NOTIFY_CONNECTION, notice, server,
+            OPTION_NOTIFY_COMPLETED, complete, NULL, OPTION_UNESCAPE, keep_escapes, NULL,
             // What follows the end is not read.
-            key ? OPTION_HTTPS_KEY : OPTION_END, key, OPTION_HTTPS_CERTIFICATES, certificates,
+            key ? OPTION_HTTPS_KEY : OPTION_END, key,
+            OPTION_HTTPS_CERTIFICATES, certificates,
             OPTION_HTTPS_PRIORITIES, priorities, OPTION_END);
         if (server->daemon) return server;
         *problem = key ? "libmicrohttpd does not start with this certificate and these cipher suites"
@@ -179,6 +217,7 @@ http_server *http_start(int listener, unsigned connections, http_handler handler
 }
 
 void http_stop(http_server *server) {
+    http_connections_stop(&server->connections);
     mhd.stop(server->daemon);
     free(server);
 }

@@ -24,7 +24,7 @@ package struct Broker {
     private var broker: LocalBroker { node.broker }
     private let gateway: Gateway
     private let listeners: [BoundListener]
-    private let admin: AdminServer?
+    private let admin: AdminListener?
     private let security: SecurityWatch
     private let log: Log
 
@@ -46,7 +46,7 @@ package struct Broker {
         listeners = try Self.bound(startup, log)
         watch.wait(for: "the identity provider to send its keys")
         let tokens = try startup.tokenVerifiers(log)
-        let adminListener = try Self.adminListener(startup, log)
+        let adminAddresses = try AdminListener.bind(startup, log)
         watch.wait(for: "the disks to read and recover the logs")
         var peers = try startup.peerSecurity(log)
         peers.logins = try startup.peerLogins(log)
@@ -55,15 +55,14 @@ package struct Broker {
         let broker = node.broker
         let changes = SecurityChanges(broker, listeners, peers, startup.logs.log("network"))
         security = SecurityWatch(
-            broker, listeners, admin: adminListener, tokens, startup.logs.log("network"))
+            broker, listeners, admin: adminAddresses.map(\.listener), tokens, startup.logs.log("network"))
         let gateway = try Self.gateway(broker, startup, listeners, tokens, changes.hooks)
         descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }
         self.gateway = gateway
         let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
-        admin = try adminListener.map { listener throws(Failure) in
-            try Self.admin(on: listener, pages, startup)
-        }
+        let logins = KafkaLogins(broker, listeners, tokens, startup.logs.log("network"))
+        admin = try AdminListener(on: adminAddresses, pages, logins, startup)
         watch.wait(for: "this node to answer at its advertised address")
         if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }
         while true {
@@ -97,6 +96,7 @@ package struct Broker {
                 "kafka": listeners.map { "\($0.address)" }.joined(separator: ","),
                 "data": directory.path, "stoppedClean": "\(directory.log.wasStoppedClean)",
             ])
+        admin?.announce(log)
     }
 
     /// Serves until SIGTERM or SIGINT, then stops in order; `reload` runs at each SIGHUP.
@@ -161,7 +161,7 @@ extension Broker {
             let listener: BoundListener
             do {
                 listener = try bound(
-                    endpoint, startup, setting: "listeners",
+                    endpoint, startup,
                     sparePorts: endpoint == endpoints[0] ? startup.sparePorts : [], isHalf: hasTwin,
                     tls: tls)
             } catch {
@@ -185,15 +185,15 @@ extension Broker {
     }
 
     private static func bound(
-        _ endpoint: ListenerEndpoint, _ startup: Startup, setting: String,
-        sparePorts: [UInt16] = [], isHalf: Bool = false, tls: ListenerTLS? = nil
+        _ endpoint: ListenerEndpoint, _ startup: Startup, sparePorts: [UInt16], isHalf: Bool,
+        tls: ListenerTLS?
     ) throws(Failure) -> BoundListener {
         do {
             return try BoundListener(
                 endpoint, SocketOptions(startup.configuration), sparePorts: sparePorts,
                 isHalf: isHalf, tls: tls)
         } catch {
-            throw Failure(error, startup, setting: setting)
+            throw Failure(error, startup, setting: "listeners")
         }
     }
 
@@ -305,53 +305,6 @@ extension Broker {
                     warnings: warnings, tokens: tokens, nodePrincipal: principal, mailbox: mailbox,
                     image: broker.enlist(mailbox), security: security)
             }
-        }
-    }
-
-    /// Binds the listener of metrics and health, and loads what serves there.
-    private static func adminListener(
-        _ startup: Startup, _ log: Log
-    ) throws(Failure) -> BoundListener? {
-        guard let endpoint = startup.configuration.admin.listeners.first else { return nil }
-        do {
-            try HttpServer.load()
-        } catch {
-            throw Failure(
-                "metrics cannot be served: \(error.reason)",
-                advice:
-                    "Debian has the library as libmicrohttpd12. Only strom.admin.listener needs it."
-            )
-        }
-        let authentication = "listener.name.https.ssl.client.auth"
-        guard startup.given.values[authentication] == nil else {
-            throw Failure(
-                startup.explained(
-                    "the listener for metrics cannot ask clients for certificates",
-                    about: authentication))
-        }
-        return try bound(
-            endpoint, startup, setting: "strom.admin.listener",
-            tls: try startup.certificates(of: endpoint, log))
-    }
-
-    private static func admin(
-        on listener: BoundListener, _ pages: AdminPages, _ startup: Startup
-    ) throws(Failure) -> AdminServer {
-        let login = AdminLogin(startup)
-        // The settings were checked when the certificates were read.
-        let tls = try? startup.configuration.admin.listeners.first.flatMap(startup.configuration.tls)
-        do {
-            let own = listener.tls.flatMap { IssuedCertificate(of: $0.context) }
-            let identity = own.map {
-                HttpServer.Identity(
-                    key: $0.key, certificates: $0.certificate,
-                    priorities: TLSPriorities(tls ?? TLSConfiguration()))
-            }
-            let routes = RouteTable(pages.routes, login: login.principal)
-            return try AdminServer(on: listener, as: identity, routes: routes)
-        } catch {
-            throw Failure(
-                "metrics cannot be served at \(listener.address): \(error.reason)")
         }
     }
 }

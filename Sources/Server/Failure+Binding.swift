@@ -11,6 +11,8 @@ extension Failure {
 
     private static func advice(about error: BindFailure) -> String? {
         switch error.reason {
+        case .refused(.addressInUse) where error.endpoint.name.hasPrefix("HTTP"):
+            "Choose another port for strom.admin.listener or --http; 0 is a free one."
         case .refused(.addressInUse):
             "--port PORT chooses another port, and --port 0 a free one."
         case .refused(.addressNotAvailable) where error.endpoint.name.hasPrefix("HTTP"):

@@ -30,14 +30,16 @@ final class SecurityWatch: Sendable {
     private static let warningSeconds: Int64 = 14 * 86_400
 
     init(
-        _ broker: LocalBroker, _ listeners: [BoundListener], admin: BoundListener?,
+        _ broker: LocalBroker, _ listeners: [BoundListener], admin: [BoundListener],
         _ tokens: TokenVerifiers, _ log: Log
     ) {
         self.broker = broker
         self.tokens = tokens
         self.log = log
+        // All addresses of the admin listener have the same certificate.
+        let secure = admin.filter { $0.tls != nil }.prefix(1)
         certificates =
-            (listeners.map { ($0, true) } + [admin].compactMap { $0 }.map { ($0, false) })
+            (listeners.map { ($0, true) } + secure.map { ($0, false) })
             .compactMap { listener, isRenewable in
                 listener.tls.map { (listener.name, $0, isRenewable) }
             }

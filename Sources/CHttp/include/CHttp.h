@@ -1,5 +1,6 @@
 #pragma once
 // libmicrohttpd behind C: loaded when a server is asked for, since it brings GnuTLS with it.
+#include <stdbool.h>
 #include <stddef.h>
 
 #ifdef __cplusplus
@@ -8,6 +9,8 @@ extern "C" {
 
 /// A server on one socket, with a thread of its own.
 typedef struct http_server http_server;
+/// The connection of a client.
+typedef struct http_connection http_connection;
 /// An answer that is being made.
 typedef struct http_reply http_reply;
 
@@ -28,16 +31,34 @@ typedef struct {
     const char *path;
     http_fields query;
     http_fields headers;
+    /// The client's IP address, as text.
+    const char *peer;
+    /// The client's certificates in DER, its own first. It has the key of that one; nothing else was checked.
+    const unsigned char *certificates;
+    size_t certificates_size;
 } http_head;
 
+/// What `read` returns in the place of a size.
+enum { HTTP_LATER = 0, HTTP_END = -1, HTTP_BROKEN = -2 };
+
 /// The steps of a request, on the server's thread. What `begin` returns is passed to the others.
+///
+/// A step that has no result yet suspends the connection, and is asked again after `http_wake`.
 typedef struct {
+    /// A connection was opened (1) or closed (-1).
+    void (*count)(void *context, int change);
     /// The head is valid during the call.
-    void *(*begin)(void *context, http_head head);
+    void *(*begin)(void *context, http_connection *connection, http_head head);
+    /// Whether the body may come.
+    bool (*takes_body)(void *exchange);
     /// Brings the next piece of the body.
     void (*receive)(void *exchange, const void *bytes, size_t count);
-    /// Follows the last piece. What it does not fill is answered with 500.
-    void (*answer)(void *exchange, http_reply *reply);
+    /// Follows the last piece. Returns whether it has filled the reply.
+    bool (*answer)(void *exchange, http_reply *reply);
+    /// Writes the next bytes of a streamed answer, and returns how many.
+    long (*read)(void *exchange, void *room, size_t size);
+    /// The server stops: from now on each step must have a result.
+    void (*give_up)(void *exchange);
     /// Comes last, also if the client has left or the server stops.
     void (*end)(void *exchange);
 } http_handler;
@@ -46,18 +67,30 @@ typedef struct {
 int http_load(const char **problem);
 
 /// Serves the connections of a listening socket, which is the server's from now on, whatever comes.
-/// With a private key and its certificates, both PEM, it speaks HTTPS as GnuTLS's `priorities` allow. Null where
-/// that cannot be, with why in `problem`.
+/// With a private key and its certificates, both PEM, it speaks HTTPS as GnuTLS's `priorities` allow; clients that it
+/// asks for a certificate need not have one. Null where that cannot be, with why in `problem`.
+///
+/// Beyond `connections`, each new one closes the one that has gone longest without a request and is not suspended.
 http_server *http_start(int listener, unsigned connections, http_handler handler, void *context,
                         const char *key, const char *certificates, const char *priorities,
-                        const char **problem);
+                        bool asks_for_certificate, const char **problem);
 
-/// Takes no more connections; when it returns nobody is being answered.
+/// Ends the suspended requests, and takes no more connections; when it returns nobody is being answered.
 void http_stop(http_server *server);
 
-/// Fills an answer; the bytes are copied, and so is the type (of 63 letters at most).
+/// Fills an answer; the bytes and the type are copied.
 void http_fill(http_reply *reply, unsigned status, const char *type, const void *bytes,
                size_t count);
+
+/// Fills an answer whose bytes come from `read`.
+void http_stream(http_reply *reply, unsigned status, const char *type);
+
+/// Keeps a connection for `http_wake`, until `http_release`; both may be called on any thread.
+void http_retain(http_connection *connection);
+void http_release(http_connection *connection);
+
+/// Has the step that waits asked again; for any thread, also after the connection has closed or its server has stopped.
+void http_wake(http_connection *connection);
 
 #ifdef __cplusplus
 }

@@ -85,7 +85,7 @@ package struct RouteRequest: Sendable {
 /// An answer over HTTP.
 package struct HttpAnswer: Sendable {
     package let status: Int
-    /// The `Content-Type`, of at most 63 bytes.
+    /// The `Content-Type`.
     package let type: String
     package let body: [UInt8]
     /// Makes the pieces that follow ``body``, each when the client has taken the one before; nil if none follow.

@@ -1,0 +1,23 @@
+package import ClusterBroker
+package import Security
+package import Syscalls
+
+/// The other side of a connection.
+package struct HttpClient: Sendable {
+    package let address: IPAddress
+    /// Its certificates in DER, its own first. It has the key of that one; nothing else was checked.
+    package let certificates: [UInt8]
+
+    package init(at address: IPAddress, certificates: [UInt8] = []) {
+        self.address = address
+        self.certificates = certificates
+    }
+}
+
+/// Whether a request may go on to its route; this is decided before any byte of its body is kept.
+package enum Admission: Sendable {
+    case granted(Principal, RouteRights)
+    case refused(status: Int, reason: String)
+    /// The decision takes a while, as hashing a password does; it is made on the thread for logins.
+    case pending(@Sendable () -> Admission)
+}

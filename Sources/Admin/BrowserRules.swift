@@ -1,0 +1,63 @@
+package import ClusterBroker
+package import Configuration
+import Syscalls
+
+/// Keeps web pages away from the services: any page can make a browser send requests, also to loopback.
+package struct BrowserRules: Sendable {
+    /// The names with a dot by which this broker is called, in small letters.
+    private let hosts: Set<String>
+
+    package init(_ configuration: BrokerConfiguration) {
+        let endpoints =
+            configuration.listeners + (configuration.advertisedListeners ?? [])
+            + configuration.admin.listeners
+        hosts = Set(endpoints.map { $0.host.lowercased() } + configuration.admin.hosts)
+    }
+
+    /// Why a request may be that of a foreign page; nil if it is not.
+    ///
+    /// A page whose name its owner has pointed at this machine (DNS rebinding) has no login, so with `requiresLogin`
+    /// any name will do.
+    package func refusal(of request: RouteRequest, requiresLogin: Bool) -> Admission? {
+        let (host, origin) = (request.header("host")?.lowercased(), request.header("origin"))
+        if !requiresLogin, let host, !isOwn(host) {
+            return .refused(
+                status: 403,
+                reason: "the broker does not know the name in the header Host; "
+                    + "add it to strom.admin.hosts")
+        }
+        // A proxy may have taken TLS off, so the scheme does not count.
+        if let origin = origin?.lowercased(),
+            !["http", "https"].contains(where: { origin == "\($0)://\(host ?? "")" })
+        {
+            return .refused(status: 403, reason: "requests of other web pages (Origin) are refused")
+        }
+        guard request.method != "GET", Self.hasBody(request) else { return nil }
+        // Browsers send a body without a type only together with Origin.
+        guard request.header("content-type").map(Self.isJSON) ?? (origin == nil) else {
+            return .refused(status: 415, reason: "the Content-Type must be application/json")
+        }
+        return nil
+    }
+
+    /// Nobody else can own an address, or a name without a dot.
+    private func isOwn(_ authority: String) -> Bool {
+        if authority.hasPrefix("[") { return true }
+        let name = String(authority.prefix { $0 != ":" })
+        return !name.utf8.contains(UInt8(ascii: ".")) || IPAddress(name) != nil
+            || hosts.contains(name.hasSuffix(".") ? String(name.dropLast()) : name)
+    }
+
+    private static func hasBody(_ request: RouteRequest) -> Bool {
+        request.header("transfer-encoding") != nil || request.header("content-length") ?? "0" != "0"
+    }
+
+    /// A browser asks the server before it sends one of these types, and gets no permission.
+    ///
+    /// Confluent's registry takes JSON as `application/octet-stream` too.
+    private static func isJSON(_ type: String) -> Bool {
+        let name = type.prefix { $0 != ";" && $0 != " " && $0 != "," }.lowercased()
+        return name == "application/json" || name == "application/octet-stream"
+            || name.hasPrefix("application/") && name.hasSuffix("+json")
+    }
+}

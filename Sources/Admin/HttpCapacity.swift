@@ -1,0 +1,41 @@
+package import Telemetry
+package import Scheduling
+import Syscalls
+
+/// What all sockets of the admin listener share: memory, threads, and the places of requests that wait.
+///
+/// A suspended connection cannot be closed to make room for a new one. So pages, logins and services together get
+/// fewer places than a socket has connections, and a probe always finds one.
+package final class HttpCapacity: Sendable {
+    /// How many connections each socket keeps open.
+    package let connections: Int
+    let memory: HttpMemory
+    let probes: RouteLane
+    let pages: RouteLane
+    let logins: RouteLane
+    let services: RouteLane
+
+    /// What a connection counts in the ledger: the library's buffer, and GnuTLS's session.
+    static func byteCount(ofConnectionWithTLS usesTLS: Bool) -> Int { (usesTLS ? 80 : 32) << 10 }
+
+    /// The capacity of a process that may have so many files open; threads start with their first work.
+    package init(_ ledger: MemoryLedger, openFiles: Int, execution: Execution) {
+        let byMemory = ledger.ceiling / 4 / Self.byteCount(ofConnectionWithTLS: false)
+        connections = max(min(openFiles / 16, byMemory, 1024), 64)
+        memory = HttpMemory(ledger)
+        probes = RouteLane(
+            places: .max, WorkQueue(name: "strom-probes", .serial, execution: execution))
+        pages = RouteLane(
+            places: connections / 4, WorkQueue(name: "strom-metrics", .serial, execution: execution)
+        )
+        logins = RouteLane(
+            places: connections / 8,
+            WorkQueue(name: "strom-logins", .background(threads: 1), execution: execution))
+        services = RouteLane(places: connections / 2, nil)
+    }
+
+    /// Drops the work that has not begun, and waits for the rest.
+    package func stop() {
+        for lane in [probes, pages, logins] { lane.stop() }
+    }
+}

@@ -1,0 +1,59 @@
+package import Telemetry
+import Syscalls
+
+/// The memory of the admin listener: its account in the ledger, and the limit for bodies and answers.
+///
+/// Small bodies and answers always pass, so that large ones keep neither probes nor look-ups out. The number of
+/// connections bounds them.
+package final class HttpMemory: Sendable {
+    private let account: ServiceAccount
+    private let limit: Int
+    /// The bytes of all bodies and answers that are not small.
+    private let large = Lock(0)
+
+    private static let smallBytes = 16 << 10
+
+    /// Why a body or an answer is refused.
+    static let shortage =
+        "the memory for HTTP bodies and answers is used up; try again, or raise strom.memory.bytes"
+
+    /// Opens the account `http`; bodies and answers may take a quarter of the ledger's ceiling.
+    package init(_ ledger: MemoryLedger) {
+        account = ledger.openAccount("http")
+        limit = ledger.ceiling / 4
+    }
+
+    /// Enters the buffers of connections, or takes them out if the number is negative.
+    func enter(_ byteCount: Int) { account.enter(byteCount) }
+
+    /// The bytes of one body or answer, until this is dropped.
+    final class Hold: Sendable {
+        private let memory: HttpMemory
+        private let held = Lock(0)
+
+        init(in memory: HttpMemory) { self.memory = memory }
+
+        deinit { _ = resize(to: 0) }
+
+        /// Holds so many bytes from now on; one thread at a time calls it.
+        ///
+        /// - Returns: false if it would grow while the others have reached the limit. So one answer passes, however
+        ///   large it is.
+        func resize(to byteCount: Int) -> Bool {
+            guard memory.exchange(held.withLock { $0 }, for: byteCount) else { return false }
+            held.withLock { $0 = byteCount }
+            return true
+        }
+    }
+
+    private func exchange(_ old: Int, for new: Int) -> Bool {
+        let (before, after) = (old > Self.smallBytes ? old : 0, new > Self.smallBytes ? new : 0)
+        let isAdmitted = large.withLock { large in
+            guard after <= before || large - before < limit else { return false }
+            large += after - before
+            return true
+        }
+        if isAdmitted { account.enter(new - old) }
+        return isAdmitted
+    }
+}

@@ -1,0 +1,128 @@
+import Admin
+import ClusterBroker
+import Configuration
+import GatewayNetwork
+import Scheduling
+import Syscalls
+import TLS
+import Telemetry
+
+/// The addresses of `strom.admin.listener`, with metrics, health and the services of `strom.admin.services`.
+struct AdminListener {
+    /// An address that is bound, and does not answer yet.
+    struct Address {
+        let endpoint: ListenerEndpoint
+        let listener: BoundListener
+    }
+
+    private let settings: AdminConfiguration
+    private let capacity: HttpCapacity
+    /// One for each address of the settings.
+    private var servers: [AdminServer] = []
+
+    /// Where the first address can be connected to.
+    var address: SocketAddress { servers[0].address }
+
+    /// Binds the addresses, and loads what serves there.
+    static func bind(_ startup: Startup, _ log: Log) throws(Failure) -> [Address] {
+        let endpoints = startup.configuration.admin.listeners
+        guard let first = endpoints.first else { return [] }
+        do {
+            try HttpServer.load()
+        } catch {
+            throw Failure(
+                "metrics cannot be served: \(error.reason)",
+                advice:
+                    "Debian has the library as libmicrohttpd12. Only strom.admin.listener needs it."
+            )
+        }
+        let authentication = "listener.name.https.ssl.client.auth"
+        guard startup.given.values[authentication] == nil else {
+            throw Failure(
+                startup.explained(
+                    "the listener for metrics cannot ask clients for certificates",
+                    about: authentication))
+        }
+        let tls = try startup.certificates(of: endpoints.first(where: \.security.usesTLS) ?? first, log)
+        return try endpoints.map { endpoint throws(Failure) in
+            let listener = try bind(endpoint, startup, tls: endpoint.security.usesTLS ? tls : nil)
+            return Address(endpoint: endpoint, listener: listener)
+        }
+    }
+
+    private static func bind(
+        _ endpoint: ListenerEndpoint, _ startup: Startup, tls: ListenerTLS?
+    ) throws(Failure) -> BoundListener {
+        do {
+            return try BoundListener(endpoint, SocketOptions(startup.configuration), tls: tls)
+        } catch {
+            guard startup.mayMoveAdminPort, endpoint.port != 0 else {
+                throw Failure(error, startup, setting: "strom.admin.listener")
+            }
+            let free = ListenerEndpoint(
+                name: endpoint.name, security: endpoint.security, host: endpoint.host, port: 0)
+            return try bind(free, startup, tls: tls)
+        }
+    }
+
+    /// Begins to answer; nil without addresses.
+    init?(
+        on addresses: [Address], _ pages: AdminPages, _ logins: KafkaLogins, _ startup: Startup
+    ) throws(Failure) {
+        guard !addresses.isEmpty else { return nil }
+        let settings = startup.configuration.admin
+        self.settings = settings
+        capacity = HttpCapacity(
+            logins.broker.memory, openFiles: Machine.raiseOpenFiles(), execution: .threads)
+        let routes = pages.routes.filter { settings.services.contains($0.service) }
+        let (login, rights) = (AdminLogin(startup), HttpRights(logins.broker, logins.log))
+        for address in addresses {
+            var table = RouteTable(routes, capacity, login: login.principal)
+            var asksForCertificate = false
+            if settings.hasServices {
+                let door = ServiceDoor(at: address.endpoint, logins, rights)
+                door.warn(as: address.listener.address, startup.logs.log("broker"))
+                table = RouteTable(routes, capacity, login: login.principal, door: door.admit)
+                asksForCertificate = door.asksForCertificate
+            }
+            servers.append(
+                try Self.server(on: address, table, asksForCertificate: asksForCertificate, startup)
+            )
+        }
+    }
+
+    private static func server(
+        on address: Address, _ routes: RouteTable, asksForCertificate: Bool, _ startup: Startup
+    ) throws(Failure) -> AdminServer {
+        // The settings were checked when the certificates were read.
+        let tls = try? startup.configuration.tls(of: address.endpoint)
+        let identity = address.listener.tls.flatMap { IssuedCertificate(of: $0.context) }.map {
+            HttpServer.Identity(
+                key: $0.key, certificates: $0.certificate,
+                priorities: TLSPriorities(tls ?? TLSConfiguration()),
+                asksForCertificate: asksForCertificate)
+        }
+        do {
+            return try AdminServer(on: address.listener, as: identity, routes: routes)
+        } catch {
+            throw Failure(
+                "metrics cannot be served at \(address.listener.address): \(error.reason)")
+        }
+    }
+
+    /// Logs the URLs of the services, and those that the ready line does not have.
+    func announce(_ log: Log) {
+        guard settings.hasServices || servers.count > 1 else { return }
+        let services = settings.services.map(\.rawValue).joined(separator: ",")
+        for (endpoint, server) in zip(settings.listeners, servers) {
+            let url = "\(endpoint.name.lowercased())://\(server.address)"
+            log.info("serving HTTP", ["url": url, "services": services])
+        }
+    }
+
+    /// Answers the requests that wait with 503, and then nobody any more.
+    func stop() {
+        for server in servers { server.stop() }
+        capacity.stop()
+    }
+}

@@ -1,0 +1,99 @@
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import GatewayNetwork
+import OAuth
+import Security
+import Syscalls
+import TLS
+import Telemetry
+
+/// Checks the login of a request over HTTP against the users, identity providers and trust stores of Kafka's listeners.
+struct KafkaLogins: Sendable {
+    let broker: LocalBroker
+    let log: Log
+    private let listeners: [BoundListener]
+    private let tokens: TokenVerifiers
+
+    init(_ broker: LocalBroker, _ listeners: [BoundListener], _ tokens: TokenVerifiers, _ log: Log)
+    {
+        self.broker = broker
+        self.listeners = listeners
+        self.tokens = tokens
+        self.log = log
+    }
+
+    /// Finds who sends an `Authorization` header and certificates; it hashes, and may read files.
+    ///
+    /// Where passwords or tokens are taken, a wrong one is refused even with a good certificate.
+    func check(
+        _ authorization: String, _ certificates: [UInt8], by ways: [LoginRules.Way]
+    ) throws(SaslRefusal) -> LoginCache.Login {
+        let usesHeader = !authorization.isEmpty && ways.contains { $0.sasl != nil }
+        var refusal = SaslRefusal("the login is missing")
+        for way in ways where (way.sasl != nil) == usesHeader {
+            do throws(SaslRefusal) {
+                let owner = way.needsCertificate ? try owner(of: certificates, way.listener) : nil
+                if let sasl = way.sasl { return try check(authorization, sasl, of: way.listener) }
+                if let owner { return LoginCache.Login(principal: owner) }
+            } catch {
+                refusal = error
+            }
+        }
+        throw refusal
+    }
+
+    private func owner(of chain: [UInt8], _ listener: String) throws(SaslRefusal) -> Principal {
+        let context = listeners.first { $0.name == listener }?.tls?.renewed(now: .now())
+        guard let principal = context?.principal(ofClient: chain) else {
+            throw SaslRefusal(
+                "the certificate is missing, is not trusted, or fits no rule of ssl.principal.mapping.rules"
+            )
+        }
+        return principal
+    }
+
+    private func check(
+        _ authorization: String, _ sasl: SaslConfiguration, of listener: String
+    ) throws(SaslRefusal) -> LoginCache.Login {
+        if let login = BasicLogin(header: authorization) { return try check(login, sasl) }
+        let words = authorization.split(separator: " ")
+        guard words.count == 2, words[0].lowercased() == "bearer",
+            sasl.mechanisms.contains(.oauthBearer), let settings = sasl.bearer
+        else { throw SaslRefusal("the listener takes no such Authorization header") }
+        do {
+            let time = Timestamp.now()
+            let owner = try tokens.verifier(of: listener, settings)
+                .verify(String(words[1]), at: time, now: .now())
+            return LoginCache.Login(
+                principal: Principal(name: owner.user),
+                remainingMs: max(owner.endMs, time.rawValue) - time.rawValue)
+        } catch {
+            throw SaslRefusal(error.reason)
+        }
+    }
+
+    /// An unknown user takes as long as a wrong password.
+    private func check(
+        _ login: BasicLogin, _ sasl: SaslConfiguration
+    ) throws(SaslRefusal) -> LoginCache.Login {
+        let principal = Principal(name: login.user)
+        if sasl.mechanisms.contains(.plain),
+            let plain = try? PlainLogin(Array("\0\(login.user)\0\(login.password)".utf8)),
+            (try? plain.check(against: sasl.passwords)) != nil
+        {
+            return LoginCache.Login(principal: principal)
+        }
+        for mechanism in sasl.mechanisms {
+            guard let function = mechanism.scram?.function else { continue }
+            let known =
+                broker.image.credential(of: login.user, mechanism)
+                ?? ScramCredential(ofNobody: login.user, secret: "unseen", function)
+            let given = ScramCredential(
+                password: login.password, salt: known.salt, iterations: known.iterations, function)
+            guard isSame(given.storedKey, known.storedKey) else { continue }
+            return LoginCache.Login(principal: principal, scram: (mechanism, known))
+        }
+        throw .wrongPassword
+    }
+}

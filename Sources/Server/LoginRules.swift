@@ -1,0 +1,60 @@
+import Configuration
+import Security
+
+/// How clients of the services log in at one address of the admin listener: as they do at Kafka's listeners.
+struct LoginRules: Sendable {
+    /// The login of one of Kafka's listeners; it needs a certificate, a password or token, or both.
+    struct Way: Sendable {
+        let listener: String
+        let needsCertificate: Bool
+        /// Nil if the certificate names the client.
+        let sasl: SaslConfiguration?
+    }
+
+    /// Whether any of Kafka's listeners requires a login.
+    private(set) var isRequired = false
+    /// The logins that the address can take.
+    private(set) var ways: [Way] = []
+    /// A sentence for each login that it cannot take.
+    private(set) var obstacles: [String] = []
+
+    /// `hasCertificates` says whether the address can ask clients for them.
+    init(_ configuration: BrokerConfiguration, at address: ListenerEndpoint, hasCertificates: Bool)
+    {
+        let takesPasswords = configuration.admin.takesPasswords(at: address)
+        for listener in configuration.listeners + configuration.controllerListeners {
+            let (name, security) = (listener.name, listener.security)
+            let settings = configuration.settings(ofListener: name)
+            let demand =
+                security.usesTLS
+                ? TLSConfiguration(demandsOf: settings, security).clientAuthentication : .none
+            let isStrict = security.requiresLogin || demand == .required
+            isRequired = isRequired || isStrict
+            let needsCertificate = demand == .required || !security.requiresLogin
+            guard isStrict || demand == .requested && hasCertificates else { continue }
+            if needsCertificate, !hasCertificates {
+                obstacles.append(
+                    "the certificates of the listener \(name) need HTTPS in strom.admin.listener")
+            } else if !security.requiresLogin {
+                ways.append(Way(listener: name, needsCertificate: true, sasl: nil))
+            } else if !takesPasswords {
+                obstacles.append(
+                    "the passwords and tokens of the listener \(name) need HTTPS or a loopback address in "
+                        + "strom.admin.listener, or strom.sasl.plain.without.tls=true")
+            } else if var sasl = configuration.logins[name] {
+                // Anybody can make such a token, and the listener may be hidden from those who reach this address.
+                if sasl.bearer != nil, sasl.bearer?.keys == nil, !address.isLoopback {
+                    obstacles.append(
+                        "the unsigned tokens of the listener \(name) need a loopback address in "
+                            + "strom.admin.listener")
+                    sasl.mechanisms.removeAll { $0 == .oauthBearer }
+                }
+                guard !sasl.mechanisms.isEmpty else { continue }
+                ways.append(Way(listener: name, needsCertificate: needsCertificate, sasl: sasl))
+            }
+        }
+    }
+
+    /// Whether nobody can use the services.
+    var isShut: Bool { isRequired && ways.isEmpty }
+}

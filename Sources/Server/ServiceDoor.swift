@@ -1,0 +1,138 @@
+import Admin
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import KafkaGateway
+import KafkaProtocol
+import Security
+import Syscalls
+import Telemetry
+
+/// Decides who may use the services at one address of the admin listener.
+///
+/// It runs on the thread of the socket, and leaves each check that takes a while to the thread for logins.
+final class ServiceDoor: Sendable {
+    /// The rules of one state of the settings, and the logins that were right under them.
+    private struct Policy {
+        /// The newest image that is known to have these settings.
+        var offset: Offset?
+        let layers: BrokerLayers
+        let rules: LoginRules
+        let cache = LoginCache()
+    }
+
+    /// Whether TLS asks clients for a certificate; that is decided at the start.
+    let asksForCertificate: Bool
+    private let address: ListenerEndpoint
+    private let logins: KafkaLogins
+    private let rights: HttpRights
+    private let browsers: BrowserRules
+    private let warnings: ClientWarnings
+    private let current: Lock<Policy?> = Lock(nil)
+
+    private var broker: LocalBroker { logins.broker }
+
+    init(at address: ListenerEndpoint, _ logins: KafkaLogins, _ rights: HttpRights) {
+        let broker = logins.broker
+        let settings = broker.core.settings.configuration(in: broker.image)
+        asksForCertificate = LoginRules(
+            settings, at: address, hasCertificates: address.security.usesTLS
+        ).ways.contains { $0.needsCertificate }
+        self.address = address
+        self.logins = logins
+        self.rights = rights
+        browsers = BrowserRules(broker.configuration)
+        warnings = ClientWarnings(logins.log)
+    }
+
+    /// Says at the start which logins the address cannot take, or that it is open to all.
+    func warn(as bound: SocketAddress, _ log: Log) {
+        let rules = policy(in: broker.image).rules
+        for obstacle in rules.obstacles {
+            log.warning(
+                rules.isShut
+                    ? "nobody can use the services of strom.admin.services at this address"
+                    : "some clients cannot log in to the services of strom.admin.services at this address",
+                ["address": "\(bound)", "reason": obstacle])
+        }
+        guard !rules.isRequired, !address.isLoopback else { return }
+        log.warning(
+            "everybody who can connect can use the services of strom.admin.services, because no listener "
+                + "for Kafka's clients requires a login", ["address": "\(bound)"])
+    }
+
+    /// Decides on a request by its head.
+    func admit(_ request: RouteRequest, from client: HttpClient, to service: AdminService)
+        -> Admission
+    {
+        // Before that, the image may lack users, ACLs and settings.
+        guard broker.isServing else {
+            return .refused(status: 503, reason: "the broker is joining or leaving its cluster")
+        }
+        let policy = policy(in: broker.image)
+        let rules = policy.rules
+        if let refusal = browsers.refusal(of: request, requiresLogin: rules.isRequired) {
+            return refusal
+        }
+        guard !rules.isShut else {
+            let reasons = ["nobody can log in at this address"] + rules.obstacles.prefix(1)
+            return .refused(status: 403, reason: reasons.joined(separator: ": "))
+        }
+        let name = "\(service.rawValue) \(request.method.prefix(16))"
+        let header = rules.isRequired ? request.header("authorization") ?? "" : ""
+        guard !header.isEmpty || !client.certificates.isEmpty && !rules.ways.isEmpty else {
+            return rules.isRequired ? Self.unknown : grant(.anonymous, client, name)
+        }
+        let key = policy.cache.key(header, client.certificates)
+        if let principal = known(key, to: policy) { return grant(principal, client, name) }
+        return .pending { [self] in
+            // The same login may have waited before this one.
+            let principal = known(key, to: policy) ?? check(header, client, as: key, for: policy)
+            return principal.map { grant($0, client, name) } ?? Self.unknown
+        }
+    }
+
+    private static let unknown = Admission.refused(
+        status: 401, reason: "the login is missing or wrong")
+
+    private func grant(_ principal: Principal, _ client: HttpClient, _ name: String) -> Admission {
+        .granted(principal, rights.rights(of: principal, at: client.address, request: name))
+    }
+
+    private func known(_ key: [UInt8], to policy: Policy) -> Principal? {
+        policy.cache.principal(key, now: .now()) { broker.image.credential(of: $0, $1) }
+    }
+
+    private func check(
+        _ header: String, _ client: HttpClient, as key: [UInt8], for policy: Policy
+    ) -> Principal? {
+        do {
+            let login = try logins.check(header, client.certificates, by: policy.rules.ways)
+            policy.cache.keep(login, as: key, now: .now())
+            return login.principal
+        } catch {
+            warnings.warn(
+                about: "\(client.address)", now: .now(), "a client could not log in",
+                ["peer": "\(client.address)", "listener": address.name, "reason": error.reason])
+            return nil
+        }
+    }
+
+    /// The rules in an image; changed settings end all logins, since the passwords of PLAIN are settings.
+    private func policy(in image: MetadataImage) -> Policy {
+        let known = current.withLock { $0 }
+        if let known, known.offset == image.offset { return known }
+        let layers = image.layers(ofBroker: broker.nodeID, given: broker.configuration.layers.given)
+        var next: Policy
+        if let known, known.layers == layers {
+            next = known
+        } else {
+            let settings = broker.core.settings.configuration(in: image)
+            let rules = LoginRules(settings, at: address, hasCertificates: asksForCertificate)
+            next = Policy(layers: layers, rules: rules)
+        }
+        next.offset = image.offset
+        current.withLock { [next] in $0 = next }
+        return next
+    }
+}
