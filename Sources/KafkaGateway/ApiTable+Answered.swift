@@ -97,6 +97,7 @@ extension ApiTable {
         Row(UpdateRaftVoter.self, needs: [.clusterAction]),
         Row(LocateNodes.self, needs: [.clusterAction]),
         Row(DescribeNode.self, needs: [.describe(.cluster)]),
+        Row(AskRegistry.self, needs: [.clusterAction]),
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.

@@ -52,6 +52,7 @@ extension ApiKey: CustomStringConvertible {
     /// The names of Strom's own APIs.
     private static let ownNames: [(key: ApiKey, name: String)] = [
         (.locateNodes, "LocateNodes"), (.describeNode, "DescribeNode"),
+        (.askRegistry, "AskRegistry"),
     ]
 
     /// The names, by number.
@@ -249,4 +250,5 @@ extension ApiKey {
 
     package static let locateNodes = ApiKey(rawValue: 10_040)
     package static let describeNode = ApiKey(rawValue: 10_060)
+    package static let askRegistry = ApiKey(rawValue: 10_065)
 }

@@ -2,6 +2,7 @@ package import ClusterBroker
 import LogTier
 import Mirroring
 package import ObjectStorage
+import SchemaService
 import Tiering
 
 /// The services of a broker, in a process and in the simulation.
@@ -15,6 +16,7 @@ package enum Services {
         [
             TieringService.factory(store, segmentsInPage: segmentsInPage),
             MirrorService.factory,
+            RegistryService.factory,
         ]
     }
 }

@@ -187,6 +187,8 @@ extension MessageCase {
         MessageCase(LocateNodesResponse.self, "10040_LocateNodes.txt", "response"),
         MessageCase(DescribeNodeRequest.self, "10060_DescribeNode.txt", "request"),
         MessageCase(DescribeNodeResponse.self, "10060_DescribeNode.txt", "response"),
+        MessageCase(AskRegistryRequest.self, "10065_AskRegistry.txt", "request"),
+        MessageCase(AskRegistryResponse.self, "10065_AskRegistry.txt", "response"),
         MessageCase(DefaultPrincipalData.self, "misc_data.txt", "DefaultPrincipalData"),
         MessageCase(QuorumStateData.self, "misc_data.txt", "QuorumStateData"),
         MessageCase(ConsumerProtocolSubscription.self, "records_consumer_protocol.txt", "ConsumerProtocolSubscription"),

@@ -3,7 +3,7 @@ package import ClusterAlerts
 package import ClusterController
 package import ClusterGroups
 package import ClusterMetadata
-import ClusterPeers
+package import ClusterPeers
 import ClusterRaft
 package import ClusterReplication
 package import ClusterTransactions
@@ -137,14 +137,33 @@ package final class BrokerCore: Sendable {
         minimumVersion: Int16 = 0,
         _ done: @escaping @Sendable (Request.Response?) -> Void
     ) {
-        guard let endpoint = image.brokers[id].flatMap(nodeEndpoint) else { return done(nil) }
+        askBroker(
+            id, request, over: purpose, timeoutMs: configuration.requests.timeoutMs,
+            minimumVersion: minimumVersion
+        ) { done(try? $0.get()) }
+    }
+
+    /// The same with a time limit, and with the reason why there is no response.
+    package func askBroker<Request: RequestMessage>(
+        _ id: Int32, _ request: Request, over purpose: ConnectionKey.Purpose, timeoutMs: Int64,
+        minimumVersion: Int16 = 0,
+        _ done: @escaping @Sendable (Result<Request.Response, PeerFailure>) -> Void
+    ) {
+        guard let endpoint = image.brokers[id].flatMap(nodeEndpoint) else {
+            return done(.failure(.unresolved))
+        }
         member.peers.send(
             request, over: ConnectionKey(to: .node(id), for: purpose),
             to: [PeerAddress(host: endpoint.host, port: endpoint.port)],
-            timeoutMs: configuration.requests.timeoutMs, minimumVersion: minimumVersion
+            timeoutMs: timeoutMs, minimumVersion: minimumVersion
         ) { result in
-            done((try? result.get())?.response)
+            done(result.map(\.response))
         }
+    }
+
+    /// Runs `body`, which must not wait, on the thread of the peers: after this time, or 20 ms if that is less.
+    package func later(withinMs milliseconds: Int64, _ body: @escaping @Sendable () -> Void) {
+        member.later(withinMs: milliseconds, body)
     }
 
     /// Where other brokers reach a broker: `inter.broker.listener.name`, or its first listener.

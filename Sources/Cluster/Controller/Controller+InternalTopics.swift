@@ -12,23 +12,23 @@ extension Controller {
     package func replicateInternalTopics(now: Timestamp) throws(ClusterError) -> Decision<[String]>
     {
         try decide(now: now) { draft in
-            InternalTopic.all(draft.configuration).compactMap {
-                draft.replicate($0) ? $0.name : nil
+            var topics = InternalTopic.all(draft.configuration).map { ($0.name, $0.replicationFactor) }
+            if SchemasTopic.isOwn(in: draft.image) {
+                topics.append((SchemasTopic.name, draft.configuration.offsets.replicationFactor))
             }
+            return topics.compactMap { draft.replicate($0, times: $1) ? $0 : nil }
         }
     }
 }
 
 extension Draft {
     /// - Returns: whether the topic lacked replicas.
-    fileprivate mutating func replicate(_ wanted: InternalTopic) -> Bool {
-        let name = wanted.name
+    fileprivate mutating func replicate(_ name: String, times wanted: Int) -> Bool {
         guard let topic = image.topics[name] else { return false }
         let brokers = image.brokers.values.filter(\.isUsable)
         let settings = TopicConfigurations(image, on: configuration.nodeID, given: configuration)
         let replication = InternalReplication(
-            wanted: wanted.replicationFactor,
-            leastInSync: settings[topic].minInsyncReplicas)
+            wanted: wanted, leastInSync: settings[topic].minInsyncReplicas)
         guard let factor = replication.factor(brokers: brokers.count),
             topic.partitions.contains(where: { $0.replicas.count < factor && !$0.isMoving }),
             topic.partitions.count <= room

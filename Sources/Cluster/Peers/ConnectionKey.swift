@@ -54,13 +54,17 @@ package struct ConnectionKey: Hashable, Sendable {
         case copies
         /// Fetches of partitions that this broker follows: one at a time, as for ``quorum``.
         case replication(Int)
+        /// Changes of schemas, for the leader of `_schemas`.
+        case schemaChanges
+        /// Questions of the schema registry. They do not wait for changes.
+        case schemaQuestions
 
         /// Whether a new request cancels the previous one.
         package var isExclusive: Bool {
             switch self {
             case .quorum, .replication: true
             case .controller, .forwarding, .markers, .verification, .heartbeats, .incarnation,
-                .brokerProbe, .liveness, .copies:
+                .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions:
                 false
             }
         }

@@ -28,7 +28,7 @@ package struct PeerLogins: Sendable {
         switch purpose {
         case .quorum, .controller, .forwarding, .heartbeats, .incarnation:
             withToken(changed.controllers ?? controllers, controllerToken)
-        case .markers, .verification, .replication, .liveness, .copies:
+        case .markers, .verification, .replication, .liveness, .copies, .schemaChanges, .schemaQuestions:
             withToken(changed.brokers ?? brokers, brokerToken)
         case .brokerProbe: nil
         }

@@ -1,3 +1,4 @@
+import Bytes
 import Configuration
 import EventLoop
 package import KafkaProtocol
@@ -35,6 +36,33 @@ extension Replica {
             let appended = try state.lead(
                 &frame, batchAt: range, header: header, requiredAcks: requiredAcks, now: now,
                 origin: origin, transaction: transaction)
+            return (
+                appended, state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest()
+            )
+        }
+        request(sync)
+        tell(loops)
+        return appended
+    }
+
+    /// Appends a batch as for acks=all, but only if the log still ends at `end` in `epoch`.
+    ///
+    /// - Returns: nil if it does not: the writer has not seen all that is before its batch.
+    package func append(
+        _ batch: consuming RecordBatchBuilder, at end: Offset, in epoch: LeaderEpoch, now: Timestamp
+    ) throws(ReplicaError) -> AppendedBatch? {
+        var buffer = ByteBuffer()
+        let header = batch.finish(into: &buffer)
+        var frame = buffer.mutableBytes
+        let (appended, loops, sync) = try state.withLock {
+            state throws(ReplicaError) -> (AppendedBatch?, [LoopWatch], LogSyncRequest?) in
+            try state.checkLeading()
+            guard state.leaderEpoch == epoch, state.log?.endOffset == end else {
+                return (nil, [], nil)
+            }
+            let appended = try state.lead(
+                &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1, now: now,
+                origin: .client, transaction: nil)
             return (
                 appended, state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest()
             )

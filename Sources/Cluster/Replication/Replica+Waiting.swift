@@ -72,6 +72,14 @@ extension Replica {
         committedEnd(inEpoch: epoch).map { $0 >= goal } ?? false
     }
 
+    /// Whether this broker leads in `epoch` or a later one, and its high watermark is behind all that earlier leaders committed.
+    package func hasTakenOver(since epoch: LeaderEpoch) -> Bool {
+        state.withLock { state in
+            guard state.isOnline, case .leading(let own, let start) = state.role else { return false }
+            return own >= epoch && state.highWatermark >= start
+        }
+    }
+
     /// What has become of a batch that was appended here.
     package enum BatchFate {
         /// It is committed, and on this broker's disk whatever the topic's durability.
@@ -81,8 +89,8 @@ extension Replica {
         case lost
     }
 
-    /// What has become of a batch; while that is open the loop is told when something has moved.
-    package func fate(of batch: AppendedBatch, tell mailbox: Mailbox<LoopEvent>) -> BatchFate {
+    /// What has become of a batch; while that is open the loop, if there is one, is told when something has moved.
+    package func fate(of batch: AppendedBatch, tell mailbox: Mailbox<LoopEvent>?) -> BatchFate {
         let fate: BatchFate = state.withLock { state in
             guard state.isOnline, state.isLeading, state.leaderEpoch == batch.leaderEpoch else {
                 return .lost
@@ -91,7 +99,7 @@ extension Replica {
                 return .durable
             }
             state.durableGoal = min(state.durableGoal ?? batch.end, batch.end)
-            state.watch(mailbox)
+            if let mailbox { state.watch(mailbox) }
             return .underWay
         }
         if fate == .underWay { requestSync() }

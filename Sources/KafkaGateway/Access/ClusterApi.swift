@@ -46,6 +46,7 @@ extension AddRaftVoter: ClusterApi {}
 extension AllocateProducerIds: ClusterApi {}
 extension AlterPartition: ClusterApi {}
 extension AlterPartitionReassignments: ClusterApi {}
+extension AskRegistry: ClusterApi {}
 extension AssignReplicasToDirs: ClusterApi {}
 extension BeginQuorumEpoch: ClusterApi {}
 extension BrokerHeartbeat: ClusterApi {}
@@ -74,6 +75,7 @@ extension AddRaftVoterResponse: CodedResponse {}
 extension AllocateProducerIdsResponse: CodedResponse {}
 extension AlterPartitionReassignmentsResponse: CodedResponse {}
 extension AlterPartitionResponse: CodedResponse {}
+extension AskRegistryResponse: CodedResponse {}
 extension AssignReplicasToDirsResponse: CodedResponse {}
 extension BeginQuorumEpochResponse: CodedResponse {}
 extension BrokerHeartbeatResponse: CodedResponse {}

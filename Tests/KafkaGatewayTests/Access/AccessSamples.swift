@@ -216,7 +216,7 @@ extension AccessSample {
         AccessSample(ListConfigResources.self), AccessSample(AddRaftVoter.self),
         AccessSample(RemoveRaftVoter.self), AccessSample(UpdateRaftVoter.self),
         AccessSample(DescribeUserScramCredentials.self), AccessSample(DescribeNode.self),
-        AccessSample(LocateNodes.self),
+        AccessSample(LocateNodes.self), AccessSample(AskRegistry.self),
         AccessSample(AlterUserScramCredentials.self) { request in
             request.deletions = [.init()]
             request.deletions[0].name = "u"

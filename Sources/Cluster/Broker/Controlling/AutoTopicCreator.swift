@@ -24,11 +24,8 @@ package final class AutoTopicCreator: Sendable {
     package func createAutomatically(
         _ name: String, within allowance: MutationAllowance = .unbounded, now: Timestamp
     ) throws(ClusterError) -> Controller.Decision<Void> {
-        let view = core.quorum.view
         let topic =
-            NewTopic.internalTopic(
-                name, core.configuration, core.image,
-                onlyVoter: view.voterCount > 1 ? nil : view.leaderID)
+            NewTopic.internalTopic(name, core.configuration, core.image, onlyVoter: core.onlyVoter)
             ?? NewTopic(name: name)
         guard core.controller.isActive else {
             requestTopic(topic)
@@ -60,12 +57,46 @@ package final class AutoTopicCreator: Sendable {
     }
 }
 
+extension BrokerCore {
+    /// The leader of a quorum that has no other voter.
+    fileprivate var onlyVoter: Int32? {
+        let view = quorum.view
+        return view.voterCount > 1 ? nil : view.leaderID
+    }
+
+    /// Has the controller create the ``SchemasTopic``, with as many replicas as `__consumer_offsets` gets.
+    ///
+    /// `done` is called once, on any thread, with the reason if the topic may not be there.
+    package func createSchemasTopic(_ done: @escaping @Sendable (String?) -> Void) {
+        var topic = NewTopic(name: SchemasTopic.name, partitionCount: 1, replicationFactor: -1)
+        topic.configs = SchemasTopic.configs.map { (name: $0.name, value: $0.value) }
+        topic.placeAsOwn(
+            replicas: configuration.offsets.replicationFactor, leastInSync: nil, configuration, image,
+            onlyVoter: onlyVoter)
+        guard controller.isActive else {
+            return member.ask(CreateTopicsRequest(topic), of: quorum) { result in
+                guard let answer = (try? result.get())?.topics.first else {
+                    return done("the controller does not answer")
+                }
+                let error = ErrorCode(rawValue: answer.errorCode)
+                let exists = error == .none || error == .topicAlreadyExists
+                done(exists ? nil : answer.errorMessage ?? "\(error)")
+            }
+        }
+        do throws(ClusterError) {
+            _ = try controller.createTopics([topic], within: .unbounded, now: wallTime)
+                .value[0].result.get()
+            done(nil)
+        } catch .topicExists {
+            done(nil)
+        } catch {
+            done("\(error)")
+        }
+    }
+}
+
 extension NewTopic {
     /// A topic of the brokers' own, as the settings say; nil for other names.
-    ///
-    /// It gets as many replicas as asked for, or as there are brokers, so that one broker alone
-    /// has coordinators too. If writes would need all of too few brokers (``InternalReplication``), it stays on
-    /// `onlyVoter`: the cluster needs that broker in any case.
     static func internalTopic(
         _ name: String, _ configuration: BrokerConfiguration, _ image: MetadataImage,
         onlyVoter: Int32? = nil
@@ -73,26 +104,41 @@ extension NewTopic {
         guard let wanted = InternalTopic.all(configuration).first(where: { $0.name == name }) else {
             return nil
         }
-        let brokers = image.brokers.count
         var topic = NewTopic(
             name: name, partitionCount: Int32(wanted.partitionCount.value),
-            replicationFactor: Int16(max(1, min(wanted.replicationFactor, brokers))),
+            replicationFactor: -1,
             configs: [(name: "cleanup.policy", value: "compact")]
                 + wanted.configs.map { (name: $0.name, value: String($0.setting.value)) })
-        topic.isOwn = true
+        topic.placeAsOwn(
+            replicas: wanted.replicationFactor,
+            leastInSync: wanted.configs.first { $0.name == LeastInSync.name }?.setting.value,
+            configuration, image, onlyVoter: onlyVoter)
+        return topic
+    }
+
+    /// Makes it a topic of the brokers' own.
+    ///
+    /// It gets as many replicas as asked for, or as there are brokers, so that one broker alone
+    /// has coordinators too. If writes would need all of too few brokers (``InternalReplication``), it stays on
+    /// `onlyVoter`: the cluster needs that broker in any case.
+    fileprivate mutating func placeAsOwn(
+        replicas wanted: Int, leastInSync: Int?, _ configuration: BrokerConfiguration,
+        _ image: MetadataImage, onlyVoter: Int32?
+    ) {
+        let brokers = image.brokers.count
+        replicationFactor = Int16(max(1, min(wanted, brokers)))
+        isOwn = true
         let leastInSync =
-            wanted.configs.first { $0.name == LeastInSync.name }?.setting.value
+            leastInSync
             ?? TopicConfigurations(image, on: configuration.nodeID, given: configuration)
             .common.minInsyncReplicas
-        let replication = InternalReplication(
-            wanted: wanted.replicationFactor, leastInSync: leastInSync)
+        let replication = InternalReplication(wanted: wanted, leastInSync: leastInSync)
         if let onlyVoter, image.brokers[onlyVoter] != nil, brokers > 1,
             replication.factor(brokers: brokers) == nil
         {
-            topic.assignments = (0..<topic.partitionCount).map { ($0, [onlyVoter]) }
-            (topic.partitionCount, topic.replicationFactor) = (-1, -1)
+            assignments = (0..<partitionCount).map { ($0, [onlyVoter]) }
+            (partitionCount, replicationFactor) = (-1, -1)
         }
-        return topic
     }
 }
 

@@ -113,7 +113,7 @@ package final class RequestForwarder: Sendable {
     ///
     /// What it has answered is before that, so that a client which hears the answer can use what it
     /// has created. If the controller has gone meanwhile, the next one knows as much.
-    private func readMetadataEnd(
+    fileprivate func readMetadataEnd(
         during time: Range<Instant>, _ done: @escaping @Sendable (Offset?) -> Void
     ) {
         guard core.clock() < time.upperBound else { return done(nil) }
@@ -133,6 +133,19 @@ package final class RequestForwarder: Sendable {
                 guard let self else { return done(nil) }
                 readMetadataEnd(during: time, done)
             }
+        }
+    }
+}
+
+extension BrokerCore {
+    /// Finds out how far the metadata is committed; `done` gets nil, on any thread, if no controller says it in time.
+    package func readMetadataEnd(
+        withinMs milliseconds: Int64, _ done: @escaping @Sendable (Offset?) -> Void
+    ) {
+        guard !controller.isActive else { return done(image.offset.advanced(by: 1)) }
+        let (forwarder, now) = (RequestForwarder(self), clock())
+        forwarder.readMetadataEnd(during: now..<now.advanced(byMilliseconds: milliseconds)) { end in
+            withExtendedLifetime(forwarder) { done(end) }
         }
     }
 }

@@ -1,0 +1,122 @@
+import ClusterBroker
+import KafkaMessages
+import KafkaProtocol
+import SchemaRegistry
+import Security
+import Syscalls
+
+/// A request that may change the registry, on its way to the leader of `_schemas`.
+///
+/// The broker that has the client's connection judges its rights, so they are audited once and need no login elsewhere.
+struct Change: Sendable {
+    /// An operation on a topic, or with nil on the cluster.
+    struct Right: Hashable, Sendable {
+        let operation: AclOperation
+        let topic: String?
+    }
+
+    /// What becomes of a change at the leader.
+    enum Outcome: Sendable {
+        case answered(RegistryAnswer)
+        /// Nothing was done: the decision depends on these rights.
+        case needs([Right])
+        /// Nothing was done.
+        case notLeader
+        /// Its records were appended, and nobody knows whether they will be committed.
+        case unknown
+    }
+
+    let request: RegistryRequest
+    /// The rights that are judged so far, and whether the client has them.
+    var rights: [Right: Bool]
+    let time: Range<Instant>
+
+    /// How long a change may take.
+    static let timeoutMs: Int64 = 15_000
+
+    /// Decides it without applying it; the decision counts only if no further rights are needed.
+    func decision(of registry: inout Registry) -> (Registry.Decision, needed: [Right]) {
+        var needed: [Right] = []
+        let decision = registry.decide(request) { asked in
+            if let isGranted = rights[Right(asked)] { return isGranted }
+            needed.append(Right(asked))
+            return true
+        }
+        return (decision, needed)
+    }
+}
+
+extension Change.Right {
+    init(_ right: RegistryRight) { self.init(operation: right.operation, topic: right.topic) }
+
+    fileprivate init?(operation: Int8, topic: String?) {
+        guard let known = AclOperation(rawValue: operation) else { return nil }
+        self.init(operation: known, topic: topic)
+    }
+
+    /// Asks the ACLs, and writes the audit log.
+    func isGranted(by rights: RouteRights) -> Bool {
+        topic.map { rights.allows(operation, onTopic: $0) } ?? rights.allowsOnCluster(operation)
+    }
+}
+
+// MARK: - Between brokers
+
+extension Change {
+    init(_ asked: AskRegistryRequest, at now: Instant) {
+        request = RegistryRequest(
+            method: asked.method, segments: asked.segments,
+            query: asked.query.map { (name: $0.name, value: $0.value) }, body: asked.body)
+        rights = [:]
+        for entry in asked.rights {
+            guard let right = Right(operation: entry.operation, topic: entry.topic) else { continue }
+            rights[right] = entry.isGranted
+        }
+        time = now..<now.advanced(byMilliseconds: min(max(Int64(asked.timeoutMs), 0), Self.timeoutMs))
+    }
+
+    func forwarded(at now: Instant) -> AskRegistryRequest {
+        var asked = AskRegistryRequest(.change)
+        asked.timeoutMs = Int32(clamping: time.upperBound.milliseconds(since: now))
+        (asked.method, asked.segments, asked.body) = (request.method, request.segments, request.body)
+        asked.query = request.query.map { name, value in
+            var entry = AskRegistryRequest.Query()
+            (entry.name, entry.value) = (name, value)
+            return entry
+        }
+        asked.rights = rights.map { right, isGranted in
+            var entry = AskRegistryRequest.Rights()
+            (entry.operation, entry.topic) = (right.operation.rawValue, right.topic)
+            entry.isGranted = isGranted
+            return entry
+        }
+        return asked
+    }
+}
+
+extension Change.Outcome {
+    /// Reads a response without an error code.
+    init(_ response: AskRegistryResponse) {
+        let needed = response.rights.compactMap { Change.Right(operation: $0.operation, topic: $0.topic) }
+        self =
+            needed.isEmpty
+            ? .answered(RegistryAnswer(status: Int(response.status), body: response.body)) : .needs(needed)
+    }
+
+    var response: AskRegistryResponse {
+        var response = AskRegistryResponse()
+        switch self {
+        case .answered(let answer):
+            (response.status, response.body) = (Int16(clamping: answer.status), answer.body)
+        case .needs(let rights):
+            response.rights = rights.map { right in
+                var entry = AskRegistryResponse.Rights()
+                (entry.operation, entry.topic) = (right.operation.rawValue, right.topic)
+                return entry
+            }
+        case .notLeader: return AskRegistryResponse(refusing: .notLeaderOrFollower)
+        case .unknown: return AskRegistryResponse(refusing: .requestTimedOut)
+        }
+        return response
+    }
+}

@@ -1,0 +1,164 @@
+import Bytes
+import KafkaMessages
+import KafkaProtocol
+import SchemaRegistry
+import Syscalls
+import Telemetry
+
+/// This broker's copy of the registry. It only ever holds committed records.
+///
+/// One thread at a time borrows the contents, and holds no lock meanwhile. Threads that must not wait go without.
+final class RegistryCopy: Sendable {
+    struct Contents: Sendable {
+        var registry: Registry
+        var position = LogPosition()
+        /// Whether it has reached the end of its log since it was last emptied.
+        var isWhole = false
+        /// How many changes this broker has acknowledged, and how many of those are sure to be applied.
+        var changes: (acknowledged: Int, applied: Int) = (0, 0)
+
+        /// Whether it may answer without the leader, when `_schemas` has this id.
+        func isServable(of topicID: Uuid?) -> Bool {
+            isWhole && position.topicId == topicID ?? .zero && changes.applied == changes.acknowledged
+        }
+    }
+
+    /// What the metrics show.
+    struct Figures: Sendable {
+        var nextOffset: Int64 = 0
+        var skippedRecords: Int64 = 0
+        /// Whether anything was read.
+        var hasTopic = false
+        fileprivate var memory = 0
+    }
+
+    /// Nil while they are borrowed.
+    private let contents: Monitor<Contents?>
+    private let noted = Lock(Figures())
+    private let clusterID: String
+    private let memory: ServiceAccount
+    private let log: Log
+
+    /// So many skipped records are logged; the metrics count all.
+    private static let mostWarnings: Int64 = 100
+
+    init(clusterID: String, _ memory: ServiceAccount, _ log: Log) {
+        contents = Monitor(Contents(registry: Registry(clusterID: clusterID)))
+        self.clusterID = clusterID
+        self.memory = memory
+        self.log = log
+    }
+
+    var figures: Figures { noted.withLock { $0 } }
+    var position: LogPosition { use { $0.position } }
+
+    // MARK: Borrowing
+
+    /// For the queue, which waits only for cheap reads.
+    func use<Result>(_ body: (inout Contents) -> Result) -> Result {
+        var borrowed = contents.wait { $0.take() }
+        let result = body(&borrowed)
+        giveBack(borrowed)
+        return result
+    }
+
+    /// Nil if another thread has the contents.
+    func useIfFree<Result>(_ body: (inout Contents) -> Result?) -> Result? {
+        guard var borrowed = contents.withLock({ $0.take() }) else { return nil }
+        let result = body(&borrowed)
+        giveBack(borrowed)
+        return result
+    }
+
+    private func giveBack(_ borrowed: consuming Contents) {
+        let (bytes, position) = (borrowed.registry.memory, borrowed.position)
+        let growth = noted.withLock { figures in
+            defer { figures.memory = bytes }
+            (figures.nextOffset, figures.hasTopic) = (position.nextOffset, position.topicId != .zero)
+            return bytes - figures.memory
+        }
+        if growth != 0 { memory.enter(growth) }
+        // No second reference may outlive the lock: the next change would copy the tables.
+        var moved: Contents? = consume borrowed
+        contents.withLock { $0 = moved.take() }
+        contents.wakeOne()
+    }
+
+    // MARK: Applying
+
+    /// Applies a page that was read at the present position.
+    ///
+    /// - Returns: whether the copy has reached the page's committed end.
+    /// - Throws: at a damaged batch. It is not skipped, because it may hold the highest id.
+    func apply(_ page: LogPage) throws(Setback) -> Bool {
+        let result = use { contents -> Result<Bool, RecordBatchError> in
+            if page.isFirst { empty(&contents, for: page) }
+            contents.position.purgeEnd = page.purgeEnd
+            do throws(RecordBatchError) {
+                try apply(batches: page.batches, to: &contents)
+            } catch {
+                return .failure(error)
+            }
+            if page.batches.isEmpty, contents.position.nextOffset < page.committedEnd {
+                // Compaction has removed the rest.
+                contents.position.nextOffset = page.committedEnd
+                contents.position.lastEpoch = LeaderEpoch.none.rawValue
+            }
+            return .success(contents.position.nextOffset >= page.committedEnd)
+        }
+        switch result {
+        case .success(let isAtEnd): return isAtEnd
+        case .failure(let error):
+            throw .lasting(
+                .storeFailed("The batch at offset \(position.nextOffset) of _schemas is damaged: \(error)"))
+        }
+    }
+
+    /// Forgets all, because there is no topic.
+    func empty() {
+        use { if $0.position.topicId != .zero { empty(&$0, for: LogPage()) } }
+    }
+
+    private func empty(_ contents: inout Contents, for page: LogPage) {
+        if contents.position.nextOffset > contents.position.startOffset {
+            log.info("the topic _schemas has lost records or was deleted; the registry begins anew")
+        }
+        var position = LogPosition()
+        (position.topicId, position.lastEpoch) = (page.topicId, LeaderEpoch.none.rawValue)
+        (position.startOffset, position.nextOffset) = (page.startOffset, page.startOffset)
+        contents = Contents(
+            registry: Registry(clusterID: clusterID), position: position, changes: contents.changes)
+    }
+
+    private func apply(batches: [UInt8], to contents: inout Contents) throws(RecordBatchError) {
+        let all = unsafe batches.span.bytes
+        var place = 0
+        while place < all.byteCount {
+            let batch = try RecordBatch(atFrontOf: all.extracting(place..<all.byteCount))
+            try batch.validate()
+            let header = batch.header
+            if !header.isControl {
+                try batch.forEachRecord { record in
+                    apply(record, at: header.baseOffset.advanced(by: record.offsetDelta), to: &contents)
+                    return true
+                }
+            }
+            contents.position.nextOffset = header.nextOffset.rawValue
+            contents.position.lastEpoch = header.leaderEpoch.rawValue
+            place += header.byteCount
+        }
+    }
+
+    private func apply(_ record: borrowing Record, at offset: Offset, to contents: inout Contents) {
+        guard offset.rawValue >= contents.position.nextOffset else { return }
+        contents.position.nextOffset = offset.rawValue + 1
+        let copied = RegistryRecord(key: record.copiedKey ?? [], value: record.copiedValue)
+        guard let reason = contents.registry.apply(copied, at: offset.rawValue) else { return }
+        let count = noted.withLock { figures in
+            figures.skippedRecords += 1
+            return figures.skippedRecords
+        }
+        guard count <= Self.mostWarnings else { return }
+        log.warning("skipping a record of _schemas", ["offset": "\(offset)", "reason": reason])
+    }
+}

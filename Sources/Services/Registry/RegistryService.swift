@@ -1,0 +1,105 @@
+package import ClusterBroker
+import Configuration
+package import KafkaMessages
+import KafkaProtocol
+import SchemaRegistry
+import Syscalls
+package import Telemetry
+
+/// The schema registry: Confluent's REST API on the topic `_schemas`.
+///
+/// | part | runs on | does |
+/// |---|---|---|
+/// | ``RegistryReader`` | brokers | answers reads from the ``RegistryCopy`` |
+/// | ``CatchUp`` | brokers | brings that copy up to the leader's committed log |
+/// | ``ChangeRouter`` | brokers | takes changes to the leader, and has the topic created |
+/// | ``ChangeDecider`` | the leader | decides changes and appends their records |
+///
+/// None of them exists before the first request.
+package final class RegistryService: Service {
+    private let context: ServiceContext
+    private let running = Lock<RunningRegistry?>(nil)
+
+    /// Another broker's request is answered within this time, unless the registry stops.
+    package static let longestAnswerMs = Change.timeoutMs + 500
+    /// A schema of the largest size may double when it is quoted in JSON.
+    private static let largestBody = 2 << 20
+    private static let refreshMs: Int64 = 500
+
+    /// The service of every broker: one without a listener for HTTP may still lead `_schemas`.
+    package static var factory: ServiceFactory {
+        ServiceFactory(metrics: metrics) { $0.configuration.roles.isBroker ? RegistryService($0) : nil }
+    }
+
+    private init(_ context: ServiceContext) { self.context = context }
+
+    private var started: RunningRegistry? { running.withLock { $0 } }
+
+    private func registry(on broker: BrokerCore) -> RunningRegistry {
+        if let started { return started }
+        let clusterID = broker.image.clusterID
+        return running.withLock { running in
+            let registry = running ?? RunningRegistry(of: clusterID, on: broker, context)
+            running = registry
+            return registry
+        }
+    }
+
+    package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        [PeriodicTask(everyMs: Self.refreshMs) { [self] _ in started?.refresh() }]
+    }
+
+    package func routes(of broker: BrokerCore) -> [HttpRoute] {
+        let route = HttpRoute(of: .registry, below: "/", largestBody: Self.largestBody) { status, reason in
+            HttpAnswer(RegistryAnswer(error: status, reason))
+        } answer: { [self] asked, reply in
+            let request = RegistryRequest(
+                method: asked.method, segments: asked.segments, query: asked.query, body: asked.body)
+            registry(on: broker).answer(request, asked.rights) { reply.send(HttpAnswer($0)) }
+        }
+        return [route]
+    }
+
+    /// Answers the registry of another broker; `done` is called at most once, on any thread.
+    package func answer(
+        _ request: AskRegistryRequest, on broker: BrokerCore,
+        _ done: @escaping @Sendable (AskRegistryResponse) -> Void
+    ) {
+        switch Question(rawValue: request.question) {
+        case .page: registry(on: broker).read(request, done)
+        case .change: registry(on: broker).decide(request, done)
+        case .members: done(OtherRegistries.answer(on: broker))
+        case nil: done(AskRegistryResponse(refusing: .invalidRequest))
+        }
+    }
+
+    package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
+        guard let registry = started else { return }
+        let figures = registry.copy.figures
+        let values = [figures.nextOffset, figures.skippedRecords, Int64(registry.waitingRequests)]
+        for (metric, value) in zip(Self.metrics, values) {
+            page.begin(metric)
+            page.sample(value: value)
+        }
+    }
+
+    package func stop() { started?.work.stop() }
+
+    private static let metrics = [
+        Metric(
+            "strom_registry_offset", .gauge,
+            help: "The offset in _schemas up to which this broker has applied the records."),
+        Metric(
+            "strom_registry_skipped_records_total", .counter,
+            help: "Records of _schemas that the registry could not understand."),
+        Metric(
+            "strom_registry_waiting_requests", .gauge,
+            help: "Requests to the schema registry that are not answered yet."),
+    ]
+}
+
+extension HttpAnswer {
+    fileprivate init(_ answer: RegistryAnswer) {
+        self.init(answer.status, type: RegistryAnswer.type, answer.body)
+    }
+}
