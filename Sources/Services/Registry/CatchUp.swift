@@ -1,3 +1,4 @@
+import Bytes
 import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
@@ -74,7 +75,9 @@ final class CatchUp: Sendable {
                 do throws(Setback) {
                     let page = try Setback.check(result, from: leader).page
                     // This broker may have become the leader, and have read on.
-                    if copy.position == position { try apply(page, round) } else { proceed(round) }
+                    let now = copy.position
+ let fits = now.topicId == position.topicId && now.nextOffset == position.nextOffset
+ if fits { try apply(page, round) } else { proceed(round) }
                 } catch {
                     end(round, error)
                 }
@@ -100,7 +103,7 @@ final class CatchUp: Sendable {
     private func awaitImage(before goal: Offset?, _ round: Round) {
         let image = work.broker.image
         guard image.topics[SchemasTopic.name] == nil else { return proceed(round) }
-        if let goal, image.offset.advanced(by: 1) >= goal {
+        if let goal, image.end >= goal {
             copy.empty()
             return end(round, nil)
         }

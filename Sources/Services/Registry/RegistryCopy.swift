@@ -152,7 +152,7 @@ final class RegistryCopy: Sendable {
     private func apply(_ record: borrowing Record, at offset: Offset, to contents: inout Contents) {
         guard offset.rawValue >= contents.position.nextOffset else { return }
         contents.position.nextOffset = offset.rawValue + 1
-        let copied = RegistryRecord(key: record.copiedKey ?? [], value: record.copiedValue)
+        let copied = RegistryRecord(key: Self.bytes(record.key) ?? [], value: Self.bytes(record.value))
         guard let reason = contents.registry.apply(copied, at: offset.rawValue) else { return }
         let count = noted.withLock { figures in
             figures.skippedRecords += 1
@@ -160,5 +160,10 @@ final class RegistryCopy: Sendable {
         }
         guard count <= Self.mostWarnings else { return }
         log.warning("skipping a record of _schemas", ["offset": "\(offset)", "reason": reason])
+    }
+
+    private static func bytes(_ span: RawSpan?) -> [UInt8]? {
+        guard let span else { return nil }
+        return unsafe span.withUnsafeBytes { unsafe Array($0) }
     }
 }

@@ -18,6 +18,7 @@ package import Telemetry
 /// None of them exists before the first request.
 package final class RegistryService: Service {
     private let context: ServiceContext
+    private let memory: ServiceAccount
     private let running = Lock<RunningRegistry?>(nil)
 
     /// Another broker's request is answered within this time, unless the registry stops.
@@ -31,15 +32,18 @@ package final class RegistryService: Service {
         ServiceFactory(metrics: metrics) { $0.configuration.roles.isBroker ? RegistryService($0) : nil }
     }
 
-    private init(_ context: ServiceContext) { self.context = context }
+    private init(_ context: ServiceContext) {
+        self.context = context
+        memory = context.memory.openAccount("registry")
+    }
 
     private var started: RunningRegistry? { running.withLock { $0 } }
 
     private func registry(on broker: BrokerCore) -> RunningRegistry {
         if let started { return started }
-        let clusterID = broker.image.clusterID
+        let new = RunningRegistry(on: broker, context, memory)
         return running.withLock { running in
-            let registry = running ?? RunningRegistry(of: clusterID, on: broker, context)
+            let registry = running ?? new
             running = registry
             return registry
         }

@@ -21,10 +21,10 @@ final class RunningRegistry: Sendable {
     private static let mostBytes = 32 << 20
     private static let busy = RegistryAnswer(error: 503, "Too many requests wait for the registry")
 
-    init(of clusterID: String, on broker: BrokerCore, _ context: ServiceContext) {
-        memory = context.memory.openAccount("registry")
+    init(on broker: BrokerCore, _ context: ServiceContext, _ memory: ServiceAccount) {
+        self.memory = memory
         work = RegistryWork(on: broker, context.execution)
-        copy = RegistryCopy(clusterID: clusterID, memory, context.log)
+        copy = RegistryCopy(clusterID: broker.image.clusterID, memory, context.log)
         catchUp = CatchUp(copy, work)
         reader = RegistryReader(work: work, copy: copy, catchUp: catchUp)
         decider = ChangeDecider(copy, work, mostBytes: context.memory.ceiling / 2)

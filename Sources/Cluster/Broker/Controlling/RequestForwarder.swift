@@ -142,7 +142,7 @@ extension BrokerCore {
     package func readMetadataEnd(
         withinMs milliseconds: Int64, _ done: @escaping @Sendable (Offset?) -> Void
     ) {
-        guard !controller.isActive else { return done(image.offset.advanced(by: 1)) }
+        guard !controller.isActive else { return done(image.end) }
         let (forwarder, now) = (RequestForwarder(self), clock())
         forwarder.readMetadataEnd(during: now..<now.advanced(byMilliseconds: milliseconds)) { end in
             withExtendedLifetime(forwarder) { done(end) }
