@@ -78,9 +78,9 @@ package final class RegistryService: Service {
     }
 
     package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
-        guard let registry = started else { return }
-        let figures = registry.copy.figures
-        let values = [figures.nextOffset, figures.skippedRecords, Int64(registry.waitingRequests)]
+        let registry = started
+        let figures = registry?.copy.figures ?? RegistryCopy.Figures()
+        let values = [figures.nextOffset, figures.skippedRecords, Int64(registry?.waitingRequests ?? 0)]
         for (metric, value) in zip(Self.metrics, values) {
             page.begin(metric)
             page.sample(value: value)

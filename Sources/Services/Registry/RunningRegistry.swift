@@ -17,7 +17,7 @@ final class RunningRegistry: Sendable {
     private let memory: ServiceAccount
     private let waiting = Lock((requests: 0, bytes: 0))
 
-    static let mostRequests = 1024
+    private static let mostRequests = 1024
     private static let mostBytes = 32 << 20
     private static let busy = RegistryAnswer(error: 503, "Too many requests wait for the registry")
 

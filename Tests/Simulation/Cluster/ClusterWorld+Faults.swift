@@ -46,6 +46,7 @@ extension ClusterWorld {
         try continueTransactions()
         try changeGroups()
         try beginKeys()
+        try registerSchema()
     }
 
     /// Repairs the network and the disks, and has paused processes go on.

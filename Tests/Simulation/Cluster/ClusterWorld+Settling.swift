@@ -24,6 +24,7 @@ extension ClusterWorld {
         try settleTransactions()
         try settleGroups()
         try settleKeys()
+        try settleSchemas()
         let own = ["__cluster_metadata-0", "\(TopicName.consumerOffsets)-0"]
         for directory in own + recordDirectories + transactionDirectories {
             var logs = EqualLogs(of: directory)

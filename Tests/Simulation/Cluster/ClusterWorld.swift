@@ -14,6 +14,7 @@ internal import Syscalls
 /// - `ClusterWorld+Transactions`: transactional producers
 /// - `ClusterWorld+Groups`: members of groups
 /// - `ClusterWorld+Keys`: a compacted topic
+/// - `ClusterWorld+Schemas`: clients of the schema registry
 /// - `ClusterWorld+Tier`: the object store
 /// - `ClusterWorld+Machines`, `ClusterNode`: addresses, and the start and the stop of processes
 /// - `ClusterWorld+Faults`: what befalls the nodes
@@ -63,11 +64,14 @@ package final class ClusterWorld: SeededWorld {
     var transactions: TransactionClients?
     /// The producer ids that brokers have given.
     var producerIDs: Set<Int64> = []
+    let schemas: Schemas?
 
-    package init(seed: UInt64) throws {
+    /// With `hasRegistry` clients also register schemas, and no operator works, whose acts may lose all copies of a log.
+    package init(seed: UInt64, hasRegistry: Bool = false) throws {
+        schemas = hasRegistry ? Schemas((0, [:])) : nil
         random = SeededGenerator(seed: seed)
         let count = random.pick([3, 3, 5])
-        plan = Operator.plan(of: seed)
+        plan = hasRegistry ? [] : Operator.plan(of: seed)
         // A procedure may need another machine.
         stage = ClusterStage(nodes: count + plan.count, seed: random.next())
         rates = FaultRates(&random, risksVoters: plan.isEmpty)

@@ -1,4 +1,5 @@
 import Bytes
+import ClusterController
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft

@@ -2,6 +2,7 @@ import Bytes
 import ClusterAlerts
 import ClusterBroker
 import ClusterController
+import ClusterCoordination
 import ClusterGroups
 import ClusterMetadata
 import ClusterReplication
@@ -90,6 +91,8 @@ private struct WrittenPages: Sendable {
     private var served: [Int32]?
     /// The groups of those that it has given up, until their new leaders have written them.
     private var handedOver: [GroupsPage.Section] = []
+    /// How far `_schemas` is in the store, as long as this broker leads it.
+    private var schemas: (topicID: Uuid, end: Offset)?
 
     /// Writes the pages that have changed.
     ///
@@ -104,6 +107,7 @@ private struct WrittenPages: Sendable {
         }
         try refusals.note { () throws(ObjectStoreError) in try writeOffsets(target) }
         try refusals.note { () throws(ObjectStoreError) in try writeGroups(target) }
+        try refusals.note { () throws(ObjectStoreError) in try writeSchemas(target) }
         try refusals.check()
     }
 
@@ -150,6 +154,21 @@ private struct WrittenPages: Sendable {
         guard !rows.isEmpty else { return }
         try write(
             "\(OffsetsPage.prefix)\(target.broker.nodeID)", OffsetsPage.contents(rows), target)
+    }
+
+    private mutating func writeSchemas(_ target: Target) throws(ObjectStoreError) {
+        let (broker, image) = (target.broker, target.image)
+        guard let topic = image.topics[SchemasTopic.name], topic.partitions.count == 1,
+            topic.partitions[0].leader == broker.nodeID, let replica = broker.replica(of: topic.id, 0),
+            replica.hasTakenOver(since: topic.partitions[0].leaderEpoch),
+            replica.configuration.cleanupPolicy == .compact
+        else { return schemas = nil }
+        guard schemas?.topicID != topic.id || schemas?.end != replica.status.highWatermark,
+            let page = try? SchemasPage(of: replica)
+        else { return }
+        // A later leader, also of a topic that was created again, has a later image.
+        try write(SchemasPage.name, page.contents, target, version: [image.offset.rawValue, page.end.rawValue])
+        if pages[SchemasPage.name] != nil { schemas = (topic.id, page.end) }
     }
 
     private mutating func writeGroups(_ target: Target) throws(ObjectStoreError) {

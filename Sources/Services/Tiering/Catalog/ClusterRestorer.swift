@@ -30,7 +30,7 @@ package struct ClusterRestorer {
         tier = service.tier
     }
 
-    /// Creates the topics with one replica on the broker, their settings, ACLs, quotas and the offsets of groups.
+    /// Creates the topics with one replica on the broker, their settings, ACLs, quotas, schemas and the offsets of groups.
     ///
     /// No object of the other cluster is changed.
     ///
@@ -47,6 +47,14 @@ package struct ClusterRestorer {
         while broker.syncs.runRound() {}
         if let replica = broker.replicas.all.first(where: { !$0.status.isOnline }) {
             throw .storage("the log of \(replica.partition) cannot be created")
+        }
+        if let schemas = stored.schemas, let replica = broker.replica(of: schemas.topicID, 0) {
+            do throws(ReplicaError) {
+                try schemas.restore(to: replica, now: now)
+            } catch {
+                throw .storage("the schemas cannot be stored: \(error)")
+            }
+            while broker.syncs.runRound() {}
         }
         let ends = Dictionary(
             uniqueKeysWithValues: stored.partitions.map { ($0.name, $0.stored.upperBound) })

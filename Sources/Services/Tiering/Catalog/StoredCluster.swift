@@ -19,9 +19,13 @@ package struct StoredCluster: Sendable {
         /// Where the partition began and ended when its brokers last wrote to the catalog.
         fileprivate let known: (start: Offset, end: Offset)
 
+        /// The catalog itself has the records before this offset; it has only those of `_schemas`.
+        fileprivate let cataloged: Offset
+
         /// The offsets in the object store.
         package var stored: Range<Offset> {
-            pointer.map { $0.startOffset..<$0.endOffset } ?? .zero ..< .zero
+            let tiered = pointer.map { $0.startOffset..<$0.endOffset } ?? .zero ..< .zero
+            return tiered.lowerBound..<max(tiered.upperBound, cataloged)
         }
 
         /// The offsets that are known to have been only on the disks; later ones may have existed too.
@@ -37,6 +41,7 @@ package struct StoredCluster: Sendable {
     /// In the order of their names.
     package private(set) var partitions: [Partition] = []
     package let positions: [GroupPosition]
+    let schemas: SchemasPage?
     /// What the settings of each broker said of retention.
     let retention: [(node: Int32, defaults: RetentionDefaults)]
     /// When the last page was stored.
@@ -58,6 +63,7 @@ package struct StoredCluster: Sendable {
         let committed = try catalog.read(GroupsPage.brokerPrefix, GroupsPage.sections)
         let retention = try catalog.read(RetentionDefaults.prefix) { RetentionDefaults($0) }
         let offsets = try catalog.read(OffsetsPage.prefix, OffsetsPage.rows)
+        let schemas = try catalog.read(SchemasPage.name) { SchemasPage($0) }
         guard let image = metadata.contents.first else {
             throw .damaged("the catalog of cluster \(name) has no metadata that can be read")
         }
@@ -65,6 +71,7 @@ package struct StoredCluster: Sendable {
             where: \.isMarkOfLaterHistory)
         self.name = name
         self.image = image
+        self.schemas = schemas.contents.first { image.topics[$0.topicID] != nil }
         self.retention = zip(retention.versions, retention.contents).map { version, defaults in
             (Int32(version.page.dropFirst(RetentionDefaults.prefix.count)) ?? -1, defaults)
         }
@@ -87,7 +94,7 @@ package struct StoredCluster: Sendable {
         modified = max(metadata.modified, groups.modified, committed.modified, offsets.modified)
         damagedPages =
             metadata.damaged + groups.damaged + committed.damaged + offsets.damaged
-            + retention.damaged
+            + retention.damaged + schemas.damaged
         let rows = Dictionary(grouping: offsets.contents.joined(), by: \.topicID)
         let since = Timestamp(rawValue: metadata.modified.rawValue - Self.proposalMs)
         for topic in image.topics.all.sorted(by: { $0.name < $1.name }) where !topic.isInternal {
@@ -116,7 +123,8 @@ package struct StoredCluster: Sendable {
             partitions.append(
                 Partition(
                     name: TopicPartition(topic: topic.name, partition: index), objects: objects,
-                    pointer: pointer?.moved(to: offsets.start), known: offsets))
+                    pointer: pointer?.moved(to: offsets.start), known: offsets,
+ cataloged: schemas.flatMap { $0.topicID == topic.id && number == 0 ? $0.end : nil } ?? .zero))
         }
     }
 
