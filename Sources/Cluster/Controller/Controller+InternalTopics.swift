@@ -12,7 +12,9 @@ extension Controller {
     package func replicateInternalTopics(now: Timestamp) throws(ClusterError) -> Decision<[String]>
     {
         try decide(now: now) { draft in
-            var topics = InternalTopic.all(draft.configuration).map { ($0.name, $0.replicationFactor) }
+            var topics = InternalTopic.all(draft.configuration).map {
+                ($0.name, $0.replicationFactor)
+            }
             if SchemasTopic.isOwn(in: draft.image) {
                 topics.append((SchemasTopic.name, draft.configuration.offsets.replicationFactor))
             }

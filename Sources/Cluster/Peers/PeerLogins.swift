@@ -28,7 +28,8 @@ package struct PeerLogins: Sendable {
         switch purpose {
         case .quorum, .controller, .forwarding, .heartbeats, .incarnation:
             withToken(changed.controllers ?? controllers, controllerToken)
-        case .markers, .verification, .replication, .liveness, .copies, .schemaChanges, .schemaQuestions:
+        case .markers, .verification, .replication, .liveness, .copies, .schemaChanges,
+            .schemaQuestions:
             withToken(changed.brokers ?? brokers, brokerToken)
         case .brokerProbe: nil
         }

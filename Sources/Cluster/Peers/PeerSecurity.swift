@@ -35,7 +35,9 @@ struct ConnectionSecurity {
         tls =
             switch purpose {
             case .quorum, .controller, .forwarding, .heartbeats, .incarnation: security.quorum
-            case .markers, .verification, .replication, .liveness, .copies, .schemaChanges, .schemaQuestions: security.brokers
+            case .markers, .verification, .replication, .liveness, .copies, .schemaChanges,
+                .schemaQuestions:
+                security.brokers
             case .brokerProbe(let usesTLS): usesTLS ? security.brokers ?? security.quorum : nil
             }
         lacksTLS = purpose == .brokerProbe(usesTLS: true) && tls == nil

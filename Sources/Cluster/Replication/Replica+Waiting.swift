@@ -75,7 +75,9 @@ extension Replica {
     /// Whether this broker leads in `epoch` or a later one, and its high watermark is behind all that earlier leaders committed.
     package func hasTakenOver(since epoch: LeaderEpoch) -> Bool {
         state.withLock { state in
-            guard state.isOnline, case .leading(let own, let start) = state.role else { return false }
+            guard state.isOnline, case .leading(let own, let start) = state.role else {
+                return false
+            }
             return own >= epoch && state.highWatermark >= start
         }
     }

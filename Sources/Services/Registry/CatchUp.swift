@@ -58,7 +58,8 @@ final class CatchUp: Sendable {
             defer { state.waiting = [] }
             return state.waiting
         }
-        proceed(Round(waiters: waiters, changes: copy.use { $0.changes.acknowledged }, start: work.now))
+        proceed(
+            Round(waiters: waiters, changes: copy.use { $0.changes.acknowledged }, start: work.now))
     }
 
     private func proceed(_ round: Round) {
@@ -67,7 +68,8 @@ final class CatchUp: Sendable {
             let (position, leader) = (copy.position, log.partition.leader)
             guard leader >= 0 else { throw .noLeader }
             guard leader != work.broker.nodeID else {
-                return try apply(log.page(after: position, leadingSince: log.epoch(for: position)), round)
+                return try apply(
+                    log.page(after: position, leadingSince: log.epoch(for: position)), round)
             }
             var request = AskRegistryRequest(.page)
             (request.position, request.leaderEpoch) = (position, log.epoch(for: position).rawValue)
@@ -76,8 +78,9 @@ final class CatchUp: Sendable {
                     let page = try Setback.check(result, from: leader).page
                     // This broker may have become the leader, and have read on.
                     let now = copy.position
- let fits = now.topicId == position.topicId && now.nextOffset == position.nextOffset
- if fits { try apply(page, round) } else { proceed(round) }
+                    let fits =
+                        now.topicId == position.topicId && now.nextOffset == position.nextOffset
+                    if fits { try apply(page, round) } else { proceed(round) }
                 } catch {
                     end(round, error)
                 }
@@ -108,7 +111,8 @@ final class CatchUp: Sendable {
             return end(round, nil)
         }
         guard goal != nil, work.now.milliseconds(since: round.start) < Self.metadataMs else {
-            return end(round, .passing(.noLeader("No controller tells whether the topic _schemas exists")))
+            return end(
+                round, .passing(.noLeader("No controller tells whether the topic _schemas exists")))
         }
         work.retry(since: round.start) { [self] in awaitImage(before: goal, round) }
     }
@@ -131,11 +135,14 @@ final class CatchUp: Sendable {
 
     /// Without the leader, an in-sync replica has what is known of the log.
     private func readOwnReplica() throws(Setback) {
-        guard let log = try SchemasLog(on: work.broker), log.partition.isr.contains(work.broker.nodeID),
+        guard let log = try SchemasLog(on: work.broker),
+            log.partition.isr.contains(work.broker.nodeID),
             let committed = log.replica?.status.highWatermark, committed > .zero
         else { return }
         let position = copy.position
-        guard position.topicId != log.topicID || position.nextOffset < committed.rawValue else { return }
+        guard position.topicId != log.topicID || position.nextOffset < committed.rawValue else {
+            return
+        }
         while try !copy.apply(log.page(after: copy.position)) {}
         copy.use { $0.isWhole = true }
     }

@@ -69,16 +69,21 @@ extension Change {
             query: asked.query.map { (name: $0.name, value: $0.value) }, body: asked.body)
         rights = [:]
         for entry in asked.rights {
-            guard let right = Right(operation: entry.operation, topic: entry.topic) else { continue }
+            guard let right = Right(operation: entry.operation, topic: entry.topic) else {
+                continue
+            }
             rights[right] = entry.isGranted
         }
-        time = now..<now.advanced(byMilliseconds: min(max(Int64(asked.timeoutMs), 0), Self.timeoutMs))
+        time =
+            now..<now.advanced(byMilliseconds: min(max(Int64(asked.timeoutMs), 0), Self.timeoutMs))
     }
 
     func forwarded(at now: Instant) -> AskRegistryRequest {
         var asked = AskRegistryRequest(.change)
         asked.timeoutMs = Int32(clamping: time.upperBound.milliseconds(since: now))
-        (asked.method, asked.segments, asked.body) = (request.method, request.segments, request.body)
+        (asked.method, asked.segments, asked.body) = (
+            request.method, request.segments, request.body
+        )
         asked.query = request.query.map { name, value in
             var entry = AskRegistryRequest.Query()
             (entry.name, entry.value) = (name, value)
@@ -97,10 +102,13 @@ extension Change {
 extension Change.Outcome {
     /// Reads a response without an error code.
     init(_ response: AskRegistryResponse) {
-        let needed = response.rights.compactMap { Change.Right(operation: $0.operation, topic: $0.topic) }
+        let needed = response.rights.compactMap {
+            Change.Right(operation: $0.operation, topic: $0.topic)
+        }
         self =
             needed.isEmpty
-            ? .answered(RegistryAnswer(status: Int(response.status), body: response.body)) : .needs(needed)
+            ? .answered(RegistryAnswer(status: Int(response.status), body: response.body))
+            : .needs(needed)
     }
 
     var response: AskRegistryResponse {

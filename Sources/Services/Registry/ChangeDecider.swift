@@ -51,24 +51,32 @@ final class ChangeDecider: Sendable {
             guard let log = try SchemasLog(on: work.broker), let replica = log.replica,
                 case let status = replica.status, status.isLeader
             else { return end(turn, .notLeader) }
-            guard try copy.apply(log.page(after: copy.position, leadingSince: status.leaderEpoch)) else {
+            guard try copy.apply(log.page(after: copy.position, leadingSince: status.leaderEpoch))
+            else {
                 return work.run { [self] in begin(turn) }
             }
             let end = Offset(rawValue: copy.position.nextOffset)
             let (decision, needed) = copy.use { turn.change.decision(of: &$0.registry) }
             guard needed.isEmpty else { return self.end(turn, .needs(needed)) }
-            guard !decision.batches.isEmpty else { return self.end(turn, .answered(decision.answer)) }
+            guard !decision.batches.isEmpty else {
+                return self.end(turn, .answered(decision.answer))
+            }
             try checkRoom(for: turn.change)
-            propose(Proposal(decision: decision, replica: replica, epoch: status.leaderEpoch, end: end), turn)
+            propose(
+                Proposal(decision: decision, replica: replica, epoch: status.leaderEpoch, end: end),
+                turn)
         } catch {
             retry(turn, after: error)
         }
     }
 
     private func checkRoom(for change: Change) throws(Setback) {
-        guard change.request.method == "POST", copy.use({ $0.registry.memory }) > mostBytes else { return }
+        guard change.request.method == "POST", copy.use({ $0.registry.memory }) > mostBytes else {
+            return
+        }
         throw .lasting(
-            .storeFailed("The schemas fill half of strom.memory.bytes; delete some for good, or raise it"))
+            .storeFailed(
+                "The schemas fill half of strom.memory.bytes; delete some for good, or raise it"))
     }
 
     private func propose(_ proposal: Proposal, _ turn: Turn) {
@@ -87,7 +95,8 @@ final class ChangeDecider: Sendable {
         }
         work.retry(since: turn.change.time.lowerBound) { [self] in
             let status = replica.status
-            let waits = status.isOnline && status.isLeader && status.highWatermark < status.endOffset
+            let waits =
+                status.isOnline && status.isLeader && status.highWatermark < status.endOffset
             if waits { awaitCommit(of: replica, turn) } else { begin(turn) }
         }
     }
@@ -115,11 +124,14 @@ final class ChangeDecider: Sendable {
         if let last { answer(proposal, turn, after: last, since: work.now) }
     }
 
-    private func answer(_ proposal: Proposal, _ turn: Turn, after batch: AppendedBatch, since start: Instant) {
+    private func answer(
+        _ proposal: Proposal, _ turn: Turn, after batch: AppendedBatch, since start: Instant
+    ) {
         switch proposal.replica.fate(of: batch, tell: nil) {
         case .durable: end(turn, .answered(proposal.decision.answer))
         case .underWay where work.now < turn.change.time.upperBound:
-            work.retry(since: start) { [self] in answer(proposal, turn, after: batch, since: start) }
+            work.retry(since: start) { [self] in answer(proposal, turn, after: batch, since: start)
+            }
         case .underWay, .lost: end(turn, .unknown)
         }
     }

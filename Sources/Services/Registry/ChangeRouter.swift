@@ -49,7 +49,8 @@ struct ChangeRouter: Sendable {
             switch result {
             case .failure(.disconnected), .failure(.timedOut), .failure(.malformed):
                 return proceed(errand, with: .unknown)
-            case .success(let response) where response.errorCode == ErrorCode.requestTimedOut.rawValue:
+            case .success(let response)
+            where response.errorCode == ErrorCode.requestTimedOut.rawValue:
                 return proceed(errand, with: .unknown)
             default: break
             }
@@ -75,7 +76,9 @@ struct ChangeRouter: Sendable {
             for right in rights where judged.change.rights[right] == nil {
                 judged.change.rights[right] = right.isGranted(by: errand.rights)
             }
-            retry(judged, after: .passing(.timedOut("The rights for the change were not settled in time")))
+            retry(
+                judged,
+                after: .passing(.timedOut("The rights for the change were not settled in time")))
         case .notLeader: retry(errand, after: .noLeader)
         case .unknown:
             // A second DELETE would be refused, or delete the next version.
@@ -86,7 +89,9 @@ struct ChangeRouter: Sendable {
 
     private func retry(_ errand: Errand, after setback: Setback) {
         let time = errand.change.time
-        guard setback.mayPass, work.now < time.upperBound else { return errand.done(setback.answer) }
+        guard setback.mayPass, work.now < time.upperBound else {
+            return errand.done(setback.answer)
+        }
         work.retry(since: time.lowerBound) { route(errand) }
     }
 
@@ -103,7 +108,8 @@ struct ChangeRouter: Sendable {
         work.broker.createSchemasTopic(
             work.continuing { (refusal: String?) in
                 let reason = refusal ?? "this broker does not see it yet"
-                let setback = Setback.passing(.storeFailed("The topic _schemas cannot be created: \(reason)"))
+                let setback = Setback.passing(
+                    .storeFailed("The topic _schemas cannot be created: \(reason)"))
                 awaitTopic(for: errand, since: work.now, otherwise: setback)
             })
     }

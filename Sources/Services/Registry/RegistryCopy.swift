@@ -19,7 +19,8 @@ final class RegistryCopy: Sendable {
 
         /// Whether it may answer without the leader, when `_schemas` has this id.
         func isServable(of topicID: Uuid?) -> Bool {
-            isWhole && position.topicId == topicID ?? .zero && changes.applied == changes.acknowledged
+            isWhole && position.topicId == topicID ?? .zero
+                && changes.applied == changes.acknowledged
         }
     }
 
@@ -74,7 +75,9 @@ final class RegistryCopy: Sendable {
         let (bytes, position) = (borrowed.registry.memory, borrowed.position)
         let growth = noted.withLock { figures in
             defer { figures.memory = bytes }
-            (figures.nextOffset, figures.hasTopic) = (position.nextOffset, position.topicId != .zero)
+            (figures.nextOffset, figures.hasTopic) = (
+                position.nextOffset, position.topicId != .zero
+            )
             return bytes - figures.memory
         }
         if growth != 0 { memory.enter(growth) }
@@ -110,7 +113,8 @@ final class RegistryCopy: Sendable {
         case .success(let isAtEnd): return isAtEnd
         case .failure(let error):
             throw .lasting(
-                .storeFailed("The batch at offset \(position.nextOffset) of _schemas is damaged: \(error)"))
+                .storeFailed(
+                    "The batch at offset \(position.nextOffset) of _schemas is damaged: \(error)"))
         }
     }
 
@@ -139,7 +143,9 @@ final class RegistryCopy: Sendable {
             let header = batch.header
             if !header.isControl {
                 try batch.forEachRecord { record in
-                    apply(record, at: header.baseOffset.advanced(by: record.offsetDelta), to: &contents)
+                    apply(
+                        record, at: header.baseOffset.advanced(by: record.offsetDelta),
+                        to: &contents)
                     return true
                 }
             }
@@ -152,7 +158,8 @@ final class RegistryCopy: Sendable {
     private func apply(_ record: borrowing Record, at offset: Offset, to contents: inout Contents) {
         guard offset.rawValue >= contents.position.nextOffset else { return }
         contents.position.nextOffset = offset.rawValue + 1
-        let copied = RegistryRecord(key: Self.bytes(record.key) ?? [], value: Self.bytes(record.value))
+        let copied = RegistryRecord(
+            key: Self.bytes(record.key) ?? [], value: Self.bytes(record.value))
         guard let reason = contents.registry.apply(copied, at: offset.rawValue) else { return }
         let count = noted.withLock { figures in
             figures.skippedRecords += 1

@@ -47,7 +47,9 @@ struct RegistryReader: Sendable {
     private func known(
         _ request: RegistryRequest, _ rights: RouteRights, in contents: inout RegistryCopy.Contents
     ) -> RegistryAnswer? {
-        guard contents.isServable(of: work.broker.image.topics[SchemasTopic.name]?.id) else { return nil }
+        guard contents.isServable(of: work.broker.image.topics[SchemasTopic.name]?.id) else {
+            return nil
+        }
         let answer = contents.registry.answer(request, allowing: rights.shows)
         // An id may belong to a newer subject that the client may see.
         return answer.isMiss || answer.status == 403 ? nil : answer

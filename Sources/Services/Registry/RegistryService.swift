@@ -29,7 +29,9 @@ package final class RegistryService: Service {
 
     /// The service of every broker: one without a listener for HTTP may still lead `_schemas`.
     package static var factory: ServiceFactory {
-        ServiceFactory(metrics: metrics) { $0.configuration.roles.isBroker ? RegistryService($0) : nil }
+        ServiceFactory(metrics: metrics) {
+            $0.configuration.roles.isBroker ? RegistryService($0) : nil
+        }
     }
 
     private init(_ context: ServiceContext) {
@@ -54,11 +56,13 @@ package final class RegistryService: Service {
     }
 
     package func routes(of broker: BrokerCore) -> [HttpRoute] {
-        let route = HttpRoute(of: .registry, below: "/", largestBody: Self.largestBody) { status, reason in
+        let route = HttpRoute(of: .registry, below: "/", largestBody: Self.largestBody) {
+            status, reason in
             HttpAnswer(RegistryAnswer(error: status, reason))
         } answer: { [self] asked, reply in
             let request = RegistryRequest(
-                method: asked.method, segments: asked.segments, query: asked.query, body: asked.body)
+                method: asked.method, segments: asked.segments, query: asked.query, body: asked.body
+            )
             registry(on: broker).answer(request, asked.rights) { reply.send(HttpAnswer($0)) }
         }
         return [route]
@@ -80,7 +84,9 @@ package final class RegistryService: Service {
     package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
         let registry = started
         let figures = registry?.copy.figures ?? RegistryCopy.Figures()
-        let values = [figures.nextOffset, figures.skippedRecords, Int64(registry?.waitingRequests ?? 0)]
+        let values = [
+            figures.nextOffset, figures.skippedRecords, Int64(registry?.waitingRequests ?? 0),
+        ]
         for (metric, value) in zip(Self.metrics, values) {
             page.begin(metric)
             page.sample(value: value)

@@ -58,12 +58,15 @@ final class RunningRegistry: Sendable {
         }
         guard request.mayChange else { return reader.answer(request, rights, since: now, finish) }
         let change = Change(
-            request: request, rights: granted, time: now..<now.advanced(byMilliseconds: Change.timeoutMs))
+            request: request, rights: granted,
+            time: now..<now.advanced(byMilliseconds: Change.timeoutMs))
         work.run { [router] in router.route(.init(change: change, rights: rights, done: finish)) }
     }
 
     /// Decides a change that another broker has forwarded.
-    func decide(_ request: AskRegistryRequest, _ done: @escaping @Sendable (AskRegistryResponse) -> Void) {
+    func decide(
+        _ request: AskRegistryRequest, _ done: @escaping @Sendable (AskRegistryResponse) -> Void
+    ) {
         let (change, bytes) = (Change(request, at: work.now), request.body.count)
         guard admit(bytes) else { return done(Change.Outcome.answered(Self.busy).response) }
         work.run { [self] in
@@ -75,23 +78,30 @@ final class RunningRegistry: Sendable {
     }
 
     /// Reads the log for another broker. A connection asks for one page at a time.
-    func read(_ request: AskRegistryRequest, _ done: @escaping @Sendable (AskRegistryResponse) -> Void) {
+    func read(
+        _ request: AskRegistryRequest, _ done: @escaping @Sendable (AskRegistryResponse) -> Void
+    ) {
         work.run { [work] in
             do throws(Setback) {
                 guard let log = try SchemasLog(on: work.broker) else { throw .noLeader }
                 var response = AskRegistryResponse()
                 response.page = try log.page(
-                    after: request.position, leadingSince: LeaderEpoch(rawValue: request.leaderEpoch))
+                    after: request.position,
+                    leadingSince: LeaderEpoch(rawValue: request.leaderEpoch))
                 done(response)
             } catch {
-                done(AskRegistryResponse(refusing: error.mayPass ? .notLeaderOrFollower : .kafkaStorageError))
+                done(
+                    AskRegistryResponse(
+                        refusing: error.mayPass ? .notLeaderOrFollower : .kafkaStorageError))
             }
         }
     }
 
     private func admit(_ bytes: Int) -> Bool {
         let isAdmitted = waiting.withLock { waiting in
-            guard waiting.requests < Self.mostRequests, waiting.bytes < Self.mostBytes else { return false }
+            guard waiting.requests < Self.mostRequests, waiting.bytes < Self.mostBytes else {
+                return false
+            }
             waiting = (waiting.requests + 1, waiting.bytes + bytes)
             return true
         }

@@ -31,7 +31,8 @@ struct SchemasLog {
         guard topic.partitions.count == 1 else {
             throw .lasting(
                 .storeFailed(
-                    "The topic _schemas has \(topic.partitions.count) partitions, and the registry needs one"))
+                    "The topic _schemas has \(topic.partitions.count) partitions, and the registry needs one"
+                ))
         }
         guard broker.configuration(of: topic).cleanupPolicy == .compact else {
             throw .lasting(
@@ -50,7 +51,9 @@ struct SchemasLog {
     }
 
     /// Reads as the leader in `epoch` or later, so that no acknowledged record lies behind the page's committed end.
-    func page(after position: LogPosition, leadingSince epoch: LeaderEpoch) throws(Setback) -> LogPage {
+    func page(after position: LogPosition, leadingSince epoch: LeaderEpoch) throws(Setback)
+        -> LogPage
+    {
         guard replica?.hasTakenOver(since: epoch) == true else { throw .noLeader }
         return try page(after: position)
     }

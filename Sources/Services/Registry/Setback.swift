@@ -32,7 +32,8 @@ extension Setback {
             self = .passing(.storeFailed("The topic _schemas has too few replicas in sync"))
         case .policyViolation:
             self = .lasting(
-                .storeFailed("The topic _schemas is a mirror; `strom mirror finish` opens it for changes"))
+                .storeFailed(
+                    "The topic _schemas is a mirror; `strom mirror finish` opens it for changes"))
         case .movedToTier, .awaitsTier, .tier:
             self = .passing(.storeFailed("The object store does not give the records of _schemas"))
         case .log(let error):
@@ -47,7 +48,8 @@ extension Setback {
         switch result {
         case .failure(.unsupported):
             throw .lasting(
-                .forwardingFailed("Broker \(node) has no schema registry; upgrade it to this version"))
+                .forwardingFailed(
+                    "Broker \(node) has no schema registry; upgrade it to this version"))
         case .failure(let failure):
             throw .passing(.forwardingFailed("Broker \(node) does not answer (\(failure))"))
         case .success(let response):
@@ -55,7 +57,8 @@ extension Setback {
             case .none: return response
             case .notLeaderOrFollower: throw .noLeader
             case .clusterAuthorizationFailed:
-                throw .lasting(.forwardingFailed("Broker \(node) denies this broker CLUSTER_ACTION"))
+                throw .lasting(
+                    .forwardingFailed("Broker \(node) denies this broker CLUSTER_ACTION"))
             case let code: throw .passing(.forwardingFailed("Broker \(node) answers \(code)"))
             }
         }

@@ -10,7 +10,9 @@ extension ClusterWorld {
 
     /// Registers a new schema through some node, and reads it back there when it is acknowledged.
     func registerSchema() throws {
-        guard let schemas, newestImage?.liveBrokers.count ?? 0 >= 3 || hasSchemasTopic else { return }
+        guard let schemas, newestImage?.liveBrokers.count ?? 0 >= 3 || hasSchemasTopic else {
+            return
+        }
         let node = random.pick(nodes)
         guard node.missed == nil, let life = node.life, life.broker.isServing else { return }
         let number = schemas.withLock { schemas in
@@ -19,14 +21,16 @@ extension ClusterWorld {
         }
         let body = #"{"schema":"{\"type\":\"fixed\",\"name\":\"N\#(number)N\",\"size\":1}"}"#
         note("a client registers schema \(number) at \(node.name)")
-        life.askRegistry("POST", ["subjects", "s\(number)", "versions"], body) { [weak life] status, text in
+        life.askRegistry("POST", ["subjects", "s\(number)", "versions"], body) {
+            [weak life] status, text in
             guard status == 200, let life, !life.isDown else { return }
             let id = String(text.dropFirst(#"{"id":"#.count).prefix { $0.isNumber })
             if let other = schemas.withLock({ $0.ids.first { $0.value == id }?.key }) {
                 life.checkers.report("SR1", "schemas \(other) and \(number) have the id \(id)")
             }
             schemas.withLock { $0.ids[number] = id }
-            life.askRegistry("GET", ["schemas", "ids", id]) { [checkers = life.checkers] status, text in
+            life.askRegistry("GET", ["schemas", "ids", id]) {
+                [checkers = life.checkers] status, text in
                 guard status < 500, !text.contains("N\(number)N") else { return }
                 checkers.report("SR2", "a client does not read its schema \(number): \(text)")
             }
@@ -49,7 +53,8 @@ extension ClusterWorld {
             guard let life = node.life else { continue }
             let served = Lock(0)
             for (number, id) in ids {
-                life.askRegistry("GET", ["schemas", "ids", id]) { [checkers = life.checkers] _, text in
+                life.askRegistry("GET", ["schemas", "ids", id]) {
+                    [checkers = life.checkers] _, text in
                     served.withLock { $0 += 1 }
                     guard !text.contains("N\(number)N") else { return }
                     checkers.report("SR2", "the id \(id) of schema \(number) gives \(text)")

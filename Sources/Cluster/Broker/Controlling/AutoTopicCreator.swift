@@ -71,7 +71,8 @@ extension BrokerCore {
         var topic = NewTopic(name: SchemasTopic.name, partitionCount: 1, replicationFactor: -1)
         topic.configs = SchemasTopic.configs.map { (name: $0.name, value: $0.value) }
         topic.placeAsOwn(
-            replicas: configuration.offsets.replicationFactor, leastInSync: nil, configuration, image,
+            replicas: configuration.offsets.replicationFactor, leastInSync: nil, configuration,
+            image,
             onlyVoter: onlyVoter)
         guard controller.isActive else {
             return member.ask(CreateTopicsRequest(topic), of: quorum) { result in

@@ -159,7 +159,8 @@ private struct WrittenPages: Sendable {
     private mutating func writeSchemas(_ target: Target) throws(ObjectStoreError) {
         let (broker, image) = (target.broker, target.image)
         guard let topic = image.topics[SchemasTopic.name], topic.partitions.count == 1,
-            topic.partitions[0].leader == broker.nodeID, let replica = broker.replica(of: topic.id, 0),
+            topic.partitions[0].leader == broker.nodeID,
+            let replica = broker.replica(of: topic.id, 0),
             replica.hasTakenOver(since: topic.partitions[0].leaderEpoch),
             replica.configuration.cleanupPolicy == .compact
         else { return schemas = nil }
@@ -167,7 +168,9 @@ private struct WrittenPages: Sendable {
             let page = try? SchemasPage(of: replica)
         else { return }
         // A later leader, also of a topic that was created again, has a later image.
-        try write(SchemasPage.name, page.contents, target, version: [image.offset.rawValue, page.end.rawValue])
+        try write(
+            SchemasPage.name, page.contents, target,
+            version: [image.offset.rawValue, page.end.rawValue])
         if pages[SchemasPage.name] != nil { schemas = (topic.id, page.end) }
     }
 

@@ -35,7 +35,9 @@ struct SchemasPage: Sendable {
         var byteCount = 0
         while next < status.highWatermark {
             let result = replica.read(at: next, request)
-            guard result.error == nil, !result.awaitsTier, byteCount < Self.mostBytes else { return nil }
+            guard result.error == nil, !result.awaitsTier, byteCount < Self.mostBytes else {
+                return nil
+            }
             guard let slice = result.slice else { break }
             next = try slice.replay(from: next) { batch throws(LoadFailure) in
                 let header = batch.header
@@ -44,7 +46,9 @@ struct SchemasPage: Sendable {
                     let entry = Entry(
                         offset: header.baseOffset.advanced(by: record.offsetDelta),
                         key: Self.bytes(record.key) ?? [], value: Self.bytes(record.value))
-                    byteCount += entry.byteCount - (newest.updateValue(entry, forKey: entry.key)?.byteCount ?? 0)
+                    byteCount +=
+                        entry.byteCount
+                        - (newest.updateValue(entry, forKey: entry.key)?.byteCount ?? 0)
                     return true
                 }
             }
@@ -59,7 +63,9 @@ struct SchemasPage: Sendable {
         (topicID, end) = (reader.readUuid(), Offset(rawValue: reader.read()))
         while reader.remaining > 0, !reader.failed {
             let offset = Offset(rawValue: reader.read())
-            let (keyCount, valueCount) = (Int(reader.read(Int32.self)), Int(reader.read(Int32.self)))
+            let (keyCount, valueCount) = (
+                Int(reader.read(Int32.self)), Int(reader.read(Int32.self))
+            )
             let key = Self.bytes(reader.readBytes(keyCount)) ?? []
             let value = valueCount < 0 ? nil : Self.bytes(reader.readBytes(valueCount))
             guard offset > entries.last?.offset ?? .none else { return nil }
@@ -102,7 +108,8 @@ struct SchemasPage: Sendable {
                     in: status.leaderEpoch, now: now)
             } else {
                 _ = try replica.append(
-                    &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: 1, now: now,
+                    &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: 1,
+                    now: now,
                     origin: .coordinator)
             }
         }

@@ -124,7 +124,9 @@ package struct StoredCluster: Sendable {
                 Partition(
                     name: TopicPartition(topic: topic.name, partition: index), objects: objects,
                     pointer: pointer?.moved(to: offsets.start), known: offsets,
- cataloged: schemas.flatMap { $0.topicID == topic.id && number == 0 ? $0.end : nil } ?? .zero))
+                    cataloged: schemas.flatMap {
+                        $0.topicID == topic.id && number == 0 ? $0.end : nil
+                    } ?? .zero))
         }
     }
 

@@ -9,15 +9,20 @@ import Testing
 @testable import Tiering
 
 @Suite struct SchemasPageTests {
-    @Test func `a restore brings back the last record of each key of _schemas, at its offset`() throws {
+    @Test func `a restore brings back the last record of each key of _schemas, at its offset`()
+        throws
+    {
         let old = try TieredBroker()
         try old.world.create(SchemasTopic.name, configs: [("cleanup.policy", "compact")])
         let replica = try old.world.replica(SchemasTopic.name)
-        for (key, value) in [("a", "old"), ("b", "kept"), ("c", "old"), ("a", "new"), ("c", "last")] {
+        for (key, value) in [
+            ("a", "old"), ("b", "kept"), ("c", "old"), ("a", "new"), ("c", "last"),
+        ] {
             var batch = RecordBatchBuilder()
             batch.append(timestamp: old.world.wall, key: Array(key.utf8), value: Array(value.utf8))
             let status = replica.status
-            _ = try replica.append(batch, at: status.endOffset, in: status.leaderEpoch, now: old.world.now)
+            _ = try replica.append(
+                batch, at: status.endOffset, in: status.leaderEpoch, now: old.world.now)
         }
         old.world.settle()
         old.tick(6)
