@@ -4,7 +4,9 @@
 package enum SchemasTopic {
     package static let name = "_schemas"
 
-    /// What the brokers create it with. Neither a crash nor an election may lose an id that was given.
+    /// What the brokers create it with.
+    ///
+    /// Neither a crash nor an election may lose an id that was given.
     package static let configs: [(name: String, value: String)] = [
         ("cleanup.policy", "compact"), ("strom.durability", "sync"),
         ("unclean.leader.election.enable", "false"),

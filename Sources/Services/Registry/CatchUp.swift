@@ -38,7 +38,9 @@ final class CatchUp: Sendable {
         self.work = work
     }
 
-    /// Calls `waiter` on the queue after one attempt. Any thread may ask.
+    /// Calls `waiter` on the queue after one attempt.
+    ///
+    /// Any thread may ask.
     func then(_ waiter: @escaping Waiter) {
         let begins = state.withLock { state in
             state.waiting.append(waiter)

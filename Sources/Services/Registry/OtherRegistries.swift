@@ -5,7 +5,9 @@ import KafkaMessages
 import KafkaProtocol
 import SchemaRegistry
 
-/// Registries outside the brokers, which elect their writer in a group. Two writers would give one id twice.
+/// Registries outside the brokers, which elect their writer in a group.
+///
+/// Two writers would give one id twice.
 enum OtherRegistries {
     private static let group = "schema-registry"
 

@@ -5,7 +5,9 @@ import SchemaRegistry
 import Syscalls
 import Telemetry
 
-/// This broker's copy of the registry. It only ever holds committed records.
+/// This broker's copy of the registry.
+///
+/// It only ever holds committed records.
 ///
 /// One thread at a time borrows the contents, and holds no lock meanwhile. Threads that must not wait go without.
 final class RegistryCopy: Sendable {

@@ -16,7 +16,7 @@ struct RegistryReader: Sendable {
     /// How long a read waits for a leader.
     private static let timeoutMs: Int64 = 5000
 
-    /// Any thread may call it. Nil if the request has to go to the queue.
+    /// Answers on any thread; nil if the request has to go to the queue.
     func answerAtOnce(_ request: RegistryRequest, _ rights: RouteRights) -> RegistryAnswer? {
         let segments = request.segments
         guard request.method == "GET", segments.count == 3, segments[0] == "schemas",

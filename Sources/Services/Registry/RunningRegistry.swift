@@ -77,7 +77,9 @@ final class RunningRegistry: Sendable {
         }
     }
 
-    /// Reads the log for another broker. A connection asks for one page at a time.
+    /// Reads the log for another broker.
+    ///
+    /// A connection asks for one page at a time.
     func read(
         _ request: AskRegistryRequest, _ done: @escaping @Sendable (AskRegistryResponse) -> Void
     ) {

@@ -11,7 +11,9 @@ import Syscalls
 
 /// How far a broker has read `_schemas`, with what shows that the log is still the same.
 typealias LogPosition = AskRegistryRequest.Position
-/// Committed batches behind a position. If they do not continue it they are the log's first.
+/// Committed batches behind a position.
+///
+/// If they do not continue it they are the log's first.
 typealias LogPage = AskRegistryResponse.Page
 
 /// The partition of `_schemas` as a broker's image shows it.
