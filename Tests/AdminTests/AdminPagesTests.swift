@@ -50,7 +50,7 @@ import Testing
             let pages = AdminPages(broker, gateway, [PosixDisk(root: "/")], version: "1.2.3") {
                 [now] in now
             }
-            table = RouteTable(pages.routes)
+            table = RouteTable(pages.routes.filter { $0.method != nil }, .small())
             try gateway.start()
         }
 
@@ -64,9 +64,7 @@ import Testing
         func ask(
             _ path: String, _ method: String = "GET", body: String = ""
         ) -> (status: Int, text: String) {
-            let exchange = table.begin(method, path)
-            exchange.receive(body.utf8)
-            let answer = exchange.answer()
+            guard let answer = table.send(method, path, body: [body]).answer() else { return (0, "") }
             return (answer.status, String(decoding: answer.body, as: UTF8.self))
         }
     }

@@ -1,7 +1,9 @@
 import Admin
 import ClusterBroker
+import Configuration
 import EventLoop
 import Foundation
+import Scheduling
 import Security
 import Syscalls
 import Testing
@@ -26,7 +28,7 @@ import Testing
                     200, "\(request.parameters) \(query) \(request.header("x-mood") ?? "") \(sum)")
             },
         ]
-        return try HttpServer(on: socket.duplicate(), routes: RouteTable(routes, login: login))
+        return try HttpServer(on: socket.duplicate(), routes: RouteTable(routes, .small(.threads), login: login))
     }
 
     /// All that comes back for a request.
@@ -102,11 +104,11 @@ import Testing
             let kept = Kept()
             observed = kept
             let route = HttpRoute("PUT", "/", largestBody: 100) { _ in HttpAnswer(200, "\(kept)") }
-            let table = RouteTable([route]) { _ in
+            let table = RouteTable([route], .small(), login: { _ in
                 begun.withLock { $0 = true }
                 begun.wakeAll()
                 return .anonymous
-            }
+            })
             let server = try HttpServer(on: socket.duplicate(), routes: table)
             do {
                 let client = try Socket.connected(to: socket.address, timeoutMs: 5000)
@@ -132,6 +134,33 @@ import Testing
             "GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", at: socket.address)
         #expect(answer.hasSuffix("GET /\n"))
         server.stop()
+    }
+
+    @Test func `a request that waits delays no probe, and gets 503 at the stop`() throws {
+        let socket = try listening()
+        let replies = Monitor<[HttpReply]>([])
+        let routes = [
+            HttpRoute("GET", "/probe", isOpen: true) { _ in HttpAnswer(200, "ok") },
+            HttpRoute(
+                of: .registry, below: "/", largestBody: 0, refusal: { HttpAnswer($0, $1) },
+                answer: { _, reply in
+                    replies.withLock { $0.append(reply) }
+                    replies.wakeAll()
+                }),
+        ]
+        let table = RouteTable(
+            routes, .small(.threads), door: { _, _, _ in .granted(.anonymous, .all) })
+        let server = try HttpServer(on: socket.duplicate(), routes: table)
+        let client = try Socket.connected(to: socket.address, timeoutMs: 60_000)
+        let sent = Array("GET /slow HTTP/1.0\r\n\r\n".utf8)
+        try unsafe client.descriptor.write(sent.span.bytes)
+        let reply: HttpReply? = replies.wait(milliseconds: 60_000) { $0.first }
+        #expect(try ask("GET /probe HTTP/1.0\r\n\r\n", at: socket.address).hasSuffix("ok\n"))
+        server.stop()
+        reply?.send(HttpAnswer(200, "too late"))
+        var buffer = [UInt8](repeating: 0, count: 4096)
+        let count = try receive(into: &buffer, from: client)
+        #expect(String(decoding: buffer[..<count], as: UTF8.self).hasPrefix("HTTP/1.1 503 "))
     }
 
     @Test func `a stopped server can be stopped again, and answers nobody`() throws {
