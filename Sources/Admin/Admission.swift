@@ -5,7 +5,7 @@ package import Syscalls
 /// The other side of a connection.
 package struct HttpClient: Sendable {
     package let address: IPAddress
-    /// Its certificates in DER, its own first. It has the key of that one; nothing else was checked.
+    /// Its certificates in DER, unchecked but for this: it has the key of the first.
     package let certificates: [UInt8]
 
     package init(at address: IPAddress, certificates: [UInt8] = []) {

@@ -26,7 +26,8 @@ static void make_room(http_connections *all) {
     http_connection *oldest = TAILQ_FIRST(&all->open);
     while (oldest && (oldest->is_suspended || oldest->is_closing))
         oldest = TAILQ_NEXT(oldest, link);
-    if (!oldest) return;
+    if (!oldest)
+        return;
     oldest->is_closing = true;
     all->count--;
     shutdown(oldest->descriptor, SHUT_RDWR);
@@ -34,14 +35,16 @@ static void make_room(http_connections *all) {
 
 http_connection *http_connection_open(http_connections *all, struct MHD_Connection *library) {
     http_connection *connection = calloc(1, sizeof *connection);
-    if (!connection) return NULL;
+    if (!connection)
+        return NULL;
     connection->library = library;
     connection->all = all;
     connection->references = 1;
     connection->descriptor = mhd.info(library, INFO_DESCRIPTOR)->descriptor;
     name_peer(mhd.info(library, INFO_ADDRESS)->pointer, connection->peer, sizeof connection->peer);
     pthread_mutex_lock(&mutex);
-    if (all->count >= all->most) make_room(all);
+    if (all->count >= all->most)
+        make_room(all);
     all->count++;
     TAILQ_INSERT_TAIL(&all->open, connection, link);
     pthread_mutex_unlock(&mutex);
@@ -56,7 +59,8 @@ static void put_last(http_connection *connection) {
 void http_connection_use(http_connection *connection) {
     pthread_mutex_lock(&mutex);
     put_last(connection);
-    if (connection->is_cut_short) connection->all->cut_short--;
+    if (connection->is_cut_short)
+        connection->all->cut_short--;
     connection->is_cut_short = connection->has_waited = connection->is_woken = false;
     pthread_mutex_unlock(&mutex);
 }
@@ -64,7 +68,8 @@ void http_connection_use(http_connection *connection) {
 void http_connection_close(http_connection *connection) {
     pthread_mutex_lock(&mutex);
     TAILQ_REMOVE(&connection->all->open, connection, link);
-    if (!connection->is_closing) connection->all->count--;
+    if (!connection->is_closing)
+        connection->all->count--;
     pthread_mutex_unlock(&mutex);
     http_release(connection);
 }
@@ -79,18 +84,18 @@ void http_release(http_connection *connection) {
     pthread_mutex_lock(&mutex);
     bool is_last = --connection->references == 0;
     pthread_mutex_unlock(&mutex);
-    if (is_last) free(connection);
+    if (is_last)
+        free(connection);
 }
 
 http_suspension http_connection_suspend(http_connection *connection) {
     pthread_mutex_lock(&mutex);
-    http_suspension result = connection->all->is_stopping ? STOPPING
-                             : connection->is_woken       ? WOKEN
-                                                          : SUSPENDED;
+    http_suspension result = connection->all->is_stopping ? STOPPING : connection->is_woken ? WOKEN : SUSPENDED;
     connection->is_woken = false;
     connection->is_suspended = result == SUSPENDED;
     connection->has_waited |= connection->is_suspended;
-    if (connection->is_suspended) mhd.suspend(connection->library);
+    if (connection->is_suspended)
+        mhd.suspend(connection->library);
     pthread_mutex_unlock(&mutex);
     return result;
 }
@@ -117,10 +122,12 @@ void http_connections_stop(http_connections *all) {
     all->is_stopping = true;
     for (http_connection *next = TAILQ_FIRST(&all->open); next; next = TAILQ_NEXT(next, link)) {
         // A request that was woken a moment ago has its answer, and has not sent it either.
-        if (!next->has_waited) continue;
+        if (!next->has_waited)
+            continue;
         next->is_cut_short = true;
         all->cut_short++;
-        if (next->is_suspended) resume(next);
+        if (next->is_suspended)
+            resume(next);
     }
     for (int waited_ms = 0; all->cut_short && waited_ms < 1000; waited_ms++) {
         pthread_mutex_unlock(&mutex);

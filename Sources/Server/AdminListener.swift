@@ -43,7 +43,8 @@ struct AdminListener {
                     "the listener for metrics cannot ask clients for certificates",
                     about: authentication))
         }
-        let tls = try startup.certificates(of: endpoints.first(where: \.security.usesTLS) ?? first, log)
+        let tls = try startup.certificates(
+            of: endpoints.first(where: \.security.usesTLS) ?? first, log)
         return try endpoints.map { endpoint throws(Failure) in
             let listener = try bind(endpoint, startup, tls: endpoint.security.usesTLS ? tls : nil)
             return Address(endpoint: endpoint, listener: listener)

@@ -55,7 +55,8 @@ package struct Broker {
         let broker = node.broker
         let changes = SecurityChanges(broker, listeners, peers, startup.logs.log("network"))
         security = SecurityWatch(
-            broker, listeners, admin: adminAddresses.map(\.listener), tokens, startup.logs.log("network"))
+            broker, listeners, admin: adminAddresses.map(\.listener), tokens,
+            startup.logs.log("network"))
         let gateway = try Self.gateway(broker, startup, listeners, tokens, changes.hooks)
         descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }

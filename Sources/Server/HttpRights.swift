@@ -9,7 +9,7 @@ import Telemetry
 /// Applies the ACLs to requests over HTTP, with the audit log of Kafka's requests.
 struct HttpRights: Sendable {
     private let broker: LocalBroker
-    /// Services ask on any thread. Nil if everybody may do everything.
+    /// Nil if everybody may do everything; services ask on any thread.
     private let authorizer: Lock<Authorizer>?
 
     init(_ broker: LocalBroker, _ log: Log) {

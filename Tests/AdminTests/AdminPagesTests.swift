@@ -64,7 +64,9 @@ import Testing
         func ask(
             _ path: String, _ method: String = "GET", body: String = ""
         ) -> (status: Int, text: String) {
-            guard let answer = table.send(method, path, body: [body]).answer() else { return (0, "") }
+            guard let answer = table.send(method, path, body: [body]).answer() else {
+                return (0, "")
+            }
             return (answer.status, String(decoding: answer.body, as: UTF8.self))
         }
     }

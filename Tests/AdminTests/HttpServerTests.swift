@@ -28,7 +28,8 @@ import Testing
                     200, "\(request.parameters) \(query) \(request.header("x-mood") ?? "") \(sum)")
             },
         ]
-        return try HttpServer(on: socket.duplicate(), routes: RouteTable(routes, .small(.threads), login: login))
+        return try HttpServer(
+            on: socket.duplicate(), routes: RouteTable(routes, .small(.threads), login: login))
     }
 
     /// All that comes back for a request.
@@ -104,11 +105,13 @@ import Testing
             let kept = Kept()
             observed = kept
             let route = HttpRoute("PUT", "/", largestBody: 100) { _ in HttpAnswer(200, "\(kept)") }
-            let table = RouteTable([route], .small(), login: { _ in
-                begun.withLock { $0 = true }
-                begun.wakeAll()
-                return .anonymous
-            })
+            let table = RouteTable(
+                [route], .small(),
+                login: { _ in
+                    begun.withLock { $0 = true }
+                    begun.wakeAll()
+                    return .anonymous
+                })
             let server = try HttpServer(on: socket.duplicate(), routes: table)
             do {
                 let client = try Socket.connected(to: socket.address, timeoutMs: 5000)

@@ -74,7 +74,7 @@ import Testing
             try configuration.tls(of: configuration.listeners[0]),
             try configuration.peerTLS(toListener: "OUT_SIDE"), configuration.logins,
             configuration.authorization, configuration.connections, configuration.tokens,
-            configuration.adminUsers, configuration.firstUsers,
+            configuration.admin.users, configuration.firstUsers,
         ]
     }
 

@@ -13,7 +13,7 @@ package final class HttpReply: Sendable {
 
     deinit { send(HttpAnswer(500, "the request was dropped without an answer")) }
 
-    /// Answers, without waiting for the client. It does no harm after the client has left or the listener has stopped.
+    /// Answers without waiting for the client, and does no harm after the client has left or the listener has stopped.
     package func send(_ answer: HttpAnswer) {
         receiver.withLock { $0.take() }?(answer)
     }

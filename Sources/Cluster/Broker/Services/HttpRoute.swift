@@ -12,7 +12,7 @@ package struct HttpRoute: Sendable {
 
     /// The row exists only where `strom.admin.services` has its service.
     package let service: AdminService
-    /// A row for GET also answers HEAD. Nil takes every method, and every path below ``path``.
+    /// A row for GET also answers HEAD; nil takes every method, and every path below ``path``.
     package let method: String?
     /// A segment in braces stands for any that is not empty: `/subjects/{subject}/versions`.
     package let path: String
@@ -60,7 +60,7 @@ package struct HttpRoute: Sendable {
 
 /// What a route is asked; percent signs are decoded.
 package struct RouteRequest: Sendable {
-    /// In capitals. HEAD is asked as GET, and the listener leaves the body out.
+    /// In capitals; HEAD is asked as GET, and the listener leaves the body out.
     package var method = "GET"
     /// The segments of the path below the row's prefix, without empty ones: `/subjects/a%2Fb/` has `subjects` and `a/b`.
     package var segments: [String] = []
