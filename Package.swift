@@ -77,10 +77,11 @@ let layers = [
     Row("ClusterBroker", in: "Cluster/Broker", [unchecked, small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration Raft KafkaProtocol KafkaMessages EventLoop LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterRaft ClusterCoordination ClusterGroups ClusterTransactions"),
     Row("Tiering", in: "Services/Tiering", [small], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages ObjectStorage LogEngine LogTier ClusterAlerts ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterCoordination ClusterGroups ClusterBroker"),
     Row("Mirroring", in: "Services/Mirror", [small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterMetadata ClusterReplication ClusterBroker"),
+    Row("SchemaService", in: "Services/Registry", [small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration SchemaRegistry KafkaProtocol KafkaMessages LogEngine ClusterMetadata ClusterPeers ClusterReplication ClusterGroups ClusterBroker"),
     Row("Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
-    Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring Authorization"),
+    Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring SchemaService Authorization"),
     Row("GatewayNetwork", in: "KafkaGateway/Network", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterBroker KafkaGateway"),
-    Row("Admin", [small], imports: "Text Syscalls Telemetry Security Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
+    Row("Admin", [small], imports: "Text Syscalls Scheduling Telemetry Security Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
     Row("Server", [small], imports: "Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin"),
 ]
 
@@ -115,7 +116,7 @@ let testTargets = [
     Row("LogEngineTests", imports: "LogEngine/* ObjectStorage Simulation Configuration KafkaProtocol Syscalls Bytes"),
     Row("EventLoopTests", imports: "EventLoop Syscalls"),
     Row("KafkaGatewayTests", imports: "Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration EventLoop KafkaClient KafkaMessages KafkaProtocol Scheduling Security TLS Telemetry Syscalls Bytes Encoding"),
-    Row("AdminTests", imports: "Admin Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration KafkaMessages KafkaProtocol EventLoop Security Telemetry Syscalls Bytes"),
+    Row("AdminTests", imports: "Admin Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration KafkaMessages KafkaProtocol EventLoop Scheduling Security Telemetry Syscalls Bytes"),
     Row("SimulationTests", imports: "Simulation Raft LogEngine/* Configuration KafkaProtocol Syscalls Bytes"),
 ]
 

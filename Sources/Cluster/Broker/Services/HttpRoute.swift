@@ -1,38 +1,69 @@
+package import Configuration
 package import Security
 
-/// A row in the table of the admin listener: a method, a path, and what answers them.
+/// A row in the table of the admin listener: which requests it takes, and what answers them.
 ///
 /// The broker's own rows are `AdminPages.routes`, and a service has its own in ``Service/routes(of:)``. The first row
-/// that fits answers. The table refuses other methods (405), other paths (404), a wrong login (401) and a body that is
-/// too large (413).
+/// that fits answers; rows with a whole path come before those with a prefix. The table refuses other methods (405),
+/// other paths (404), a wrong login (401) and a body that is too large (413).
 package struct HttpRoute: Sendable {
-    /// A row for GET also answers HEAD.
-    package let method: String
+    /// Words a refusal of the listener as the row's clients expect it.
+    package typealias Refusal = @Sendable (_ status: Int, _ reason: String) -> HttpAnswer
+
+    /// The row exists only where `strom.admin.services` has its service.
+    package let service: AdminService
+    /// A row for GET also answers HEAD; nil takes every method, and every path below ``path``.
+    package let method: String?
     /// A segment in braces stands for any that is not empty: `/subjects/{subject}/versions`.
     package let path: String
     /// Whether it answers without a login, as the probes of containers need it.
     package let isOpen: Bool
     /// The most bytes that a body may have; with nil a body is read and dropped.
     package let largestBody: Int?
-    /// Runs on the listener's one thread, so probes wait for it.
-    ///
-    /// It is also asked while the broker joins its cluster.
-    package let answer: @Sendable (RouteRequest) -> HttpAnswer
+    package let refusal: Refusal
+    package let answer: @Sendable (RouteRequest, HttpReply) -> Void
 
+    /// A page beside the metrics, which shows no more than they do.
+    ///
+    /// `answer` may wait: open rows share one thread, and the others another. It is also asked while the broker joins
+    /// its cluster.
     package init(
         _ method: String, _ path: String, isOpen: Bool = false, largestBody: Int? = nil,
         answer: @escaping @Sendable (RouteRequest) -> HttpAnswer
     ) {
+        service = .metrics
         self.method = method
         self.path = path
         self.isOpen = isOpen
         self.largestBody = largestBody
+        refusal = { HttpAnswer($0, $1) }
+        self.answer = { request, reply in reply.send(answer(request)) }
+    }
+
+    /// All requests of a service, at `prefix` and below it; `/` takes every path that no other row has.
+    ///
+    /// Its clients log in as Kafka's do. `answer` is asked only while the broker serves, on the thread of the socket.
+    /// Probes need that thread too, so it hands over whatever may wait or take long.
+    package init(
+        of service: AdminService, below prefix: String, largestBody: Int,
+        refusal: @escaping Refusal, answer: @escaping @Sendable (RouteRequest, HttpReply) -> Void
+    ) {
+        self.service = service
+        method = nil
+        path = prefix
+        isOpen = false
+        self.largestBody = largestBody
+        self.refusal = refusal
         self.answer = answer
     }
 }
 
 /// What a route is asked; percent signs are decoded.
 package struct RouteRequest: Sendable {
+    /// In capitals; HEAD is asked as GET, and the listener leaves the body out.
+    package var method = "GET"
+    /// The segments of the path below the row's prefix, without empty ones: `/subjects/a%2Fb/` has `subjects` and `a/b`.
+    package var segments: [String] = []
     /// The segments of the path that stand where the route has braces, in their order.
     package var parameters: [String] = []
     /// The query in its order; a name may come several times.
@@ -42,6 +73,8 @@ package struct RouteRequest: Sendable {
     package var body: [UInt8] = []
     /// Who has logged in; anonymous for an open route, and on a listener without logins.
     package var principal = Principal.anonymous
+    /// What the principal may do.
+    package var rights = RouteRights.all
 
     package init() {}
 
@@ -52,11 +85,20 @@ package struct RouteRequest: Sendable {
 /// An answer over HTTP.
 package struct HttpAnswer: Sendable {
     package let status: Int
-    /// The `Content-Type`, of at most 63 bytes.
+    /// The `Content-Type`.
     package let type: String
     package let body: [UInt8]
+    /// Makes the pieces that follow ``body``, each when the client has taken the one before; nil if none follow.
+    package let rest: Pieces?
 
-    package init(_ status: Int, type: String = "text/plain; charset=utf-8", _ body: [UInt8]) {
+    /// Returns the next piece of a streamed answer, or nil at its end; it runs on the thread of the metrics.
+    package typealias Pieces = @Sendable () -> [UInt8]?
+
+    package init(
+        _ status: Int, type: String = "text/plain; charset=utf-8", _ body: [UInt8],
+        rest: Pieces? = nil
+    ) {
+        self.rest = rest
         self.status = status
         self.type = type
         self.body = body
