@@ -339,8 +339,7 @@ extension Broker {
     ) throws(Failure) -> AdminServer {
         let login = AdminLogin(startup)
         // The settings were checked when the certificates were read.
-        let tls = try? startup.configuration.admin.listeners.first.flatMap(
-            startup.configuration.tls)
+        let tls = try? startup.configuration.admin.listeners.first.flatMap(startup.configuration.tls)
         do {
             let own = listener.tls.flatMap { IssuedCertificate(of: $0.context) }
             let identity = own.map {
