@@ -13,14 +13,13 @@ import Testing
                 HttpAnswer(200, "\(request.principal) \(request.body.count)")
             },
             HttpRoute("POST", "/probe") { HttpAnswer(200, "\($0.body.count)") },
-        ], login: { $0.isEmpty ? nil : Principal(name: $0) })
+        ], .small(), login: { $0.isEmpty ? nil : Principal(name: $0) })
 
     private func ask(
         _ method: String, _ path: String, as user: String = "ann", body: [String] = []
     ) -> String {
-        let exchange = table.begin(method, path, headers: [("Authorization", user)])
-        for piece in body { exchange.receive(piece.utf8) }
-        let answer = exchange.answer()
+        let exchange = table.send(method, path, headers: [("Authorization", user)], body: body)
+        guard let answer = exchange.answer() else { return "no answer" }
         return "\(answer.status) \(String(decoding: answer.body.dropLast(), as: UTF8.self))"
     }
 

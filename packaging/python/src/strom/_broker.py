@@ -21,6 +21,7 @@ Setting = Union[str, int, float, bool, Sequence[str]]
 Self = TypeVar("Self", bound="Broker")
 
 READY = re.compile(r"strom ready kafka=(\S+):(\d+) ")
+HTTP = re.compile(r" admin=(\S+):(\d+)$")
 # Seconds in which a broker must start. It takes milliseconds, but a busy machine can delay it.
 PATIENCE = 60
 
@@ -36,7 +37,7 @@ class Broker:
     """A Kafka broker on a free port of this machine, with a fresh data directory.
 
     Keyword arguments are settings of the broker: `num_partitions=3` sets `num.partitions`. With `join`, it becomes part of
-    the cluster of another broker.
+    the cluster of another broker. With `http=True`, it serves the schema registry, metrics and health at `url`.
 
     It starts with `with`, `start()` or the first use of `bootstrap`. It ends with the `with` block, or with this process,
     also if that is killed. Its data is then deleted.
@@ -45,6 +46,8 @@ class Broker:
     """
 
     def __init__(self, *, join: Optional[Broker] = None, **settings: Setting) -> None:
+        self._has_http = bool(settings.pop("http", False))
+        self._http_host, self._http_port = "", 0
         self._settings = {name.replace("_", "."): _text(value) for name, value in settings.items()}
         self._join = join
         self._home: Optional[Path] = None
@@ -59,6 +62,15 @@ class Broker:
         if not self._port:
             self.start()
         return f"{self._host}:{self._port}"
+
+    @property
+    def url(self) -> str:
+        """The URL of the schema registry, such as http://127.0.0.1:41236. It stays the same when the broker is started again."""
+        if not self._has_http:
+            raise BrokerError("The broker serves no HTTP: create it with http=True.")
+        if not self._port:
+            self.start()
+        return f"http://{self._http_host}:{self._http_port}"
 
     @property
     def home(self) -> Path:
@@ -117,7 +129,7 @@ class Broker:
         self.kill()
         if self._home is not None:
             shutil.rmtree(self._home, ignore_errors=True)
-        self._home, self._port = None, 0
+        self._home, self._port, self._http_port = None, 0, 0
         self._quorum.leave(self)
         self._quorum = Quorum(self)
 
@@ -144,11 +156,14 @@ class Broker:
     def _await_ready(self) -> None:
         if self._process is None or self._is_ready:
             return
-        ready = READY.match(_first_line(self._process))
+        line = _first_line(self._process)
+        ready, http = READY.match(line), HTTP.search(line)
         if ready is None:
             self.kill()
             raise BrokerError("The broker did not start:\n" + last_lines(self.log))
         self._host, self._port, self._is_ready = ready[1], int(ready[2]), True
+        if http is not None:
+            self._http_host, self._http_port = http[1], int(http[2])
 
     def _await_voters(self) -> None:
         """Waits until three brokers vote, if so many run for the first time."""
@@ -171,6 +186,8 @@ class Broker:
         command = [BINARY, "serve", "--data-dir", str(self.home / "data"), "--default", "strom.durability=async"]
         if "listeners" not in self._settings:
             command += ["--port", str(self._port)]
+        if self._has_http:
+            command += ["--http", str(self._http_port)]
         if self._join is not None:
             command += ["--join", self._join.bootstrap]
         for name, value in self._settings.items():
