@@ -20,7 +20,7 @@ struct ClusterCrashTests {
 
     @Test(arguments: 0..<4 as Range<UInt64>)
     func `The schema registry gives no id twice, and each node serves each schema`(first: UInt64) {
-        Seeds.run(every: Seeds.areChosen ? 4 : 128, from: first, steps: 40, of: "ClusterCrashTests")
+        Seeds.run(every: Seeds.areChosen ? 4 : 512, from: first, steps: 40, of: "ClusterCrashTests")
         {
             seed in
             try ClusterWorld(seed: seed, hasRegistry: true)

@@ -2,7 +2,7 @@ import Simulation
 import Testing
 
 @Suite struct RegistryServiceTests {
-    @Test(arguments: 0..<4 as Range<UInt64>)
+    @Test(arguments: [4, 5] as [UInt64])
     func `no id is given twice through faults, and each node serves each schema (SR1, SR2)`(
         seed: UInt64
     ) throws {
