@@ -74,6 +74,8 @@ PROCESSES = [
     Part("python-package", "compat-tests/packages/python"),
     Part("cli", "compat-tests/cli/run"),
     Part("schema-commands", f"{PYTHON} compat-tests/schemas/commands"),
+    Part("registry", f"{PYTHON} compat-tests/registry/run"),
+    Part("http", "compat-tests/http/run"),
     Part("bank", f"compat-tests/transactions/bank --seconds 20 {SEED}"),
     Part("bank-of-three", f"compat-tests/transactions/bank --seconds 20 --brokers 3 {SEED}"),
     Part("million", "compat-tests/million/run --records ${RECORDS:-100000}"),
