@@ -8,7 +8,7 @@
 
 typedef struct {
     /// The one that has gone longest without a request is the first.
-    TAILQ_HEAD(, http_connection) open;
+    TAILQ_HEAD(http_connection_list, http_connection) open;
     /// How many are open and were not told to close, and how many may be.
     unsigned count, most;
     /// The requests that were suspended at the stop, and have not ended.

@@ -21,6 +21,7 @@ static void load(void) {
     FIND(ask_for_certificate, "gnutls_certificate_server_set_request");
     FIND(certificates, "gnutls_certificate_get_peers");
 #undef FIND
+    // cppcheck-suppress resourceLeak ; the library stays loaded
 }
 
 int http_load(const char **problem) {

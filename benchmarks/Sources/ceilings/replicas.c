@@ -32,25 +32,31 @@ static uint64_t least(uint64_t a, uint64_t b) { return a < b ? a : b; }
 
 static struct replica open_replica(const char *directory, int is_synced) {
     struct replica replica = {fresh_file(directory), -1, aligned_alloc(BLOCK, MOST * RECORD), 0};
-    if (!replica.records) die("out of memory");
+    if (!replica.records)
+        die("out of memory");
     memset(replica.records, 'x', MOST * RECORD);
-    if (!is_synced) return replica;
+    if (!is_synced)
+        return replica;
     replica.journal = fresh_file(directory);
     fcntl(replica.journal, F_SETFL, O_DIRECT);
     for (off_t at = 0; at < JOURNAL; at += MOST * RECORD) {
-        if (pwrite(replica.journal, replica.records, MOST * RECORD, at) < 0) die("pwrite: %s", strerror(errno));
+        if (pwrite(replica.journal, replica.records, MOST * RECORD, at) < 0)
+            die("pwrite: %s", strerror(errno));
     }
-    if (fdatasync(replica.journal)) die("fdatasync: %s", strerror(errno));
+    if (fdatasync(replica.journal))
+        die("fdatasync: %s", strerror(errno));
     return replica;
 }
 
 static void append(const struct replica *replica, uint64_t count) {
-    if (write(replica->log, replica->records, count * RECORD) < 0) die("write: %s", strerror(errno));
+    if (write(replica->log, replica->records, count * RECORD) < 0)
+        die("write: %s", strerror(errno));
 }
 
 static void sync_journal(struct replica *replica, uint64_t count) {
     size_t size = (count * RECORD + BLOCK - 1) / BLOCK * BLOCK;
-    if (replica->journal_position + size > JOURNAL) replica->journal_position = 0;
+    if (replica->journal_position + size > JOURNAL)
+        replica->journal_position = 0;
     if (pwrite(replica->journal, replica->records, size, (off_t)replica->journal_position) < 0 ||
         fdatasync(replica->journal))
         die("the journal: %s", strerror(errno));
@@ -60,7 +66,8 @@ static void sync_journal(struct replica *replica, uint64_t count) {
 // How many records have arrived, after waiting for one.
 static uint64_t receive_records(int fd, uint8_t *records) {
     ssize_t size = recv(fd, records, MOST * RECORD, 0);
-    if (size <= 0) _exit(0);
+    if (size <= 0)
+        _exit(0);
     size_t missing = (RECORD - (size_t)size % RECORD) % RECORD;
     receive_all(fd, records + size, missing, 0);
     return ((size_t)size + missing) / RECORD;
@@ -72,7 +79,8 @@ static void follow(int leader, struct replica replica) {
         send_all(leader, &end, sizeof end);
         uint64_t count = receive_records(leader, replica.records);
         append(&replica, count);
-        if (replica.journal >= 0) sync_journal(&replica, count);
+        if (replica.journal >= 0)
+            sync_journal(&replica, count);
         end += count;
     }
 }
@@ -95,29 +103,36 @@ static void lead(int producer, const int *followers, struct replica replica) {
     static struct leader leader;
     leader = (struct leader){replica, 0, 0, eventfd(0, 0), eventfd(0, 0)};
     pthread_t thread;
-    if (replica.journal >= 0 && pthread_create(&thread, NULL, sync_for_leader, &leader)) die("no thread");
+    if (replica.journal >= 0 && pthread_create(&thread, NULL, sync_for_leader, &leader))
+        die("no thread");
     struct pollfd ready[FOLLOWERS + 2] = {[FOLLOWERS] = {producer, POLLIN, 0}, {leader.done, POLLIN, 0}};
-    for (int i = 0; i < FOLLOWERS; i++) ready[i] = (struct pollfd){followers[i], POLLIN, 0};
+    for (int i = 0; i < FOLLOWERS; i++)
+        ready[i] = (struct pollfd){followers[i], POLLIN, 0};
     uint64_t copied[FOLLOWERS] = {0}, sent[FOLLOWERS] = {0}, acknowledged = 0;
     while (poll(ready, FOLLOWERS + 2, -1) > 0) {
         if (ready[FOLLOWERS].revents) {
             uint64_t count = receive_records(producer, replica.records);
             append(&replica, count);
             leader.appended += count;
-            if (replica.journal >= 0) eventfd_write(leader.work, 1);
+            if (replica.journal >= 0)
+                eventfd_write(leader.work, 1);
         }
         eventfd_t rounds;
-        if (ready[FOLLOWERS + 1].revents) eventfd_read(leader.done, &rounds);
+        if (ready[FOLLOWERS + 1].revents)
+            eventfd_read(leader.done, &rounds);
         uint64_t committed = replica.journal >= 0 ? leader.synced : leader.appended;
         for (int i = 0; i < FOLLOWERS; i++) {
-            if (ready[i].revents) receive_all(followers[i], &copied[i], sizeof copied[i], 0);
+            if (ready[i].revents)
+                receive_all(followers[i], &copied[i], sizeof copied[i], 0);
             committed = least(committed, copied[i]);
-            if (copied[i] < sent[i] || sent[i] == leader.appended) continue;
+            if (copied[i] < sent[i] || sent[i] == leader.appended)
+                continue;
             uint64_t count = least(leader.appended - sent[i], MOST);
             send_all(followers[i], replica.records, count * RECORD);
             sent[i] += count;
         }
-        if (committed > acknowledged) send_all(producer, &committed, sizeof committed);
+        if (committed > acknowledged)
+            send_all(producer, &committed, sizeof committed);
         acknowledged = committed;
     }
 }
@@ -135,7 +150,8 @@ static void produce(int leader, double *latencies, uint64_t count) {
         }
         struct pollfd answer = {leader, POLLIN, 0};
         struct timespec pause = {0, (long)(due - now)};
-        if (ppoll(&answer, 1, sent < count ? &pause : NULL, NULL) <= 0) continue;
+        if (ppoll(&answer, 1, sent < count ? &pause : NULL, NULL) <= 0)
+            continue;
         uint64_t committed;
         receive_all(leader, &committed, sizeof committed, 0);
         for (now = now_ns(); acknowledged < committed; acknowledged++)
@@ -148,7 +164,8 @@ static void connect_ends(int *near, int *far) {
     struct sockaddr_in address;
     int listener = listen_somewhere(&address), one = 1;
     *near = socket(AF_INET, SOCK_STREAM, 0);
-    if (connect(*near, (void *)&address, sizeof address)) die("connect: %s", strerror(errno));
+    if (connect(*near, (void *)&address, sizeof address))
+        die("connect: %s", strerror(errno));
     *far = accept(listener, NULL, NULL);
     setsockopt(*near, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
     setsockopt(*far, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
@@ -162,16 +179,19 @@ void replicate(const char *directory, int is_synced, double *latencies, uint64_t
     for (int i = 0; i <= FOLLOWERS; i++) {
         connect_ends(&near[i], &far[i]);
         struct replica replica = open_replica(directory, is_synced);
-        if ((children[i] = fork()) < 0) die("fork: %s", strerror(errno));
+        if ((children[i] = fork()) < 0)
+            die("fork: %s", strerror(errno));
         if (children[i] == 0) {
             prctl(PR_SET_PDEATHSIG, SIGKILL);
-            if (i < FOLLOWERS) follow(far[i], replica);
+            if (i < FOLLOWERS)
+                follow(far[i], replica);
             lead(far[i], near, replica);
             _exit(1);
         }
         close(far[i]);
         close(replica.log);
-        if (is_synced) close(replica.journal);
+        if (is_synced)
+            close(replica.journal);
         free(replica.records);
     }
     produce(near[FOLLOWERS], latencies, count);
