@@ -9,6 +9,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from unittest import mock
 
 from lib.cluster import Cluster, until
 from lib.lake import catalog, duck
@@ -43,6 +44,17 @@ def read_has_the_tail(given):
         same("read", rows_of(lake.read(url, "orders")), expected)
         chosen = lake.read(f"{url}/iceberg/", "orders", columns=["count", "__key"], where="id = 9")
         assert chosen.to_pylist() == [{"count": 2, "__key": b"9"}] and chosen.column_names == ["count", "__key"]
+        assert lake.read(url, "orders", columns="count").column_names == ["count"]
+        for column in ("nothing", "address.city"):
+            fails(f"no column {column}", lambda: lake.read(url, "orders", columns=[column]))
+        for where in ("id >", "nothing = 1", "id = 'nine'"):
+            fails("does not fit", lambda: lake.read(url, "orders", where=where))
+        broker.process.send_signal(signal.SIGSTOP)
+        try:
+            with mock.patch("strom.lake._catalog.TIMEOUT_SECONDS", 0.5):
+                fails("timed out", lambda: lake.read(url, "orders"))
+        finally:
+            broker.process.send_signal(signal.SIGCONT)
         create(broker, "variants", *NEVER, "strom.lake.value=variant")
         fails("DuckDB reads", lambda: lake.read(url, "variants"))
         fails("Set strom.lake=iceberg", lambda: lake.read(url, "nowhere"))

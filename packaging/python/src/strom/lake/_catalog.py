@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import importlib
 from typing import TYPE_CHECKING, Any, Iterator, Mapping, Optional, Sequence
 
 if TYPE_CHECKING:
     import pyarrow  # type: ignore[import-not-found, import-untyped, unused-ignore]
+
+# How long the catalog may be silent. A broker answers for `live` within 20 seconds.
+TIMEOUT_SECONDS = 60.0
 
 
 class LakeError(Exception):
@@ -41,13 +45,23 @@ class Source:
     def load(self, live: bool) -> Any:
         """pyiceberg's table; with `live`, after a commit of all that is stable."""
         if self._catalog is None:
-            self._catalog = self._rest.RestCatalog("strom", **self._properties)
+            self._catalog = self._connect()
         try:
             return self._catalog.load_table(("live" if live else "strom", self.topic))
         except ValueError as error:
             if "'variant'" not in str(error):
                 raise
             raise LakeError(f"pyiceberg cannot load {self.topic}, which has a Variant. DuckDB reads such tables.") from error
+
+    def _connect(self) -> Any:
+        """pyiceberg has no setting for a time-out, and would wait for ever for a machine that has lost its power."""
+        base = self._rest.RestCatalog
+
+        def prepare(catalog: Any, session: Any) -> None:
+            base._config_headers(catalog, session)
+            session.request = functools.partial(session.request, timeout=TIMEOUT_SECONDS)
+
+        return type("Catalog", (base,), {"_config_headers": prepare})("strom", **self._properties)
 
     def rows(self, table: Any, files: Sequence[Any], where: Any, columns: Sequence[str] = ()) -> pyarrow.Table:
         """The rows of some files that fit an expression. Their types are the same for any files."""
@@ -83,6 +97,15 @@ def read(
     source = Source(url, topic, properties)
     with source.explained():
         table = source.load(live)
-        scan = table.scan(row_filter=where)
+        columns = [columns] if isinstance(columns, str) else columns
+        known = [field.name for field in table.schema().fields]
+        for name in columns or ():
+            if name not in known:
+                raise LakeError(f"The table {topic} has no column {name}. It has {', '.join(known)}.")
+        try:
+            scan = table.scan(row_filter=where)
+            needed("pyiceberg.expressions.visitors").bind(table.schema(), scan.row_filter, True)
+        except (ValueError, TypeError, needed("pyparsing").ParseBaseException) as error:
+            raise LakeError(f"The filter {where!r} does not fit the table {topic}: {error}") from error
         rows = source.rows(table, list(scan.plan_files()), scan.row_filter, columns or ())
     return rows.select(list(columns)) if columns else rows
