@@ -112,7 +112,7 @@ def private_network() -> str:
     return f"127.{chance.randrange(100, 255)}.{chance.randrange(256)}"
 
 
-def until(condition, what: str, seconds: float = 30.0):
+def until(condition, what: str, seconds: float = 30.0, pause: float = 0.01):
     """Calls `condition` until it gives something; errors count as nothing."""
     deadline, last = time.monotonic() + seconds, None
     while time.monotonic() < deadline:
@@ -121,6 +121,6 @@ def until(condition, what: str, seconds: float = 30.0):
                 return result
         except Exception as error:  # pylint: disable=broad-except
             last = error
-        time.sleep(0.01)
+        time.sleep(pause)
     raise AssertionError(f"{what}: not after {seconds} s ({last!r})")
 

@@ -8,7 +8,7 @@ import time
 from lib.cluster import Cluster, until
 from lib.strom import Broker
 
-from .judges import CLUSTER, FORMATS, agree, create, http, status, strom
+from .judges import CLUSTER, FORMATS, added_rows, agree, create, http, status, strom
 from .orders import Orders
 
 OFTEN = "strom.lake.commit.interval.ms=100"
@@ -16,15 +16,19 @@ OFTEN = "strom.lake.commit.interval.ms=100"
 
 def write_through(kills, orders, broker, kill, seed):
     """Each kill comes after the table has got new rows, at a random moment of its next rounds."""
-    chance = random.Random(seed)
+    chance, rows = random.Random(seed), 0
     orders.write(commits=False)
     with orders:
         for number in range(kills):
             orders.evolve(min(2, max(orders.version, 3 * number // kills)))
-            before = until(lambda: status(broker, orders.topic), "a status", 60)["rows"] or 0
-            until(lambda: status(broker, orders.topic)["rows"] > before, f"the table grows after {number} kills", 120)
+            before = added_rows(orders.brokers)
+            until(lambda: added_rows(orders.brokers) > before, f"the table grows after {number} kills", 120, pause=0.05)
             time.sleep(chance.uniform(0, 0.3))
             kill()
+            earlier, rows = rows, until(lambda: status(broker, orders.topic)["rows"], "a status", 60)
+            assert rows >= earlier, f"kill {number + 1} has left {rows} of {earlier} rows"
+            if number % 50 == 49:
+                print(f"{number + 1} kills, {rows} rows", flush=True)
     orders.write_all_versions()
 
 
@@ -50,11 +54,11 @@ def three_brokers_lose_their_committer(given):
         store = given.s3.settings if given.s3 else [f"strom.lake.store=file://{folder}"]
         with Cluster.configured(3, [*store, *CLUSTER]) as cluster:
             def kill():
-                committer = cluster.node(until(lambda: max(status(cluster, "orders")["committer"], 0), "a committer", 60))
+                committer = cluster.node(until(lambda: max(strom(cluster, "lake", "status", "--quick")[0]["committer"], 0), "a committer", 60))
                 committer.end(signal.SIGKILL)
-                until(lambda: status(cluster, "orders")["committer"] not in (committer.node, None), "another committer", 60)
+                until(lambda: strom(cluster, "lake", "status", "--quick")[0]["committer"] not in (committer.node, None), "another committer", 60, pause=0.2)
                 committer.start()
-                until(is_in_sync, "the broker catches up", 120)
+                until(is_in_sync, "the broker catches up", 120, pause=0.1)
 
             def is_in_sync():
                 return all(len(each["inSync"]) == 3 for each in strom(cluster, "topic", "describe", "orders")[0]["partitions"])

@@ -2,6 +2,8 @@
 
 import json
 import subprocess
+import urllib.request
+from collections import Counter
 
 import pyarrow
 from deltalake import DeltaTable
@@ -31,12 +33,23 @@ def strom(broker, *words, code=0):
     return json.loads(done.stdout) if done.stdout else done.stderr
 
 
-def create(broker, topic, *settings):
-    strom(broker, "topic", "create", topic, "--partitions", str(PARTITIONS), *(word for line in settings for word in ("--config", line)))
+def create(broker, topic, *settings, partitions=PARTITIONS):
+    strom(broker, "topic", "create", topic, "--partitions", str(partitions), *(word for line in settings for word in ("--config", line)))
 
 
 def status(broker, table):
     return strom(broker, "lake", "status", table)[0]
+
+
+def metrics(broker):
+    with urllib.request.urlopen(f"http://{broker.admin}/metrics", timeout=60) as page:
+        samples = (line.rpartition(" ") for line in page.read().decode().splitlines() if line.startswith("strom_lake_"))
+        return Counter({name: float(value) for name, _, value in samples})
+
+
+def added_rows(brokers):
+    """The rows that they have committed since their starts. Unlike a status, it starts no process and loads no table."""
+    return sum(metrics(broker)["strom_lake_rows_total"] for broker in brokers)
 
 
 def rows_of(table):

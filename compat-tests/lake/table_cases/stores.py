@@ -5,15 +5,13 @@ import pathlib
 import signal
 import subprocess
 import tempfile
-import urllib.request
-from collections import Counter
 
 from lib.cluster import Cluster, Node, until
 from lib.lake import catalog
 from lib.strom import Broker, binary
 from records import SETTINGS
 
-from .judges import FORMATS, agree, create, http, rows_of, same, status, strom
+from .judges import FORMATS, agree, create, http, metrics, rows_of, same, status, strom
 from .orders import Orders
 
 
@@ -60,12 +58,6 @@ def a_table_begins_at_the_start_of_a_tiered_log(given):
             strom(restored, "lake", "drop", inherited["table"])
             assert len(strom(restored, "lake", "status")) == 1
             assert list(pathlib.Path(old["location"].removeprefix("file://")).glob("*.parquet"))
-
-
-def metrics(broker):
-    with urllib.request.urlopen(f"http://{broker.admin}/metrics", timeout=60) as page:
-        samples = (line.rpartition(" ") for line in page.read().decode().splitlines() if line.startswith("strom_lake_"))
-        return Counter({name: float(value) for name, _, value in samples})
 
 
 def a_broken_store_stops_no_producer(given):
