@@ -6,10 +6,31 @@ extension [UInt8] {
     ///
     /// DuckDB reads a table as it was when its transaction began. After a later update it fetches an older file, without
     /// the catalog's endpoint. It also ignores later snapshots, and so the commit that `live` has made for it.
-    func backdated(withSnapshots: Bool) -> [UInt8] {
+    ///
+    /// One commit under a clock that was far ahead dates all later ones in the future. Those times move to before
+    /// `nowMs`, and keep their order.
+    func backdated(withSnapshots: Bool, nowMs: Int64) -> [UInt8] {
+        let times = times
+        var limits: [Int64: Int64] = [:]
+        if times.contains(where: { $0.value > nowMs + Self.backdatingMs }) {
+            for (rank, value) in times.map(\.value).sorted().reversed().enumerated() {
+                limits[value] = nowMs - Self.backdatingMs - Int64(rank)
+            }
+        }
+        var (file, copied) = ([UInt8](), 0)
+        for time in times {
+            let value = time.value - (time.isUpdate || withSnapshots ? Self.backdatingMs : 0)
+            file += self[copied..<time.digits.lowerBound]
+            file += String(Swift.min(value, limits[time.value] ?? .max)).utf8
+            copied = time.digits.upperBound
+        }
+        return file + self[copied...]
+    }
+
+    private var times: [(digits: Range<Int>, value: Int64, isUpdate: Bool)] {
         let update = Array(#""last-updated-ms":"#.utf8)
         let snapshot = Array(#""timestamp-ms":"#.utf8)
-        var (file, copied) = ([UInt8](), 0)
+        var times: [(digits: Range<Int>, value: Int64, isUpdate: Bool)] = []
         for index in indices where self[index] == UInt8(ascii: ":") {
             let before = self[...index]
             let isUpdate: Bool = before.suffix(update.count).elementsEqual(update)
@@ -17,13 +38,9 @@ extension [UInt8] {
                 continue
             }
             let digits = self[(index + 1)...].prefix { 0x30...0x39 ~= $0 }
-            guard isUpdate || withSnapshots,
-                let time = Int64(String(decoding: digits, as: UTF8.self))
-            else { continue }
-            file += self[copied...index]
-            file += String(time - Self.backdatingMs).utf8
-            copied = digits.endIndex
+            guard let value = Int64(String(decoding: digits, as: UTF8.self)) else { continue }
+            times.append((digits.indices, value, isUpdate))
         }
-        return file + self[copied...]
+        return times
     }
 }

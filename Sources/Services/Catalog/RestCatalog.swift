@@ -184,7 +184,8 @@ struct RestCatalog: Sendable {
         ]
         // The file is not parsed: with a thousand snapshots, that would cost more than all else.
         let start = JSON.object(members).text.utf8.dropLast()
-        let file: [UInt8] = metadata.bytes.backdated(withSnapshots: isLive(request))
+        let file: [UInt8] = metadata.bytes.backdated(
+            withSnapshots: isLive(request), nowMs: Timestamp.now().rawValue)
         let body: [UInt8] = Array(start) + Array(#","metadata":"#.utf8) + file + [0x7d]
         var answer = HttpAnswer(200, type: HttpAnswer.jsonType, body)
         answer.headers = [("Cache-Control", "no-store")]

@@ -145,7 +145,8 @@ final class Lake: Sendable {
             var response = AskLakeResponse()
             response.partitions = request.partitions.map { order in
                 do throws(LakeFault) {
-                    return try CommittedRecords(order, of: request.topicId, on: broker).survey
+                    return try CommittedRecords(behind: order, of: request.topicId, on: broker)
+                        .survey
                 } catch {
                     return PartitionReport(of: order, error)
                 }

@@ -21,6 +21,13 @@ package struct LakeFault: Error, Sendable, Equatable {
     /// What the store, a disk or a setting is to blame for.
     static func lasting(_ reason: String) -> LakeFault { LakeFault(.kafkaStorageError, reason) }
 
+    /// The table has gone on without this cluster, as `sign` shows.
+    static func otherHistory(_ sign: String) -> LakeFault {
+        .lasting(
+            "\(sign): the cluster or a copy of it runs from a backup; "
+                + "see \"Backups and copies\" in the manual's page on tables")
+    }
+
     var mayPass: Bool { code == .leaderNotAvailable }
 
     /// The fault of a call to the store.

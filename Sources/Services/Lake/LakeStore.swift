@@ -18,6 +18,7 @@ package struct LakeStore: Sendable {
     private(set) var catalog: CatalogClient?
 
     private static let folder = "lake"
+    private static let servedStart: String = "s3://strom-"
 
     /// The store that all brokers share; nil if the settings name none.
     ///
@@ -35,11 +36,14 @@ package struct LakeStore: Sendable {
         }
     }
 
-    /// Opens the folder in the data directory, and creates it if it is missing.
+    /// Opens the folder in the data directory that has it, or creates it in the first.
     ///
     /// Its bucket is named after the broker, so another one cannot take it for its own.
     init(in configuration: BrokerConfiguration, clusterID: String) throws(LakeFault) {
-        let directory = configuration.dataDirectories.first ?? configuration.metadataDirectory
+        let all = configuration.dataDirectories
+        let directory =
+            all.first { FileSystem.exists("\($0)/\(Self.folder)") } ?? all.first
+            ?? configuration.metadataDirectory
         do throws(ObjectStoreError) {
             objects = try FolderStore("\(FileSystem.absolutePath(directory))/\(Self.folder)")
         } catch {
@@ -48,7 +52,25 @@ package struct LakeStore: Sendable {
         let digits = "\(configuration.nodeID) \(clusterID)".utf8.reduce(UInt64(0)) {
             ($0 * 131 + UInt64($1)) % 999_999_999_989
         }
-        (url, isServed) = ("s3://strom-\(digits)", true)
+        (url, isServed) = ("\(Self.servedStart)\(digits)", true)
+    }
+
+    /// Where an operator finds the files of a table.
+    static func place(of location: String) -> String {
+        let rest = location.dropFirst(servedStart.count).drop(while: \.isNumber)
+        guard location.hasPrefix(servedStart), rest.first == "/" else { return location }
+        return "\(folder)\(rest) of the data directory in which it was made"
+    }
+
+    /// Throws if a folder lacks the receipt that the table's committer has put there.
+    ///
+    /// The same path can be another folder on each machine. The tables of an outside catalog have no receipts.
+    func checkShared(_ location: String, by node: Int32) throws(LakeFault) {
+        guard url.hasPrefix("file:"), catalog == nil else { return }
+        let receipts = try Receipts(in: TableFolder(objects, prefix: prefix(at: location)))
+        guard receipts.keys.isEmpty else { return }
+        throw .lasting(
+            "broker \(node) does not see the table in \(url); mount the same folder on all brokers")
     }
 
     /// The URL of a new table's folder.
@@ -112,8 +134,9 @@ package struct LakeStore: Sendable {
             catalog != nil || !name.contains(UInt8(ascii: "/"))
         else {
             throw .lasting(
-                "the table lies in \(location), but a broker has the store \(url); "
-                    + "give all brokers the strom.lake.store in which the table was made")
+                "the table lies in \(Self.place(of: location)), but a broker has the store \(url); "
+                    + "tables do not move, so go back to the settings with which it was made, "
+                    + "or drop it and begin another")
         }
         return String(decoding: name, as: UTF8.self) + "/"
     }

@@ -4,7 +4,9 @@ import Testing
 
 struct BackdatingTests {
     private func backdated(_ file: String, withSnapshots: Bool) -> String {
-        String(decoding: Array(file.utf8).backdated(withSnapshots: withSnapshots), as: UTF8.self)
+        String(
+            decoding: Array(file.utf8).backdated(withSnapshots: withSnapshots, nowMs: 100_000),
+            as: UTF8.self)
     }
 
     @Test(arguments: [(false, 60000), (true, 5000)])
@@ -20,5 +22,11 @@ struct BackdatingTests {
     ])
     func `what is no time of the table stays`(file: String) {
         #expect(backdated(file, withSnapshots: true) == file)
+    }
+
+    @Test func `times of the far future move to the past, in their order`() {
+        func file(_ times: [Int]) -> String { times.map { #""timestamp-ms":\#($0),"# }.joined() }
+        let moved = backdated(file([7, 99_000, 900_000, 900_001]), withSnapshots: false)
+        #expect(moved == file([7, 44_998, 44_999, 45_000]))
     }
 }

@@ -10,7 +10,7 @@ extension ClusterWorld {
     var lakeConfigs: [(name: String, value: String?)] {
         guard lake != nil else { return [] }
         return [
-            ("strom.lake", "iceberg"), ("strom.lake.commit.interval.ms", "1000"),
+            ("strom.lake", lakeFormats), ("strom.lake.commit.interval.ms", "1000"),
             ("strom.lake.snapshot.retention.ms", "5000"),
         ]
     }

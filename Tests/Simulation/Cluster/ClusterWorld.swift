@@ -68,6 +68,7 @@ package final class ClusterWorld: SeededWorld {
     let schemas: Schemas?
     /// Where tables lie: in ``store``, if there is one.
     let lake: SimulatedStore?
+    let lakeFormats: String
 
     /// With `hasRegistry` clients also register schemas, and no operator works, whose acts may lose all copies of a log.
     ///
@@ -88,6 +89,7 @@ package final class ClusterWorld: SeededWorld {
         let store = workload.happens(0.4) ? SimulatedStore(seed: workload.next()) : nil
         self.store = store
         lake = hasLake ? store ?? SimulatedStore(seed: seed) : nil
+        lakeFormats = seed % 5 == 1 ? "delta,hudi,paimon" : "iceberg"
         journal = Journal.Limits(forSeed: seed)
         hasKeys = workload.happens(0.3)
         refusals = workload.happens(0.3) ? workload : nil

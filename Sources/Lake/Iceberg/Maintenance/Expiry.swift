@@ -34,6 +34,12 @@ extension TableMetadata {
         [snapshotsDue(keepingMs: retention), expiredLists.first?.due].compactMap { $0 }.min()
     }
 
+    /// Whether another writer has made tags, branches or a rollback: what those keep is not ours to judge.
+    package var isPinned: Bool {
+        hasOtherReferences || snapshots.last?.id != currentSnapshotId
+            || zip(snapshots, snapshots.dropFirst()).contains { $0.id != $1.parentId }
+    }
+
     /// The most snapshots: 1,000, or fewer if their offsets would take more than 4 MiB of each metadata file.
     fileprivate var snapshotLimit: Int {
         let size: Int = properties[Self.offsetsName]?.utf8.count ?? 0
@@ -42,10 +48,7 @@ extension TableMetadata {
 
     /// A snapshot's age counts from the next one, so that the table can be read as of any time within the retention.
     fileprivate func snapshotsDue(keepingMs retention: Int64) -> Timestamp? {
-        // What another writer's tags, branches or rollbacks keep is not ours to judge.
-        guard snapshots.count > 1, !hasOtherReferences, snapshots.last?.id == currentSnapshotId,
-            zip(snapshots, snapshots.dropFirst()).allSatisfy({ $0.id == $1.parentId })
-        else { return nil }
+        guard snapshots.count > 1, !isPinned else { return nil }
         if snapshots.count >= snapshotLimit { return Timestamp(rawValue: 0) }
         guard let retention = Int64(quantity: retention) else { return nil }
         let slack = min(Expiry.slackMs, retention / 8)

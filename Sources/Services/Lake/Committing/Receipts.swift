@@ -35,10 +35,7 @@ struct Receipts: Sendable {
     /// - Throws: if another history has committed to the table.
     func check(_ pointer: LakeTable.Pointer) throws(LakeFault) {
         guard let key = other(than: pointer) else { return }
-        throw .lasting(
-            "the store has a commit that this cluster does not know, \(key): the cluster or a copy "
-                + "of it runs from a backup; see \"Backups and copies\" in the manual's page on tables"
-        )
+        throw .otherHistory("the store has a commit that this cluster does not know, \(key)")
     }
 
     /// Stores the receipt of a pointer that counts, unless it is there.

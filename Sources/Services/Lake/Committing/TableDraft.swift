@@ -23,7 +23,7 @@ struct TableNotes: Sendable {
     var expiry: Timestamp?
     /// The instant of the last round; no two have the same.
     var instant = Timestamp(rawValue: 0)
-    /// Why `strom.lake.partition.by` is not followed.
+    /// Why `strom.lake.partition.by` is not followed, or snapshots do not expire.
     var warning: String?
     /// Whether the last round with files has ended early, with only a few rows in each.
     var isScattered = false
@@ -31,6 +31,9 @@ struct TableNotes: Sendable {
     static let scattering =
         "its records change between so many partition values that each file gets only a few rows; "
         + "set a coarser strom.lake.partition.by"
+    static let pinning: String =
+        "no snapshot expires, because another writer has made a tag or a branch, or has rolled rows "
+        + "back; expire them with the catalog's tools, or set strom.lake.maintenance=false"
 }
 
 /// The next version of a table: its metadata as the pointer names it, with the changes of one round.
@@ -80,7 +83,10 @@ struct TableDraft: Sendable {
         folder = TableFolder(lake.store.objects, prefix: try lake.store.prefix(at: location))
         metadata = outside?.metadata ?? TableMetadata(id: id, location: location, topicId: topic)
         receipts = outside == nil ? try Receipts(in: folder) : nil
-        if let pointer = led.table?.pointer { try receipts?.check(pointer) }
+        if let pointer = led.table?.pointer {
+            try receipts?.check(pointer)
+            try outside?.check(pointer)
+        }
         do throws(TableError) {
             if outside == nil, let pointer = led.table?.pointer {
                 metadata = try folder.load(pointer.metadataKey)
@@ -114,8 +120,10 @@ struct TableDraft: Sendable {
         let problems = metadata.evolve(
             fields: columns.fields, lastFieldId: columns.lastFieldID,
             partitionBy: led.settings.partitioning)
+        let pinning = metadata.isPinned && led.settings.isMaintained ? TableNotes.pinning : nil
         notes.withLock {
-            $0.warning = problems.first.map { "strom.lake.partition.by is not followed: \($0)" }
+            $0.warning =
+                problems.first.map { "strom.lake.partition.by is not followed: \($0)" } ?? pinning
         }
     }
 
@@ -134,10 +142,13 @@ struct TableDraft: Sendable {
     }
 
     /// The positions of an outside table, if the pointer does not have them: it must follow before a round.
+    ///
+    /// A new committer renews the pointer in any case, so that an earlier backup can tell even its first commit.
     var missedPositions: [LakeTable.Position]? {
         guard let outside, let positions = outside.positions else { return nil }
         let pointer = led.table?.pointer
-        return positions == pointer?.positions && metadata.location == pointer?.location
+        let isOwn: Bool = notes.withLock { $0.version } == pointer?.version
+        return isOwn && positions == pointer?.positions && metadata.location == pointer?.location
             ? nil : positions
     }
 
@@ -187,7 +198,8 @@ struct TableDraft: Sendable {
         let (now, id) = (max(lake.broker.wallTime, instant), lake.work.newID())
         if let outside {
             let next = try outside.commit(
-                change, at: positions, to: metadata, in: folder, at: now, id: id)
+                change, at: positions, to: metadata, behind: led.table?.pointer.version ?? 0,
+                in: folder, at: now, id: id)
             return TableCommit(metadata: next, key: outside.pointerKey)
         }
         do throws(TableError) {

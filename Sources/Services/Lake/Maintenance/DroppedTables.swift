@@ -53,7 +53,7 @@ final class DroppedTables: Sendable {
             } else {
                 lake.work.log.warning(
                     "the files of a dropped table stay, because they are not in this broker's store",
-                    ["location": table.pointer.location])
+                    ["location": LakeStore.place(of: table.pointer.location)])
             }
             if next == nil { forget(table, in: lake) }
         } catch {

@@ -22,6 +22,8 @@ final class CatalogClient: Sendable {
 
     init(_ settings: CatalogConfiguration) { self.settings = settings }
 
+    var namespace: String { settings.namespace.joined(separator: ".") }
+
     private var tables: String {
         "/\(settings.namespace.joined(separator: "\u{1f}").percentEncoded)/tables"
     }

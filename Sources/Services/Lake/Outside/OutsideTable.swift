@@ -24,6 +24,8 @@ struct OutsideTable: Sendable {
     /// Some stores of tables take data files only in this folder.
     static let dataFolder: String = "data"
     private static let epochsName: String = "strom.epochs"
+    /// The property with the version of the pointer behind which the positions have last moved.
+    private static let versionName: String = "strom.pointer.version"
 
     /// The columns of a new table; its first commit adds the others.
     ///
@@ -61,7 +63,8 @@ struct OutsideTable: Sendable {
         }
         guard let loaded = try catalog.load(name), Self.isOf(table.topicID, loaded) else {
             throw .lasting(
-                "the catalog no longer has the table \(name); to begin anew, remove strom.lake, "
+                "the catalog does not have the table \(catalog.namespace).\(name); if a setting of "
+                    + "strom.lake.catalog has changed, undo that; to begin anew, remove strom.lake, "
                     + "run `strom lake drop \(table.name)`, and set it again")
         }
         try self.init(name, loaded, in: catalog)
@@ -94,12 +97,19 @@ struct OutsideTable: Sendable {
         )
     }
 
+    /// Throws if the positions have moved behind a pointer that this cluster never had.
+    func check(_ pointer: LakeTable.Pointer) throws(LakeFault) {
+        let version: Int64 = metadata.properties[Self.versionName].flatMap { Int64($0) } ?? 0
+        guard version > pointer.version, positions != pointer.positions else { return }
+        throw .otherHistory("the catalog has a commit that this cluster does not know")
+    }
+
     /// Stores the manifests of a change, and has the catalog commit it unless the table has changed meanwhile.
     ///
     /// `draft` is ``metadata`` with the round's columns and properties.
     func commit(
         _ change: TableChange, at positions: [LakeTable.Position], to draft: TableMetadata,
-        in folder: TableFolder, at now: Timestamp, id: Uuid
+        behind version: Int64, in folder: TableFolder, at now: Timestamp, id: Uuid
     ) throws(LakeFault) -> TableMetadata {
         var (draft, change) = (draft, change)
         for index in change.added.indices {
@@ -107,6 +117,7 @@ struct OutsideTable: Sendable {
         }
         draft.properties[Self.epochsName] = positions.map { String($0.lastEpoch.rawValue) }.joined(
             separator: ",")
+        if positions != self.positions { draft.properties[Self.versionName] = String(version) }
         let next: TableMetadata
         do throws(TableError) {
             next = try folder.stage(change, to: draft, at: now, id: id)

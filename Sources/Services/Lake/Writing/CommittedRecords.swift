@@ -32,9 +32,7 @@ struct CommittedRecords {
 
     static let pageBytes = 1 << 20
 
-    /// Begins at the table's position, or where the log parts from the one that the table has read.
-    ///
-    /// It goes on with a later epoch than the table's last, so no pair of epoch and offset comes twice.
+    /// Begins at the order's offset.
     init(_ order: PartitionOrder, of topic: Uuid, on broker: BrokerCore) throws(LakeFault) {
         epoch = LeaderEpoch(rawValue: order.leaderEpoch)
         guard let replica = broker.replica(of: topic, order.index),
@@ -42,19 +40,35 @@ struct CommittedRecords {
         else { throw .passing("its leader is not ready") }
         self.replica = replica
         (next, end) = (Offset(rawValue: order.nextOffset), Offset(rawValue: order.endOffset))
-        let (status, last) = (replica.status, LeaderEpoch(rawValue: order.lastEpoch))
-        do throws(ReplicaError) {
-            if let known = try replica.endOffset(forEpoch: last, currentLeaderEpoch: epoch),
-                known.epoch < last || known.endOffset < next
-            {
-                next = known.endOffset
-            }
-        } catch {
-            throw LakeFault(error)
-        }
+        let status = replica.status
         report = PartitionReport(of: order)
         report.startOffset = status.startOffset.rawValue
         report.endOffset = status.lastStableOffset.rawValue
+    }
+
+    /// Begins at the table's position, or where the log parts from the one that the table has read.
+    ///
+    /// It goes on with a later epoch than the table's last, so no pair of epoch and offset comes twice.
+    init(behind order: PartitionOrder, of topic: Uuid, on broker: BrokerCore) throws(LakeFault) {
+        try self.init(order, of: topic, on: broker)
+        let last = LeaderEpoch(rawValue: order.lastEpoch)
+        let earliest = min(next, Offset(rawValue: report.startOffset))
+        let known: EpochEnd?
+        do throws(ReplicaError) {
+            known = try replica.endOffset(forEpoch: last, currentLeaderEpoch: epoch)
+        } catch {
+            throw LakeFault(error)
+        }
+        // No leader loses records of its own epoch.
+        guard last < epoch || known?.endOffset ?? .zero >= next else {
+            throw .otherHistory("the table is ahead of its log")
+        }
+        if last == .none {
+            // The table has no row of this partition, whose log may have begun anew.
+            next = earliest
+        } else if let known, known.epoch < last || known.endOffset < next {
+            next = max(known.endOffset, earliest)
+        }
     }
 
     /// Where the partition begins, where it goes on for the table, and where its stable records end.
@@ -96,7 +110,7 @@ struct CommittedRecords {
     private mutating func skip(to start: Offset) throws(LakeFault) -> Outcome {
         guard report.gapEnd == 0 else { throw .passing("its records are being deleted") }
         (report.gapStart, report.gapEnd) = (next.rawValue, start.rawValue)
-        advance(to: start, behind: .none)
+        advance(to: start, behind: LeaderEpoch(rawValue: report.lastEpoch))
         return .more
     }
 

@@ -1,4 +1,5 @@
 import ClusterBroker
+import ClusterMetadata
 import Encoding
 import Iceberg
 import KafkaMessages
@@ -62,6 +63,9 @@ final class WriteJob: @unchecked Sendable {
         else {
             throw .lasting("broker \(lake.broker.nodeID) does not understand the table's columns")
         }
+        if lake.broker.image.topics[request.topicId]?.partition(0)?.leader != lake.broker.nodeID {
+            try lake.store.checkShared(order.location, by: lake.broker.nodeID)
+        }
         modes = try ColumnModes(key: order.keyMode, value: order.valueMode)
         files = RoundFiles(
             columns.fields, spec,
@@ -116,7 +120,7 @@ final class WriteJob: @unchecked Sendable {
     private func read(_ order: PartitionOrder) throws(LakeFault) -> CommittedRecords.Outcome {
         var records =
             if let records { records } else {
-                try CommittedRecords(order, of: request.topicId, on: lake.broker)
+                try CommittedRecords(behind: order, of: request.topicId, on: lake.broker)
             }
         defer {
             (self.records, page.byteCount) = (records, 0)

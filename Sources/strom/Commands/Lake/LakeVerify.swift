@@ -55,7 +55,8 @@ struct LakeVerify: ParsableCommand {
         guard !problems.isEmpty else { return }
         throw Failure(
             "the check has found \(Count.of(problems.count, "problem"))",
-            advice: "Put lost files back from a backup. If the topic still has all records, "
+            advice: "Put lost files back from a backup. Rows without a record may be the only copy "
+                + "of what the log has lost. Only if the topic still has all records, "
                 + "remove its strom.lake, drop the table, and set strom.lake again.")
     }
 
