@@ -264,7 +264,7 @@ let simulation = Target.target(
     dependencies: dependencies(
         """
         Server KafkaGateway Services/* Cluster/* LogEngine/* Lake/* ObjectStorage Raft Configuration
-        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Bytes
+        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Bytes
         """),
     path: "Tests/Simulation",
     swiftSettings: strict + (tests.contains { $0.name == "SimulationTests" } ? [optimized] : []))

@@ -1,5 +1,7 @@
 internal import ClusterBroker
 internal import ClusterMetadata
+internal import Encoding
+internal import Iceberg
 internal import KafkaMessages
 internal import KafkaProtocol
 internal import LakeService
@@ -73,6 +75,27 @@ extension ClusterWorld {
         note(
             "\(stored.rows.count) rows in \(stored.files.count) files, version \(table.pointer.version)"
         )
+        if lakeFormats != "iceberg" { try settleDelta(of: topic, in: lake) }
+    }
+
+    /// Checks that Delta's log comes to name the files of the table, each once.
+    private func settleDelta(of topic: SharedTopic, in lake: SimulatedStore) throws {
+        try wait("Delta's log of \(topic.name) has other files than the table", breaking: "LK1") {
+            guard let table = self.newestImage?.lakeTables[topic: topic.id] else { return false }
+            let root = self.store == nil ? "" : "lake/"
+            let prefix = "\(root)\(table.pointer.metadataKey.prefix { $0 != "/" })/_delta_log/"
+            let log = lake.objects.filter { $0.key.hasPrefix(prefix) && $0.key.hasSuffix(".json") }
+            var names: [String] = []
+            for line in log.sorted(by: { $0.key < $1.key }).flatMap({
+                $0.value.split(separator: 10)
+            }) {
+                let action = JSON(reading: Array(line))
+                if let name = action?["add"]?["path"]?.string { names.append(name) }
+                names.removeAll { $0 == action?["remove"]?["path"]?.string }
+            }
+            return try names.sorted()
+                == StoredTable(table, in: lake, under: root).files.map(\.name).sorted()
+        }
     }
 }
 

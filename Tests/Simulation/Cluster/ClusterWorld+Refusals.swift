@@ -27,10 +27,15 @@ extension ClusterWorld {
     }
 
     /// Starts the nodes again that have a log whose sync has failed, as their operator would.
+    ///
+    /// A journal that has met the failure waits for the next start too, also if the topic was deleted since.
     func restartFailedLogs() throws {
         let failed = nodes.filter { node in
-            node.disks.contains { $0.hasFailedSync }
-                && node.life?.broker.replicas.all.contains { !$0.status.isOnline } == true
+            guard node.disks.contains(where: { $0.hasFailedSync }), let broker = node.broker else {
+                return false
+            }
+            return broker.replicas.all.contains { !$0.status.isOnline }
+                || broker.directories.journals.contains { $0.counts.failedSegments > 0 }
         }
         for node in failed {
             try wait("a log that has failed keeps the lead", breaking: "ST3") {

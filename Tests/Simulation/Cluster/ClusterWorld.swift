@@ -89,7 +89,7 @@ package final class ClusterWorld: SeededWorld {
         let store = workload.happens(0.4) ? SimulatedStore(seed: workload.next()) : nil
         self.store = store
         lake = hasLake ? store ?? SimulatedStore(seed: seed) : nil
-        lakeFormats = seed % 5 == 1 ? "delta,hudi,paimon" : "iceberg"
+        lakeFormats = seed % 5 == 2 ? "delta,hudi,paimon" : "iceberg"
         journal = Journal.Limits(forSeed: seed)
         hasKeys = workload.happens(0.3)
         refusals = workload.happens(0.3) ? workload : nil

@@ -53,6 +53,11 @@ package final class SimulatedStore: ObjectStore {
 
     private let state: Lock<State>
 
+    /// The only objects that may change: Paimon and Delta define them as hints at the ends of their logs.
+    private static let hints = [
+        "/snapshot/LATEST", "/snapshot/EARLIEST", "/_delta_log/_last_checkpoint",
+    ]
+
     package init(seed: UInt64 = 1) {
         state = Lock(State(random: SeededGenerator(seed: seed)))
     }
@@ -124,7 +129,9 @@ package final class SimulatedStore: ObjectStore {
             try state.useKey()
             state.times[key] = state.now
             state.movedBytes[key, default: 0] += stored.count
-            if let known = state.objects[key], known != stored {
+            if let known = state.objects[key], known != stored,
+                !Self.hints.contains(where: { key.hasSuffix($0) })
+            {
                 state.misuse = "\(key) was stored with other bytes"
             }
             if state.happens(state.faults.emptyAnswers) {

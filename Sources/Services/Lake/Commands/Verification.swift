@@ -21,8 +21,13 @@ final class Verification: @unchecked Sendable {
     private var fields: [Field] = []
     private var rows: RowRuns
     private var findings = AskLakeResponse.Findings()
+    /// How many questions to leaders have failed in a row.
+    private var failures: Int = 0
 
     private static let columns = ["__partition", "__leader_epoch", "__offset"]
+    /// A leader is asked again, because it may have changed, or its connection may be older than its process.
+    private static let mostFailures: Int = 8
+    private static let pauseMs: Int64 = 250
 
     init(of table: LakeTable, in lake: Lake, during time: Range<Instant>, _ done: @escaping Reply) {
         (self.table, self.lake, self.done, deadline) = (table, lake, done, time.upperBound)
@@ -153,7 +158,16 @@ final class Verification: @unchecked Sendable {
         lake.askLeaders(request, about: [order], of: topic) { [self] answers in
             attempt { () throws(LakeFault) in
                 let report = answers[0].reports[0]
-                if let fault = report.fault { throw fault }
+                if let fault = report.fault {
+                    let pause = lake.work.next(Self.pauseMs)
+                    failures += 1
+                    guard fault.mayPass, failures <= Self.mostFailures, pause.upperBound < deadline
+                    else { throw fault }
+                    return lake.work.wait(until: { false }, during: pause) { [self] _ in
+                        compare(offsets, of: partition, in: folder)
+                    }
+                }
+                failures = 0
                 take(report, among: offsets)
                 let rest = report.isAtEnd ? offsets.upperBound : report.nextOffset
                 compare((rest..<Int64.max).clamped(to: offsets), of: partition, in: folder)
