@@ -97,7 +97,9 @@ final class LakeWork: Sendable {
 }
 
 /// The memory of one piece of work in the lake's account; it leaves the account with its owner.
-final class HeldMemory {
+///
+/// Only one thread uses it at a time.
+final class HeldMemory: @unchecked Sendable {
     private let account: ServiceAccount
 
     init(in account: ServiceAccount) { self.account = account }

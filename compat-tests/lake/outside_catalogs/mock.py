@@ -44,22 +44,23 @@ class Mock:
             return refusal(404, "NoSuchNamespace")
         if len(parts) == 1:
             return 200, json.dumps({"namespace": parts, "properties": {}}).encode()
+        tables = self.tables.setdefault(parts[0], {})
         name = parts[2] if parts[2:] else request["name"]
         if not parts[2:]:
-            if name in self.tables:
+            if name in tables:
                 return refusal(409, "AlreadyExists")
             new = CreateTableRequest.model_validate({"location": None, "write-order": None, **request})
             location = f"file://{self.home.name}/{parts[0]}/{name}"
-            self.tables[name] = new_table_metadata(new.table_schema, UNPARTITIONED_PARTITION_SPEC, UNSORTED_SORT_ORDER, location, new.properties)
-        elif name not in self.tables:
+            tables[name] = new_table_metadata(new.table_schema, UNPARTITIONED_PARTITION_SPEC, UNSORTED_SORT_ORDER, location, new.properties)
+        elif name not in tables:
             return refusal(404, "NoSuchTable")
         elif method == "POST":
             commit = CommitTableRequest.model_validate({**request, "identifier": {"namespace": parts[:1], "name": name}})
             try:
                 for requirement in commit.requirements:
-                    requirement.validate(self.tables[name])
+                    requirement.validate(tables[name])
             except CommitFailedException:
                 return refusal(409, "CommitFailed")
-            self.tables[name] = update_table_metadata(self.tables[name], commit.updates)
-        table = self.tables[name]
+            tables[name] = update_table_metadata(tables[name], commit.updates)
+        table = tables[name]
         return 200, f'{{"metadata-location": "{table.location}/metadata/v.metadata.json", "metadata": {table.model_dump_json()}}}'.encode()

@@ -51,6 +51,7 @@ struct TableDraft: Sendable {
     private let loaded: TableMetadata
     /// Nil for an outside table, whose catalog knows every commit.
     private let receipts: Receipts?
+    private let memory: HeldMemory
     private let lake: Lake
     private let notes: Lock<TableNotes>
 
@@ -97,6 +98,8 @@ struct TableDraft: Sendable {
             throw LakeFault(error)
         }
         loaded = metadata
+        memory = HeldMemory(in: lake.work.memory)
+        memory.byteCount = metadata.roundByteCount
         let text = metadata.properties[Self.columnsName]
         let stored = text.map { JSON(reading: Array($0.utf8)).flatMap { TableColumns($0) } }
         guard let columns = stored ?? TableColumns() else {
@@ -256,6 +259,13 @@ extension TableMetadata {
     subscript(count: Count) -> Int64 {
         get { properties[count.rawValue].flatMap { Int64($0) } ?? 0 }
         set { properties[count.rawValue] = newValue == 0 ? nil : String(newValue) }
+    }
+
+    /// About what a round takes for it: as it is, and as the JSON and the text of the next version.
+    fileprivate var roundByteCount: Int {
+        ([properties] + snapshots.map(\.summary)).joined().reduce(0) {
+            $0 + 256 + 3 * $1.value.utf8.count
+        }
     }
 
     /// The other formats that its last commit has written.

@@ -63,6 +63,9 @@ final class MergeJob: @unchecked Sendable {
             if file.rows.byteCount + input.rowGroups[next.rowGroup].byteCount > lake.rowBytes {
                 try file.endRowGroup(keepingMemory: true)
             }
+            // The new rows, their stored chunk, and a page of that.
+            destination.memory.byteCount +=
+                3 * input.rowGroups[next.rowGroup].byteCount
             try input.read(rowGroup: next.rowGroup, into: &file.rows)
             destination.memory.byteCount = file.rows.memoryByteCount
             next.rowGroup += 1

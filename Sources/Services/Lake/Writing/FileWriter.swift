@@ -6,15 +6,17 @@ final class FileWriter {
     var rows: RowGroup
     private let fields: [Field]
     private let spool: Spool
+    private let scratch: HeldMemory
     private var writer: ParquetWriter
     private var body = SpooledFile()
 
     /// A smaller file never touches the disk.
     private static let mostTailBytes = 256 << 10
 
-    init(fields: [Field], _ spool: Spool) {
+    init(fields: [Field], _ spool: Spool, _ scratch: HeldMemory) {
         self.fields = fields
         self.spool = spool
+        self.scratch = scratch
         rows = RowGroup(fields: fields)
         writer = ParquetWriter(fields: fields)
     }
@@ -38,6 +40,9 @@ final class FileWriter {
     }
 
     private func writeRows() throws(LakeFault) {
+        // A large value is copied four times: as a page, compressed, in its chunk, and in the tail.
+        scratch.byteCount = 4 * rows.byteCount
+        defer { scratch.byteCount = 0 }
         try writer.write(&rows) { bytes throws(LakeFault) in try take(bytes) }
     }
 

@@ -34,7 +34,9 @@ struct NewFiles {
     /// How many bytes of rows the job may hold.
     var rowBytes: Int { lake.rowBytes }
 
-    func newFile(_ fields: [Field]) -> FileWriter { FileWriter(fields: fields, spool) }
+    func newFile(_ fields: [Field]) -> FileWriter {
+        FileWriter(fields: fields, spool, HeldMemory(in: lake.work.memory))
+    }
 
     /// Completes a file, and stores it under a new name.
     func upload(_ file: FileWriter) throws(LakeFault) -> (name: String, summary: FileSummary) {

@@ -24,4 +24,12 @@ import Testing
         #expect(
             try lake.deltaFiles == lake.stored().files.map(\.name) && lake.deltaFiles.count == 1)
     }
+
+    @Test func `the metadata of a round is in the ledger`() throws {
+        let lake = try LakeBroker()
+        lake.pass()
+        try lake.alter("strom.lake.partition.by", "none")
+        lake.pass()
+        #expect(try lake.offsets().isEmpty && lake.mostMemory > 1000 && lake.memory == 0)
+    }
 }

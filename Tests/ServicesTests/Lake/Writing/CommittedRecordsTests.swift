@@ -1,4 +1,5 @@
 import LakeService
+import ClusterMetadata
 import ClusterReplication
 import Iceberg
 import KafkaMessages
@@ -71,5 +72,19 @@ import Testing
         let rows = try lake.stored().rows
         #expect(rows.map(\.offset) == [0, 1, 2, 3, 4, 2] && rows[5].epoch > rows[4].epoch)
         #expect(try lake.ask(.verify).findings.surplusRows == 1)
+    }
+
+    @Test func `a position behind a gap keeps its epoch, and the gap counts once`() throws {
+        let lake = try LakeBroker()
+        try lake.append(1)
+        lake.pass()
+        try lake.crash()
+        try lake.append(2)
+        _ = try lake.world.replica("t").deleteRecords(before: Offset(rawValue: 3))
+        lake.pass()
+        #expect(try lake.table().pointer.position(0).lastEpoch.rawValue == 0)
+        try lake.append(1)
+        lake.pass()
+        #expect(try lake.offsets() == [0, 3] && lake.status().lostOffsets == 2)
     }
 }
