@@ -11,6 +11,22 @@ package struct KnownSchemas: Sendable {
         self.value = value
     }
 
+    /// Recognizes the usual record without a call: it has no headers, and its value has the id that passed last.
+    struct Shortcut {
+        fileprivate var count: Int = .max
+        fileprivate var head: UInt64 = 0
+        fileprivate var mask: UInt64 = 0
+
+        /// A record that fails here may still pass.
+        @inline(always) func passes(_ record: RecordCursor.Layout, in bytes: RawSpan) -> Bool {
+            record.headerCount == 0 && record.valueCount >= count
+                && bytes.word(at: record.valueStart) & mask == head
+        }
+    }
+
+    /// No record takes it where keys are checked too.
+    var shortcut: Shortcut { (key == nil ? value?.shortcut : nil) ?? Shortcut() }
+
     /// Whether the key and the value of the record that lies there are null or name such a schema.
     @inline(__always) func passes(_ record: RecordCursor.Layout, in bytes: RawSpan) -> Bool {
         if record.keyCount >= 0,
@@ -31,8 +47,8 @@ package struct SchemaPrefixes: Sendable {
     private struct Pattern {
         let count: Int
         /// The first eight bytes, and which of them it has.
-        private let head: UInt64
-        private let mask: UInt64
+        let head: UInt64
+        let mask: UInt64
         /// Of a longer one, the second eight and the last eight; they may overlap.
         private var middle: UInt64 = 0
         private var tail: UInt64 = 0
@@ -73,6 +89,12 @@ package struct SchemaPrefixes: Sendable {
     package mutating func append(_ prefix: [UInt8]) {
         patterns.append(Pattern(prefix))
         rests.append(Array(prefix.dropFirst(Pattern.longest)))
+    }
+
+    /// Nil if the last prefix is a GUID, or longer than a word.
+    fileprivate var shortcut: KnownSchemas.Shortcut? {
+        guard let last = patterns.last, last.count <= 8, last.head & 0xFF == 0 else { return nil }
+        return KnownSchemas.Shortcut(count: last.count, head: last.head, mask: last.mask)
     }
 
     /// The index of the prefix with which the bytes begin.
@@ -137,7 +159,7 @@ package struct SchemaPrefixes: Sendable {
 
 extension RawSpan {
     /// Eight bytes, the first one lowest; those behind the end are 0.
-    @inline(__always) fileprivate func word(at start: Int) -> UInt64 {
+    @inline(always) fileprivate func word(at start: Int) -> UInt64 {
         guard start >= 0, start <= byteCount &- 8 else { return lastWord(at: start) }
         let word = unsafe unsafeLoadUnaligned(fromUncheckedByteOffset: start, as: UInt64.self)
         return UInt64(littleEndian: word)

@@ -38,7 +38,10 @@ struct RecordInspection {
     ) throws(RecordBatchError) -> Int {
         // Each call becomes a loop of its own, so records without schemas meet no branch.
         guard let schemas else { return try read(bytes, moreFollows: moreFollows) { _ in true } }
-        return try read(bytes, moreFollows: moreFollows) { schemas.passes($0, in: bytes) }
+        let shortcut = schemas.shortcut
+        return try read(bytes, moreFollows: moreFollows) {
+            shortcut.passes($0, in: bytes) || schemas.passes($0, in: bytes)
+        }
     }
 
     @inline(__always) private mutating func read(

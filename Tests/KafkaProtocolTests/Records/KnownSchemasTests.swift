@@ -21,8 +21,27 @@ import Testing
     @Test(arguments: [Codec.none, .lz4], [nil, Codec.zstd])
     func `a batch is admitted only if each value names a known schema`(sent: Codec, stored: Codec?)
     {
+        Self.checkRecords(knowing: [Self.guid, Self.id, [0, 0, 0, 1, 0]], sent, stored)
+    }
+
+    @Test(arguments: [[guid, id], [id, guid]])
+    func `it does not matter which schema passed last`(last: [[UInt8]]) {
+        Self.checkRecords(knowing: [[0, 0, 0, 1, 0]] + last, .none, nil)
+    }
+
+    @Test func `a known value does not excuse its key`() {
         var prefixes = SchemaPrefixes(header: Self.name)
-        for prefix in [Self.guid, Self.id, [0, 0, 0, 1, 0]] { prefixes.append(prefix) }
+        prefixes.append(Self.id)
+        var builder = RecordBatchBuilder()
+        builder.append(timestamp: 0, key: [9], value: Self.id)
+        let schemas = KnownSchemas(key: prefixes, value: prefixes)
+        let refusal = Self.refusal(builder, BatchRules(), schemas)
+        #expect(refusal == .unknownSchema)
+    }
+
+    private static func checkRecords(knowing known: [[UInt8]], _ sent: Codec, _ stored: Codec?) {
+        var prefixes = SchemaPrefixes(header: Self.name)
+        for prefix in known { prefixes.append(prefix) }
         var rules = BatchRules()
         rules.compression = stored.map { Compression($0) }
         for (number, record) in Self.records.enumerated() {
