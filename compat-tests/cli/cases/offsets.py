@@ -5,6 +5,8 @@ import signal
 import subprocess
 import time
 
+from conformance.lib import wire
+from conformance.lib.broker import Connection
 from lib.strom import binary
 
 from .command import case, lines, run, strom, told, within
@@ -144,3 +146,15 @@ def a_small_test_measures_writing_and_reading(broker):
     assert written["recordsPerSecond"] > 0 and written["latencyUs"]["p50"] > 0
     assert "latency ms" in strom("perf", "produce", "measured", "--count", "10", "--rate", "1000", broker=broker)
     assert json.loads(strom("consume", "measured", "--json", "-c", "1", broker=broker))["value"].isalpha()
+
+
+@case
+def a_record_without_a_time_has_no_lag_in_seconds(broker):
+    for topic, timestamp in (("timeless", -1), ("ancient", 10**13 - 2**63)):
+        strom("topic", "create", topic, "-p", "1", broker=broker)
+        data = [{"Name": topic, "PartitionData": [{"Index": 0, "Records": wire.batch([b"x"], timestamp=timestamp)}]}]
+        with Connection(broker.bootstrap) as connection:
+            connection.call("Produce", 8, {"TransactionalId": None, "Acks": -1, "TimeoutMs": 30_000, "TopicData": data})
+        strom("group", "reset", topic, "--topic", topic, "--to-earliest", "--execute", broker=broker)
+        (group,) = told("group", "describe", topic, broker=broker)
+        assert (group["lag"], group["lagSeconds"]) == (1, None), group

@@ -98,6 +98,7 @@ extension KafkaClient {
     ) throws(ClientError) -> Int64? {
         guard offset < end else { return 0 }
         let time = try timestamp(at: Offset(rawValue: offset), topic: topic, partition: partition)
-        return time.map { max(Timestamp.now().rawValue - $0, 0) }
+        guard let time, time >= 0 else { return nil }
+        return max(Timestamp.now().rawValue - time, 0)
     }
 }
