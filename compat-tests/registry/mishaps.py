@@ -37,6 +37,12 @@ def unclean_election():
         assert name_of(behind, kept) == "kept" and ask(behind, "GET", f"/schemas/ids/{lost}")[0] == 404
 
 
+def raise_ids(broker):
+    line = '{"keytype":"NOOP","subject":":.__GLOBAL:","magic":0}|{"maxId":5000000}\n'
+    strom("produce", "_schemas", "--key-separator", "|", "-b", broker.bootstrap, lines=line)
+    assert register(broker, "new") == 5_000_001
+
+
 def backup():
     """The manual's line raises the ids."""
     with Broker(SERVED) as broker:
@@ -47,9 +53,13 @@ def backup():
         broker.end()
         shutil.rmtree(broker.data)
         shutil.move(f"{broker.home}/backup", broker.data)
-        line = '{"keytype":"NOOP","subject":":.__GLOBAL:","magic":0}|{"maxId":5000000}\n'
-        strom("produce", "_schemas", "--key-separator", "|", "-b", broker.start().bootstrap, lines=line)
-        assert register(broker, "new") == 5_000_001
+        raise_ids(broker.start())
+
+
+def backup_without_schemas():
+    """The same line may be what creates the topic."""
+    with Broker([*SERVED, "num.partitions=3"]) as broker:
+        raise_ids(broker)
 
 
 def changed_settings():
@@ -100,4 +110,4 @@ def too_large_for_catalog():
             until(lambda: is_reported(broker, "catalog"), "an alert")
 
 
-MISHAPS = [unclean_election, backup, changed_settings, many_foreign, too_large_for_catalog]
+MISHAPS = [unclean_election, backup, backup_without_schemas, changed_settings, many_foreign, too_large_for_catalog]

@@ -24,9 +24,12 @@ package final class AutoTopicCreator: Sendable {
     package func createAutomatically(
         _ name: String, within allowance: MutationAllowance = .unbounded, now: Timestamp
     ) throws(ClusterError) -> Controller.Decision<Void> {
+        // With the defaults, the registry could not use its topic.
+        let isOfRegistry =
+            name == SchemasTopic.name && core.configuration.admin.services.contains(.registry)
         let topic =
             NewTopic.internalTopic(name, core.configuration, core.image, onlyVoter: core.onlyVoter)
-            ?? NewTopic(name: name)
+            ?? (isOfRegistry ? core.schemasTopic : NewTopic(name: name))
         guard core.controller.isActive else {
             requestTopic(topic)
             return .init(value: (), offset: core.image.offset.advanced(by: 1), allowance: allowance)
@@ -64,16 +67,21 @@ extension BrokerCore {
         return view.voterCount > 1 ? nil : view.leaderID
     }
 
-    /// Has the controller create the ``SchemasTopic``, with as many replicas as `__consumer_offsets` gets.
-    ///
-    /// `done` is called once, on any thread, with the reason if the topic may not be there.
-    package func createSchemasTopic(_ done: @escaping @Sendable (String?) -> Void) {
+    /// It has as many replicas as `__consumer_offsets` gets.
+    fileprivate var schemasTopic: NewTopic {
         var topic = NewTopic(name: SchemasTopic.name, partitionCount: 1, replicationFactor: -1)
         topic.configs = SchemasTopic.configs.map { (name: $0.name, value: $0.value) }
         topic.placeAsOwn(
             replicas: configuration.offsets.replicationFactor, leastInSync: nil, configuration,
-            image,
-            onlyVoter: onlyVoter)
+            image, onlyVoter: onlyVoter)
+        return topic
+    }
+
+    /// Has the controller create the ``SchemasTopic``.
+    ///
+    /// `done` is called once, on any thread, with the reason if the topic may not be there.
+    package func createSchemasTopic(_ done: @escaping @Sendable (String?) -> Void) {
+        let topic = schemasTopic
         guard controller.isActive else {
             return member.ask(CreateTopicsRequest(topic), of: quorum) { result in
                 guard let answer = (try? result.get())?.topics.first else {
