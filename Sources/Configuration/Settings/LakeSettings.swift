@@ -91,5 +91,9 @@ extension BrokerSettings {
         Setting(
             "strom.lake.catalog.token", .password, nil,
             "Bearer token for strom.lake.catalog, in the place of strom.lake.catalog.credential."),
+        Setting(
+            "strom.lake.catalog.sigv4", .string, "",
+            "SERVICE:REGION, such as glue:eu-central-1, for which requests to strom.lake.catalog are signed with the keys of strom.lake.store."
+        ),
     ]
 }

@@ -2,15 +2,22 @@ package import Security
 
 /// An outside REST catalog for tables (`strom.lake.catalog.*`).
 package struct CatalogConfiguration: Sendable, Equatable {
+    /// What a Signature Version 4 is made for.
+    package struct Signing: Sendable, Equatable {
+        package let service: String
+        package let region: String
+    }
+
     /// What stands before `/v1/`.
     package let url: String
     package let warehouse: String?
     /// At least one level.
     package let namespace: [String]
-    /// At most one of the credential and the token is set.
+    /// At most one of the credential, the token and the signing is set.
     package let credential: BasicLogin?
     package let scope: String?
     package let token: String?
+    package let signing: Signing?
 
     /// Nil if the settings name none.
     init?(_ values: SettingValues) throws(SettingError) {
@@ -27,6 +34,7 @@ package struct CatalogConfiguration: Sendable, Equatable {
         )
         let levels = (text(name + ".namespace") ?? "").split(separator: ".").map(String.init)
         namespace = levels.isEmpty ? ["strom"] : levels
+        signing = try Self.signing(text)
         let key = name + ".credential"
         credential = text(key).flatMap { BasicLogin($0) }
         guard text(key) == nil || credential != nil && token == nil else {
@@ -37,5 +45,24 @@ package struct CatalogConfiguration: Sendable, Equatable {
                 [name], "\(name) needs strom.lake.store: the place in which the catalog puts tables"
             )
         }
+    }
+
+    private static func signing(_ text: (String) -> String?) throws(SettingError) -> Signing? {
+        let key = "strom.lake.catalog.sigv4"
+        guard let given = text(key) else { return nil }
+        let parts = given.split(separator: ":").map { String($0) }
+        guard parts.count == 2,
+            given.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789-:".contains($0) })
+        else {
+            throw .badValue(key, value: given, allowed: "SERVICE:REGION, such as glue:eu-central-1")
+        }
+        guard text("strom.lake.store")?.hasPrefix("s3://") == true else {
+            throw .conflict([key], "\(key) signs with the keys of strom.lake.store=s3://BUCKET")
+        }
+        for other in ["strom.lake.catalog.credential", "strom.lake.catalog.token"]
+        where text(other) != nil {
+            throw .conflict([key], "\(key) excludes \(other)")
+        }
+        return Signing(service: parts[0], region: parts[1])
     }
 }

@@ -8,8 +8,8 @@ import Web
 /// Sends signed requests to a bucket, and repeats them where that helps.
 final class S3Client: Sendable {
     let bucket: S3Bucket
+    let credentials: CredentialCache
     private let http: HttpClient
-    private let credentials: CredentialCache
     private let state: Lock<State>
     private let hasOpenSSL: Bool
 

@@ -27,7 +27,7 @@ package struct LakeStore: Sendable {
         isServed = false
         if let own, let place = configuration.lake.store?.place {
             (objects, url) = (own, place.url)
-            catalog = configuration.lake.catalog.map(CatalogClient.init)
+            catalog = configuration.lake.catalog.map { CatalogClient($0, store: own) }
         } else if let tier, let place = configuration.tier?.place {
             objects = Subfolder(store: tier, prefix: Self.folder + "/")
             url = "\(place.url)/\(Self.folder)"

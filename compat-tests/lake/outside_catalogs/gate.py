@@ -1,10 +1,13 @@
-"""Stands before a catalog: it demands tokens, and lets a test decide what becomes of a commit."""
+"""Stands before a catalog: it demands tokens or signatures, and lets a test decide what becomes of a commit."""
 
 import contextlib
 import http.server
 import json
 import threading
 import urllib.parse
+
+from botocore.auth import SigV4Auth
+from botocore.awsrequest import AWSRequest
 
 from .mock import refusal
 
@@ -22,14 +25,17 @@ class Gate(http.server.ThreadingHTTPServer):
         self.shutdown()
         self.server_close()
 
-    def answer(self, method, path, authorization, body):
+    def refuse(self, method, path, headers, body):
+        return headers.get("Authorization") != f"Bearer {self.token}" and refusal(401, "NotAuthorized")
+
+    def answer(self, method, path, headers, body):
         if path == "/api/v1/oauth/tokens":
             form = urllib.parse.parse_qs(body.decode())
             if (form["client_id"], form["client_secret"]) != (["strom"], ["a&b:c"]):
                 return 401, b'{"error": "invalid_client"}'
             return 200, json.dumps({"access_token": self.token, "token_type": "bearer"}).encode()
-        if authorization != f"Bearer {self.token}":
-            return refusal(401, "NotAuthorized")
+        if refused := self.refuse(method, path, headers, body):
+            return refused
 
         def forward():
             with self.lock:
@@ -39,10 +45,27 @@ class Gate(http.server.ThreadingHTTPServer):
         return self.tricks.pop(0)(forward) if adds_rows and self.tricks else forward()
 
 
+class SigningGate(Gate):
+    """It takes only the signature that botocore makes of the same request."""
+
+    def __init__(self, catalog, keys, service, region):
+        super().__init__(catalog)
+        self.signer = SigV4Auth(keys, service, region)
+
+    def refuse(self, method, path, headers, body):
+        names = [name for name in map(str.lower, headers) if name in ("host", "content-type") or name.startswith("x-amz-")]
+        request = AWSRequest(method, f"http://{headers['Host']}{path}", {name: headers[name] for name in names}, body)
+        request.context["timestamp"] = headers.get("X-Amz-Date", "")
+        proof = self.signer.signature(self.signer.string_to_sign(request, self.signer.canonical_request(request)), request)
+        wanted = f"AWS4-HMAC-SHA256 Credential={self.signer.scope(request)}, SignedHeaders={';'.join(sorted(names))}, Signature={proof}"
+        given = [headers.get(name) for name in ("Authorization", "X-Amz-Content-SHA256", "X-Amz-Security-Token")]
+        return given != [wanted, self.signer.payload(request), self.signer.credentials.token] and refusal(403, "InvalidSignature")
+
+
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        status, answer = self.server.answer(self.command, self.path, self.headers.get("Authorization"), body)
+        status, answer = self.server.answer(self.command, self.path, self.headers, body)
         # The broker may have been killed.
         with contextlib.suppress(OSError):
             self.send_response(status)

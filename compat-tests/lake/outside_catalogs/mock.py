@@ -18,11 +18,12 @@ def refusal(status, kind):
 
 
 class Mock:
-    """Its tables lie in a folder, and its paths have a prefix."""
+    """Its tables lie in a folder unless `store` names a place, and its paths have a prefix."""
 
-    def __init__(self):
+    def __init__(self, store=None):
         self.home, self.namespaces, self.tables = tempfile.TemporaryDirectory(), set(), {}
-        self.settings = [f"strom.lake.store=file://{self.home.name}", "strom.lake.catalog.warehouse=a b"]
+        self.store = store or f"file://{self.home.name}"
+        self.settings = [f"strom.lake.store={self.store}", "strom.lake.catalog.warehouse=a b"]
         self.properties = {"warehouse": "a b"}
 
     def __enter__(self):
@@ -34,8 +35,8 @@ class Mock:
     def answer(self, method, path, body):
         """The status and the bytes with which the catalog answers."""
         if urllib.parse.unquote_plus(path) == "/v1/config?warehouse=a b":
-            return 200, b'{"defaults": {}, "overrides": {"prefix": "house"}}'
-        assert path.startswith("/v1/house/namespaces"), path
+            return 200, b'{"defaults": {}, "overrides": {"prefix": "the%3Ahouse"}}'
+        assert path.startswith("/v1/the%3Ahouse/namespaces"), path
         request, parts = json.loads(body or "{}"), path.partition("?")[0].split("/")[4:]
         if not parts:
             self.namespaces.add(*request["namespace"])
@@ -50,7 +51,7 @@ class Mock:
             if name in tables:
                 return refusal(409, "AlreadyExists")
             new = CreateTableRequest.model_validate({"location": None, "write-order": None, **request})
-            location = f"file://{self.home.name}/{parts[0]}/{name}"
+            location = f"{self.store}/{parts[0]}/{name}"
             tables[name] = new_table_metadata(new.table_schema, UNPARTITIONED_PARTITION_SPEC, UNSORTED_SORT_ORDER, location, new.properties)
         elif name not in tables:
             return refusal(404, "NoSuchTable")

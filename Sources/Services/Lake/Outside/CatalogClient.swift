@@ -1,5 +1,6 @@
 import Configuration
 import Encoding
+import ObjectStorage
 import Security
 import Syscalls
 import Text
@@ -16,11 +17,18 @@ final class CatalogClient: Sendable {
     }
 
     private let settings: CatalogConfiguration
+    private let signer: ServiceSigner?
     private let session: Lock<Session?> = Lock(nil)
 
     private static let largestAnswer: Int = 64 << 20
 
-    init(_ settings: CatalogConfiguration) { self.settings = settings }
+    /// `store` has the keys for signatures.
+    init(_ settings: CatalogConfiguration, store: any ObjectStore) {
+        self.settings = settings
+        signer = settings.signing.flatMap {
+            ServiceSigner(keysOf: store, service: $0.service, region: $0.region)
+        }
+    }
 
     var namespace: String { settings.namespace.joined(separator: ".") }
 
@@ -114,8 +122,15 @@ final class CatalogClient: Sendable {
         if let token = session.token {
             request.headers.append(("Authorization", "Bearer \(token)"))
         }
+        do throws(ObjectStoreError) {
+            try signer?.sign(&request)
+        } catch {
+            throw .lasting("a request to the catalog cannot be signed: \(error.reason)")
+        }
         do throws(HttpFailure) {
-            return try session.http.perform(request)
+            let reply = try session.http.perform(request)
+            if reply.status == 403 { signer?.forgetKeys() }
+            return reply
         } catch {
             throw .lasting("the catalog \(settings.url) does not answer: \(error.reason)")
         }
