@@ -39,6 +39,8 @@ package final class SimulatedStore: ObjectStore {
 
     fileprivate struct State {
         var objects: [String: [UInt8]] = [:]
+        /// What was sent for the objects that have lost their end; sending that again is no misuse.
+        var uncut: [String: [UInt8]] = [:]
         var times: [String: Int64] = [:]
         var now: Int64 = 0
         var late: [(key: String, bytes: [UInt8])] = []
@@ -129,13 +131,15 @@ package final class SimulatedStore: ObjectStore {
             try state.useKey()
             state.times[key] = state.now
             state.movedBytes[key, default: 0] += stored.count
-            if let known = state.objects[key], known != stored,
+            if let known = state.objects[key], state.uncut[key] ?? known != stored,
                 !Self.hints.contains(where: { key.hasSuffix($0) })
             {
                 state.misuse = "\(key) was stored with other bytes"
             }
             if state.happens(state.faults.emptyAnswers) {
-                if state.happens(0.5) { state.objects[key] = Array(stored.dropLast()) }
+                if state.happens(0.5) {
+                    (state.objects[key], state.uncut[key]) = (Array(stored.dropLast()), stored)
+                }
                 return
             }
             if state.random.happens(state.faults.lateWrites) {
