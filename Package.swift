@@ -83,6 +83,10 @@ let layers = [
     Row("Mirroring", in: "Services/Mirror", [small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterMetadata ClusterReplication ClusterBroker"),
     Row("SchemaService", in: "Services/Registry", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterReplication ClusterGroups ClusterBroker"),
     Row("LakeService", in: "Services/Lake", [unchecked, small], imports: "Encoding Bytes Text Security Web Syscalls Scheduling Telemetry Configuration SchemaCore SchemaFormats SchemaRegistry KafkaProtocol KafkaMessages ObjectStorage Lake/* LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterBroker SchemaService"),
+    Row("Administration", [small], imports: "Encoding Bytes Text Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata LakeService"),
+    Row("Filtering", in: "Records/Filtering", [unchecked], imports: "Encoding Bytes Security"),
+    Row("RecordText", in: "Records/Text", [unchecked, small], imports: "Encoding Bytes Text SchemaCore SchemaFormats SchemaClient KafkaProtocol KafkaClient Administration Filtering"),
+    Row("RecordScanning", in: "Records/Scanning", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol KafkaClient Administration RecordText"),
     Row("Catalog", in: "Services/Catalog", [small], imports: "Text Encoding Bytes Syscalls Scheduling Telemetry Security Configuration KafkaProtocol ObjectStorage ClusterMetadata ClusterBroker LakeService"),
     Row("Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
     Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring SchemaService LakeService Authorization"),
@@ -95,6 +99,7 @@ let layers = [
 // swift-format-ignore
 let testTargets = [
     Row("ArchitectureTests"),
+    Row("AdministrationTests", imports: "Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Syscalls Text Bytes Encoding"),
     Row("AuthorizationTests", imports: "Authorization Cluster/* Configuration Security Telemetry Syscalls Bytes"),
     Row("EncodingTests", imports: "Encoding"),
     Row("SchedulingTests", imports: "Scheduling Syscalls"),
@@ -108,6 +113,7 @@ let testTargets = [
     Row("KafkaClientTests", imports: "KafkaClient KafkaMessages KafkaProtocol Syscalls Bytes"),
     Row("RaftTests", without: "Node/Transcripts", imports: "Raft Simulation"),
     Row("RaftPaperTests", imports: "Raft Simulation"),
+    Row("RecordsTests", imports: "Records/* Administration KafkaClient KafkaProtocol SchemaFormats Bytes Encoding"),
     Row("SchemasTests", imports: "Schemas/* Encoding"),
     Row("LakeTests", imports: "Lake/* Schemas/* KafkaProtocol ObjectStorage Configuration Syscalls Bytes Encoding"),
     Row("SecurityTests", imports: "Security Encoding"),
@@ -118,8 +124,8 @@ let testTargets = [
     Row("SyscallsTests", imports: "Syscalls"),
     Row("TLSTests", imports: "TLS Configuration Syscalls"),
     Row("TelemetryTests", imports: "Telemetry Syscalls Encoding"),
-    Row("stromTests", imports: "strom KafkaClient KafkaMessages KafkaProtocol LogEngine/* Schemas/* Configuration Security TLS Telemetry Server Syscalls Bytes Encoding"),
-    Row("ServerTests", imports: "Server GatewayNetwork ClusterBroker ClusterMetadata LogEngine/* Configuration Security Telemetry Syscalls Bytes"),
+    Row("stromTests", imports: "strom RecordText Administration KafkaClient KafkaMessages KafkaProtocol LogEngine/* Schemas/* Configuration Security TLS Telemetry Server Syscalls Text Bytes Encoding"),
+    Row("ServerTests", imports: "Server GatewayNetwork ClusterBroker ClusterMetadata LogEngine/* Configuration Security Telemetry Syscalls Text Bytes"),
     Row("LogEngineTests", imports: "LogEngine/* ObjectStorage Simulation Configuration KafkaProtocol Syscalls Bytes"),
     Row("EventLoopTests", imports: "EventLoop Syscalls"),
     Row("KafkaGatewayTests", imports: "Server GatewayNetwork KafkaGateway LakeService Cluster/* LogEngine/* Simulation Configuration EventLoop KafkaClient KafkaMessages KafkaProtocol Scheduling Security TLS Telemetry Syscalls Bytes Encoding"),
@@ -210,7 +216,7 @@ let programs: [Target] = [
             """
             Admin GatewayNetwork KafkaGateway Services/* Cluster/* LogEngine/* Schemas/* ObjectStorage
             KafkaClient KafkaMessages KafkaProtocol EventLoop TLS Web OAuth Configuration Security
-            Telemetry Server Scheduling Syscalls Text Bytes Encoding ArgumentParser
+            Telemetry Server Scheduling Syscalls Text Bytes Encoding Administration Records/* ArgumentParser
             """),
         swiftSettings: strict + [small, withoutRegex],
         linkerSettings: [
@@ -264,7 +270,7 @@ let simulation = Target.target(
     dependencies: dependencies(
         """
         Server KafkaGateway Services/* Cluster/* LogEngine/* Lake/* ObjectStorage Raft Configuration
-        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Bytes
+        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Text Bytes
         """),
     path: "Tests/Simulation",
     swiftSettings: strict + (tests.contains { $0.name == "SimulationTests" } ? [optimized] : []))

@@ -22,6 +22,8 @@ package final class BrokerConnection {
     private var isWaiting = false
     /// Whether the broker has answered a request that a listener with a login would have refused.
     private var isAdmitted = false
+    /// Is asked whether there is memory for an answer of this size.
+    var admits: ((Int) -> Bool)?
     private var lastCorrelationID: Int32 = 0
     /// Until when the broker reads nothing, because this client has exceeded a quota (KIP-219).
     private var quotaEnd = Instant.now()
@@ -292,7 +294,10 @@ package final class BrokerConnection {
         guard size >= 4, size <= Self.largestAnswer else {
             throw .malformedAnswer(address: address.description, api: api)
         }
-        var frame = ByteBuffer()
+        guard admits?(size) ?? true else {
+            throw .connectionLost(address: address.description, reason: "no memory for the answer")
+        }
+        var frame = ByteBuffer(capacity: admits == nil ? 0 : size)
         try receive(into: &frame, upTo: size, api: api)
         return frame
     }

@@ -21,22 +21,10 @@ extension KafkaClient {
         of topics: [String]
     ) throws(ClientError) -> [String: (count: Int, isOfTopic: Bool)] {
         var found: [String: (count: Int, isOfTopic: Bool)] = [:]
-        for first in stride(from: 0, to: topics.count, by: 1000) {
-            var request = DescribeConfigsRequest()
-            request.resources = topics[first...].prefix(1000).map { name in
-                var resource = DescribeConfigsRequest.Resources()
-                resource.resourceType = ConfigResource.topic(name).type
-                resource.resourceName = name
-                resource.configurationKeys = ["min.insync.replicas"]
-                return resource
-            }
-            for result in try ask(request).results where result.errorCode == 0 {
-                guard let config = result.configs.first, let count = Int(config.value ?? "") else {
-                    continue
-                }
-                // 1 is DYNAMIC_TOPIC_CONFIG.
-                found[result.resourceName] = (count, config.configSource == 1)
-            }
+        for (topic, configs) in try configs(["min.insync.replicas"], ofTopics: topics) {
+            guard let config = configs.first, let count = Int(config.value ?? "") else { continue }
+            // 1 is DYNAMIC_TOPIC_CONFIG.
+            found[topic] = (count, config.configSource == 1)
         }
         return found
     }

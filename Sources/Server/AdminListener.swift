@@ -8,6 +8,7 @@ import Scheduling
 import Syscalls
 import TLS
 import Telemetry
+import Text
 
 /// The addresses of `strom.admin.listener`, with metrics, health and the services of `strom.admin.services`.
 struct AdminListener {

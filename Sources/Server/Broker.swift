@@ -13,6 +13,7 @@ import Security
 package import Syscalls
 import TLS
 package import Telemetry
+package import Text
 
 /// The broker of this process, from its settings to the requests that it serves.
 ///

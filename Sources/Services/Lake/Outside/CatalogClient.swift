@@ -32,6 +32,8 @@ final class CatalogClient: Sendable {
 
     var namespace: String { settings.namespace.joined(separator: ".") }
 
+    var namespace: String { settings.namespace.joined(separator: ".") }
+
     private var tables: String {
         "/\(settings.namespace.joined(separator: "\u{1f}").percentEncoded)/tables"
     }

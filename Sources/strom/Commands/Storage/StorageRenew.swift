@@ -2,8 +2,8 @@ internal import ArgumentParser
 import Bytes
 import ClusterBroker
 import LogEngine
-import Server
 import Syscalls
+import Text
 
 /// `strom storage renew`.
 struct StorageRenew: ParsableCommand {

@@ -1,0 +1,111 @@
+import Bytes
+import ClusterBroker
+import Encoding
+import KafkaClient
+import RecordScanning
+import Syscalls
+
+/// The pages of one call: a single one, or a stream of server-sent events.
+final class RecordPages {
+    private let call: ApiCall
+    private let query: RecordQuery
+    private var cursor: ScanCursor?
+    private var unavailable: [Int32] = []
+
+    private struct Page {
+        let text: [UInt8]
+        let isAtEnd: Bool
+        /// Whether it tells anything that the one before has not.
+        let isNews: Bool
+    }
+
+    /// How often a stream at the end asks the leaders, and how often it shows that it is alive.
+    private static let pollMs: Int = 200
+    private static let heartbeatMs: Int64 = 5000
+
+    private init(_ call: ApiCall) throws {
+        self.call = call
+        query = try RecordQuery(call)
+        cursor = query.cursor
+    }
+
+    /// A stream begins only after its first page, so that a mistake gets a status.
+    static func answer(_ call: ApiCall) throws -> HttpAnswer {
+        let pages = try RecordPages(call)
+        let first = try pages.next()
+        guard pages.query.follows else {
+            return HttpAnswer(200, type: "application/json", first.text)
+        }
+        return call.stream(type: "text/event-stream") { send in pages.follow(first, send) }
+    }
+
+    private func follow(_ first: Page, _ send: ([UInt8]) -> Bool) {
+        var (page, lastSent) = (first, Instant?.none)
+        while !call.isAbandoned {
+            if page.isNews || lastSent == nil {
+                guard send(Array("id: \(cursor?.text ?? "")\ndata: ".utf8) + page.text + [0x0a])
+                else { return }
+                lastSent = .now()
+            } else if let last = lastSent,
+                Instant.now().milliseconds(since: last) >= Self.heartbeatMs
+            {
+                guard send(Array(": heartbeat\n\n".utf8)) else { return }
+                lastSent = .now()
+            }
+            if page.isAtEnd { Thread.sleep(milliseconds: Self.pollMs) }
+            do { page = try next() } catch {
+                _ = send(Array("event: failure\ndata: \(ApiError(error).json.text)\n\n".utf8))
+                return
+            }
+        }
+    }
+
+    private func next() throws -> Page {
+        let budget = ScanBudget(maxBytes: query.maxBytes, timeoutMs: query.timeoutMs) { [call] in
+            call.isAbandoned
+        }
+        let source = try query.source(by: call.client)
+        let leaders = source.leaders
+        let start =
+            cursor
+            ?? ScanCursor(
+                at: query.from, topic: leaders.id, partitionCount: leaders.partitions.count)
+        guard start.topic == leaders.id else {
+            throw ApiError(
+                409, "the cursor is of another topic, or of a deleted one",
+                advice: "Begin again without it.")
+        }
+        let partitions = query.partitions ?? Array(leaders.partitions)
+        for partition in partitions { try leaders.check(partition) }
+        let scan = TopicScan(
+            from: start, isBackward: query.isBackward, limit: query.limit, source, query.lens,
+            query.writer, budget)
+        let stop = try scan.run(partitions, isFirstPage: cursor == nil)
+        let failed = scan.failures.map(\.partition)
+        defer { (cursor, unavailable) = (scan.cursor, failed) }
+        return Page(
+            text: Self.text(of: scan, stop, budget), isAtEnd: stop == .end,
+            isNews: scan.cursor != cursor || failed != unavailable)
+    }
+
+    private static func text(of scan: TopicScan, _ stop: TopicScan.Stop, _ budget: ScanBudget)
+        -> [UInt8]
+    {
+        let progress = JSON.object([
+            ("records", JSON(budget.records)), ("bytes", JSON(budget.bytes)),
+            ("remaining", JSON(scan.remaining)), ("elapsedMs", JSON(budget.elapsedMs)),
+        ])
+        let unavailable = scan.failures.map {
+            JSON.object([
+                ("partition", JSON($0.partition)), ("message", .string(ApiError($0.error).message)),
+            ])
+        }
+        let rest = JSON.object([
+            ("cursor", .string(scan.cursor.text)), ("start", .string(scan.start.text)),
+            ("stopped", .string(stop.rawValue)), ("progress", progress),
+            ("unavailable", .array(unavailable)),
+        ])
+        let tail = Array("],\(rest.text.dropFirst())\n".utf8)
+        return Array([Array("{\"records\":[".utf8), scan.records, tail].joined())
+    }
+}
