@@ -83,18 +83,24 @@ let layers = [
     Row("Mirroring", in: "Services/Mirror", [small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterMetadata ClusterReplication ClusterBroker"),
     Row("SchemaService", in: "Services/Registry", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterReplication ClusterGroups ClusterBroker"),
     Row("LakeService", in: "Services/Lake", [unchecked, small], imports: "Encoding Bytes Text Security Web Syscalls Scheduling Telemetry Configuration SchemaCore SchemaFormats SchemaRegistry KafkaProtocol KafkaMessages ObjectStorage Lake/* LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterBroker SchemaService"),
+    Row("Administration", [small], imports: "Encoding Bytes Text Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata LakeService"),
+    Row("Filtering", in: "Records/Filtering", [unchecked], imports: "Encoding Bytes Security"),
+    Row("RecordText", in: "Records/Text", [unchecked, small], imports: "Encoding Bytes Text SchemaCore SchemaFormats SchemaClient KafkaProtocol KafkaClient Administration Filtering"),
+    Row("RecordScanning", in: "Records/Scanning", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol KafkaClient Administration RecordText"),
     Row("Catalog", in: "Services/Catalog", [small], imports: "Text Encoding Bytes Syscalls Scheduling Telemetry Security Configuration KafkaProtocol ObjectStorage ClusterMetadata ClusterBroker LakeService"),
     Row("Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
     Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring SchemaService LakeService Authorization"),
     Row("GatewayNetwork", in: "KafkaGateway/Network", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterBroker KafkaGateway"),
-    Row("Admin", [small], imports: "Text Syscalls Scheduling Telemetry Security Configuration KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
-    Row("Server", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin"),
+    Row("Admin", [small], imports: "Text Syscalls Scheduling Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
+    Row("HttpApi", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS Schemas/* KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterBroker SchemaService LakeService Administration Records/* CAssets"),
+    Row("Server", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin HttpApi"),
 ]
 
 // Each test target, and what it imports beside Swift Testing and Foundation.
 // swift-format-ignore
 let testTargets = [
     Row("ArchitectureTests"),
+    Row("AdministrationTests", imports: "Administration ClusterMetadata LogEngine KafkaClient KafkaMessages KafkaProtocol Syscalls Text Bytes Encoding"),
     Row("AuthorizationTests", imports: "Authorization Cluster/* Configuration Security Telemetry Syscalls Bytes"),
     Row("EncodingTests", imports: "Encoding"),
     Row("SchedulingTests", imports: "Scheduling Syscalls"),
@@ -108,6 +114,7 @@ let testTargets = [
     Row("KafkaClientTests", imports: "KafkaClient KafkaMessages KafkaProtocol Syscalls Bytes"),
     Row("RaftTests", without: "Node/Transcripts", imports: "Raft Simulation"),
     Row("RaftPaperTests", imports: "Raft Simulation"),
+    Row("RecordsTests", imports: "Records/* Administration KafkaClient KafkaProtocol SchemaFormats Bytes Encoding"),
     Row("SchemasTests", imports: "Schemas/* Encoding"),
     Row("LakeTests", imports: "Lake/* Schemas/* KafkaProtocol ObjectStorage Configuration Syscalls Bytes Encoding"),
     Row("SecurityTests", imports: "Security Encoding"),
@@ -118,8 +125,8 @@ let testTargets = [
     Row("SyscallsTests", imports: "Syscalls"),
     Row("TLSTests", imports: "TLS Configuration Syscalls"),
     Row("TelemetryTests", imports: "Telemetry Syscalls Encoding"),
-    Row("stromTests", imports: "strom KafkaClient KafkaMessages KafkaProtocol LogEngine/* Schemas/* Configuration Security TLS Telemetry Server Syscalls Bytes Encoding"),
-    Row("ServerTests", imports: "Server GatewayNetwork ClusterBroker ClusterMetadata LogEngine/* Configuration Security Telemetry Syscalls Bytes"),
+    Row("stromTests", imports: "strom RecordText Administration KafkaClient KafkaMessages KafkaProtocol LogEngine/* Schemas/* Configuration Security TLS Telemetry Server Syscalls Text Bytes Encoding"),
+    Row("ServerTests", imports: "Server GatewayNetwork ClusterBroker ClusterMetadata LogEngine/* Configuration Security Telemetry Syscalls Text Bytes"),
     Row("LogEngineTests", imports: "LogEngine/* ObjectStorage Simulation Configuration KafkaProtocol Syscalls Bytes"),
     Row("EventLoopTests", imports: "EventLoop Syscalls"),
     Row("KafkaGatewayTests", imports: "Server GatewayNetwork KafkaGateway LakeService Cluster/* LogEngine/* Simulation Configuration EventLoop KafkaClient KafkaMessages KafkaProtocol Scheduling Security TLS Telemetry Syscalls Bytes Encoding"),
@@ -167,11 +174,17 @@ let strict: [SwiftSetting] = [
 let withoutRegex = SwiftSetting.unsafeFlags(
     ["-Xfrontend", "-disable-implicit-string-processing-module-import"])
 
+/// Gives every file the `sorted(by:)` of the target Sorting, which makes the program smaller.
+let withSorting = SwiftSetting.unsafeFlags([
+    "-Xfrontend", "-import-module", "-Xfrontend", "Sorting",
+])
+let sorting = Target.target(name: "Sorting", swiftSettings: strict + [withoutRegex, optimized])
+
 let libraries = layers.map { row in
     Target.target(
-        name: row.name, dependencies: dependencies(row.imports),
+        name: row.name, dependencies: dependencies("Sorting \(row.imports)"),
         path: row.folder.map { "Sources/\($0)" }, exclude: row.excluded,
-        swiftSettings: strict + [withoutRegex] + row.options)
+        swiftSettings: strict + [withoutRegex, withSorting] + row.options)
 }
 
 let tests = (chosenTests ?? testTargets).map { row in
@@ -188,6 +201,7 @@ let cLibraries: [Target] = [
     .target(name: "CHttp"),
     .target(name: "COpenSSL"),
     .target(name: "CCurl"),
+    .target(name: "CAssets", exclude: ["console", "openapi", "list.inc"]),
     // Counts what the microbenchmarks allocate: a program that links it has another malloc.
     .target(name: "CAllocations"),
     .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
@@ -210,9 +224,9 @@ let programs: [Target] = [
             """
             Admin GatewayNetwork KafkaGateway Services/* Cluster/* LogEngine/* Schemas/* ObjectStorage
             KafkaClient KafkaMessages KafkaProtocol EventLoop TLS Web OAuth Configuration Security
-            Telemetry Server Scheduling Syscalls Text Bytes Encoding ArgumentParser
+            Telemetry Server Scheduling Syscalls Text Bytes Encoding Administration Records/* ArgumentParser
             """),
-        swiftSettings: strict + [small, withoutRegex],
+        swiftSettings: strict + [small, withoutRegex, withSorting],
         linkerSettings: [
             // The C and C++ libraries are linked statically where scripts/static-libraries has put
             // them: there is less to load (docs/manual/performance.md), and a broker needs nothing but libc.
@@ -226,6 +240,14 @@ let programs: [Target] = [
                     "-use-ld=lld", "-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=all",
                     "-Xlinker", "-z", "-Xlinker", "pack-relative-relocs", "-Xlinker", "-O2",
                     "-Xlinker", "--script=\(Context.packageDirectory)/scripts/unused-sections.ld",
+                ],
+                .when(configuration: .release)),
+            // The standard library would bring the names of all Unicode characters, 550 KB. ArchitectureTests
+            // check that no code asks for one.
+            .unsafeFlags(
+                [
+                    "-Xlinker", "--wrap=_swift_stdlib_getScalarName", "-Xlinker",
+                    "--defsym=__wrap__swift_stdlib_getScalarName=0",
                 ],
                 .when(configuration: .release)),
             // The functions that every broker runs lie side by side: scripts/order-functions says why.
@@ -264,7 +286,7 @@ let simulation = Target.target(
     dependencies: dependencies(
         """
         Server KafkaGateway Services/* Cluster/* LogEngine/* Lake/* ObjectStorage Raft Configuration
-        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Bytes
+        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Text Bytes
         """),
     path: "Tests/Simulation",
     swiftSettings: strict + (tests.contains { $0.name == "SimulationTests" } ? [optimized] : []))
@@ -276,5 +298,5 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
         .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
     ],
-    targets: cLibraries + libraries + programs + [simulation] + tests
+    targets: cLibraries + libraries + programs + [sorting, simulation] + tests
 )

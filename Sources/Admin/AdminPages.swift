@@ -43,6 +43,11 @@ package struct AdminPages: Sendable {
         ] + broker.services.flatMap { $0.routes(of: broker.core) }
     }
 
+    /// Begins to keep the history of these figures.
+    package func sampleHistory() throws(Errno) -> HistorySampler {
+        try HistorySampler(broker, gateway)
+    }
+
     private static func probe(failingFor reason: String?) -> HttpAnswer {
         reason.map { HttpAnswer(503, $0) } ?? HttpAnswer(200, "ok")
     }

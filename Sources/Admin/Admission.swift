@@ -8,6 +8,8 @@ package struct HttpClient: Sendable {
     /// Its certificates in DER, unchecked but for this: it has the key of the first.
     package let certificates: [UInt8]
     let usesTLS: Bool
+    /// See ``RouteRequest/hasLeft``.
+    var hasLeft: @Sendable () -> Bool = { false }
 
     package init(at address: IPAddress, certificates: [UInt8] = [], usesTLS: Bool = false) {
         self.usesTLS = usesTLS

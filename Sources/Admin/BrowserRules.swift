@@ -6,8 +6,10 @@ import Syscalls
 package struct BrowserRules: Sendable {
     /// The names with a dot by which this broker is called, in small letters.
     private let hosts: Set<String>
+    private let isReadOnly: Bool
 
     package init(_ configuration: BrokerConfiguration) {
+        isReadOnly = configuration.admin.isReadOnly
         let endpoints =
             configuration.listeners + (configuration.advertisedListeners ?? [])
             + configuration.admin.listeners
@@ -34,12 +36,28 @@ package struct BrowserRules: Sendable {
         {
             return .refused(status: 403, reason: "requests of other web pages (Origin) are refused")
         }
+        // Images and scripts are asked for without Origin, and the time of an answer can tell what a filter has found.
+        if ["cross-site", "same-site"].contains(request.header("sec-fetch-site")),
+            request.header("sec-fetch-dest") != "document" || !request.query.isEmpty
+        {
+            return .refused(
+                status: 403, reason: "requests of other web pages (Sec-Fetch-Site) are refused")
+        }
         guard request.method != "GET", !takesForm, Self.hasBody(request) else { return nil }
         // Browsers send a body without a type only together with Origin.
         guard request.header("content-type").map(Self.isJSON) ?? (origin == nil) else {
             return .refused(status: 415, reason: "the Content-Type must be application/json")
         }
         return nil
+    }
+
+    /// Refuses the console's changes of schemas under `strom.api.read.only`; serializers send no `Origin`, and go on.
+    package func refusal(ofChange request: RouteRequest, in service: AdminService) -> Admission? {
+        guard isReadOnly, service == .registry, request.method != "GET",
+            request.header("origin") != nil, request.segments.first != "compatibility"
+        else { return nil }
+        return .refused(
+            status: 403, reason: "the console of this broker changes nothing (strom.api.read.only)")
     }
 
     /// Nobody else can own an address, or a name without a dot.

@@ -1,3 +1,5 @@
+import ClusterBroker
+import Configuration
 package import Telemetry
 package import Scheduling
 import Syscalls
@@ -16,6 +18,8 @@ package final class HttpCapacity: Sendable {
     let services: RouteLane
     /// Half of the services' places: a store that hangs must not keep producers from the registry.
     let catalog: RouteLane
+    /// Fewer than the other half, for the same reason.
+    let api: RouteLane
     /// Is told why a request got 503 for lack of memory or places.
     let report: @Sendable (_ shortage: String) -> Void
 
@@ -40,6 +44,17 @@ package final class HttpCapacity: Sendable {
             places: connections / 8, delayMs: failedLoginDelayMs, execution: execution)
         services = RouteLane(places: connections / 2, nil)
         catalog = RouteLane(places: connections / 4, nil, within: services)
+        api = RouteLane(places: connections / 5, nil, within: services)
+    }
+
+    /// Where the requests of a route wait.
+    func lane(of route: HttpRoute) -> RouteLane {
+        switch route.service {
+        case .metrics: route.isOpen ? probes : pages
+        case .catalog: catalog
+        case .api: api
+        case .registry, .console: services
+        }
     }
 
     /// Drops the work that has not begun, and waits for the rest.

@@ -21,6 +21,8 @@ package final class HttpExchange: Sendable {
         var course = Course.admitting
         var request: RouteRequest
         var stream: AnswerStream?
+        /// A stream that waits on a queue of its own keeps the place of its request.
+        var place: RouteLane.Place?
         /// Decides on the request once its body has come.
         var lateCheck: (@Sendable (RouteRequest) -> Admission)?
     }
@@ -36,6 +38,8 @@ package final class HttpExchange: Sendable {
     private let address: IPAddress
     /// Whether the client sends its body only when it is told to (`Expect: 100-continue`).
     private let awaitsPermission: Bool
+    /// Whether a page asks that has a login form; a challenge would make the browser show its own.
+    private let isOfScript: Bool
     private let begun = Instant.now()
 
     /// A body must have come by then: else slow clients could keep the memory for ever.
@@ -44,14 +48,15 @@ package final class HttpExchange: Sendable {
     private static let droppingSeconds: Int64 = 90
 
     init(
-        _ route: HttpRoute, _ request: RouteRequest, from address: IPAddress,
+        _ route: HttpRoute, _ request: RouteRequest,
         _ admission: Admission, _ capacity: HttpCapacity, wake: @escaping @Sendable () -> Void
     ) {
         self.route = route
         self.capacity = capacity
         self.wake = wake
         state = Lock(State(request: request))
-        self.address = address
+        address = request.address
+        isOfScript = request.header("x-requested-with") != nil
         awaitsPermission = request.header("expect")?.lowercased() == "100-continue"
         bodyHold = HttpMemory.Hold(in: capacity.memory, for: .body)
         answerHold = HttpMemory.Hold(
@@ -178,11 +183,9 @@ package final class HttpExchange: Sendable {
     }
 
     private func ask(_ request: RouteRequest) {
-        let pages = route.isOpen ? capacity.probes : capacity.pages
-        let services = route.service == .catalog ? capacity.catalog : capacity.services
-        let lane = route.service == .metrics ? pages : services
-        let hasPlace = lane.start { [self] place in
+        let hasPlace = capacity.lane(of: route).start { [self] place in
             let reply = HttpReply { [self] answer in
+                if answer.queue != nil { state.withLock { $0.place = place } }
                 withExtendedLifetime(place) { finish(with: answer) }
                 wake()
             }
@@ -204,6 +207,10 @@ package final class HttpExchange: Sendable {
 
     /// Only the first answer counts.
     private func finish(with answer: HttpAnswer) {
+        var answer = answer
+        if answer.status == 401, !isOfScript {
+            answer.headers.append(("WWW-Authenticate", "Basic realm=\"strom\", charset=\"UTF-8\""))
+        }
         state.withLock { state in
             switch state.course {
             case .answered, .sending: break
@@ -218,7 +225,8 @@ package final class HttpExchange: Sendable {
         _ = bodyHold.resize(to: 0)
         guard answerHold.resize(to: answer.body.count) else { return shortage(HttpMemory.shortage) }
         guard let rest = answer.rest else { return answer }
-        let stream = AnswerStream(answer.body, rest: rest, answerHold, capacity.pages, wake: wake)
+        let lane = answer.queue.map { RouteLane(places: .max, $0) } ?? capacity.pages
+        let stream = AnswerStream(answer.body, rest: rest, answerHold, lane, wake: wake)
         state.withLock { $0.stream = stream }
         return answer
     }

@@ -88,10 +88,12 @@ package import Syscalls
             begin: { context, connection, head in
                 guard let server = unsafe httpServer(context) else { return nil }
                 let connection = unsafe Connection(connection)
+                var client = unsafe client(head, usesTLS: server.usesTLS)
+                client.hasLeft = { connection.hasLeft }
                 let exchange = unsafe server.routes.begin(
                     String(cString: head.method), String(cString: head.path),
                     query: fields(head.query), headers: fields(head.headers),
-                    from: client(head, usesTLS: server.usesTLS)
+                    from: client
                 ) { connection.wake() }
                 return unsafe Unmanaged.passRetained(exchange).toOpaque()
             },
@@ -142,6 +144,8 @@ package import Syscalls
     }
 
     deinit { unsafe http_release(pointer) }
+
+    var hasLeft: Bool { unsafe http_has_left(pointer) }
 
     func wake() { unsafe http_wake(pointer) }
 }

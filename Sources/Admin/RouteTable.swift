@@ -1,4 +1,5 @@
 package import ClusterBroker
+import Configuration
 package import Security
 import Text
 
@@ -56,10 +57,12 @@ package struct RouteTable: Sendable {
         var request = RouteRequest()
         request.method = method == "HEAD" ? "GET" : method
         (request.isHead, request.usesTLS, request.path) = (method == "HEAD", client.usesTLS, path)
+        (request.address, request.hasLeft) = (client.address, client.hasLeft)
         request.query = query.map { ($0.name.percentDecoded, $0.value.percentDecoded) }
         request.headers = headers.map { ($0.name.lowercased(), $0.value) }
         let asked = segments(of: path).map(\.percentDecoded)
         request.segments = asked.filter { !$0.isEmpty }
+        if asksForConsole(request) { request.segments = ["console"] }
         let ofPath = pages.filter { parameters(of: $0, in: asked) != nil }
         if ofPath.isEmpty,
             let row = services.first(where: { request.segments.starts(with: $0.segments, by: fits) }
@@ -68,7 +71,7 @@ package struct RouteTable: Sendable {
             request.segments.removeFirst(row.segments.count)
             let admission = door(request, client, row.route)
             return HttpExchange(
-                row.route, request, from: client.address, admission, capacity, wake: wake)
+                row.route, request, admission, capacity, wake: wake)
         }
         let row = ofPath.first { $0.route.takes(method) }
         let isOpen = row?.route.isOpen ?? ofPath.contains { $0.route.isOpen }
@@ -83,8 +86,15 @@ package struct RouteTable: Sendable {
         }
         request.parameters = row.flatMap { parameters(of: $0, in: asked) } ?? []
         return HttpExchange(
-            row?.route ?? Self.nowhere, request, from: client.address, admission, capacity,
+            row?.route ?? Self.nowhere, request, admission, capacity,
             wake: wake)
+    }
+
+    /// Whether a browser has come to the root; Java's clients of the registry accept `text/html` too.
+    private func asksForConsole(_ request: RouteRequest) -> Bool {
+        request.path == "/" && request.method == "GET"
+            && request.header("accept")?.contains("application/xhtml+xml") == true
+            && services.contains { $0.route.service == .console }
     }
 
     /// The segments that stand where the row's path has braces; nil if they are those of another path.

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { UNAUTHORIZED = 401 };
 enum { TIMEOUT_SECONDS = 30 };
 /// The library takes so many connections more while others close to make room for them.
 enum { SPARE_CONNECTIONS = 16 };
@@ -43,8 +42,6 @@ static void set_reply(http_reply *reply, unsigned status, const char *type,
     reply->response = response;
     if (!response) return;
     mhd.header(response, "Content-Type", type);
-    if (status == UNAUTHORIZED)
-        mhd.header(response, "WWW-Authenticate", "Basic realm=\"strom\", charset=\"UTF-8\"");
 }
 
 void http_fill(http_reply *reply, unsigned status, const char *type, const void *bytes,

@@ -1,6 +1,8 @@
+#define _GNU_SOURCE
 #include "connections.h"
 
 #include <arpa/inet.h>
+#include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -70,6 +72,7 @@ void http_connection_close(http_connection *connection) {
     TAILQ_REMOVE(&connection->all->open, connection, link);
     if (!connection->is_closing)
         connection->all->count--;
+    connection->is_closing = true;
     pthread_mutex_unlock(&mutex);
     http_release(connection);
 }
@@ -115,6 +118,14 @@ void http_wake(http_connection *connection) {
         connection->is_woken = true;
     }
     pthread_mutex_unlock(&mutex);
+}
+
+bool http_has_left(http_connection *connection) {
+    struct pollfd end = {.fd = connection->descriptor, .events = POLLRDHUP};
+    pthread_mutex_lock(&mutex);
+    bool has_left = connection->is_closing || poll(&end, 1, 0) > 0;
+    pthread_mutex_unlock(&mutex);
+    return has_left;
 }
 
 void http_connections_stop(http_connections *all) {

@@ -27,6 +27,8 @@ int cre2_matches(const cre2_expression *expression, const char *text, size_t len
 
 int cre2_groups(const cre2_expression *expression) { return expression->pattern.NumberOfCapturingGroups(); }
 
+int cre2_size(const cre2_expression *expression) { return expression->pattern.ProgramSize(); }
+
 int cre2_find(const cre2_expression *expression, const char *text, size_t length, size_t start, ptrdiff_t *places,
               int count) {
     std::vector<re2::StringPiece> found(count);

@@ -24,6 +24,19 @@ extension BrokerConnection {
         throw .notReachable(address: address.description, reason: reason)
     }
 
+    /// Connects to the broker in which the client runs.
+    static func connect(
+        to address: BootstrapAddress, inside dialer: any BrokerDialer, _ silence: Silence
+    ) throws(ClientError) -> Socket {
+        do throws(Errno) {
+            let socket = try dialer.connectToOwn()
+            try socket.setTimeout(milliseconds: silence.stepMs)
+            return socket
+        } catch {
+            throw .notReachable(address: address.description, reason: error.description)
+        }
+    }
+
     /// The first attempt ends when it is time to tell the user; the second takes the rest of the time.
     private static func connect(
         to address: SocketAddress, _ silence: Silence

@@ -22,6 +22,8 @@ package final class BrokerConnection {
     private var isWaiting = false
     /// Whether the broker has answered a request that a listener with a login would have refused.
     private var isAdmitted = false
+    /// Is asked whether there is memory for an answer of this size.
+    var admits: ((Int) -> Bool)?
     private var lastCorrelationID: Int32 = 0
     /// Until when the broker reads nothing, because this client has exceeded a quota (KIP-219).
     private var quotaEnd = Instant.now()
@@ -38,13 +40,17 @@ package final class BrokerConnection {
     package init(
         to address: BootstrapAddress, as client: ClientIdentity,
         security: ClientSecurity = ClientSecurity(), timeoutMs: Int32,
-        wait: @escaping () -> Wait? = { nil }
+        inside dialer: (any BrokerDialer)? = nil, wait: @escaping () -> Wait? = { nil }
     ) throws(ClientError) {
         self.address = address
         self.client = client
         self.security = security
         silence = Silence(timeoutMs: timeoutMs, wait: wait)
-        socket = try Self.connect(to: address, silence)
+        if let dialer {
+            socket = try Self.connect(to: address, inside: dialer, silence)
+        } else {
+            socket = try Self.connect(to: address, silence)
+        }
         session = try Self.secure(socket, to: address, security, silence)
         try negotiate()
         silence.shortestMs = 1000
@@ -63,6 +69,9 @@ package final class BrokerConnection {
 
     /// For how many more milliseconds the broker reads nothing; a request would wait, and time out.
     package var quotaRemainingMs: Int64 { max(0, quotaEnd.milliseconds(since: .now())) }
+
+    /// Whether the broker has ended a connection on which no answer is due; over TLS it sends an alert first.
+    var isClosed: Bool { socket.isReadToEnd || !socket.peek(1).isEmpty }
 
     /// Whether the broker answers the API in a version that we know.
     package func offers<Request: RequestMessage>(_: Request.Type) -> Bool {
@@ -163,6 +172,9 @@ package final class BrokerConnection {
     }
 
     /// Sends a request; `records` go where the message has left a splice.
+    ///
+    /// Here and in ``decode(_:version:frame:)``, a copy for each kind of request would only make the program larger.
+    @_semantics("optimize.sil.specialize.generic.never")
     private func send<Request: RequestMessage>(
         _ request: Request, version: Int16, splicing records: RawSpan = RawSpan()
     ) throws(ClientError) {
@@ -251,6 +263,7 @@ package final class BrokerConnection {
         }
     }
 
+    @_semantics("optimize.sil.specialize.generic.never")
     private func decode<Request: RequestMessage>(
         _: Request.Type, version: Int16, frame: borrowing ByteBuffer
     ) throws(ClientError) -> Request.Response {
@@ -292,7 +305,10 @@ package final class BrokerConnection {
         guard size >= 4, size <= Self.largestAnswer else {
             throw .malformedAnswer(address: address.description, api: api)
         }
-        var frame = ByteBuffer()
+        guard admits?(size) ?? true else {
+            throw .connectionLost(address: address.description, reason: "no memory for the answer")
+        }
+        var frame = ByteBuffer(capacity: admits == nil ? 0 : size)
         try receive(into: &frame, upTo: size, api: api)
         return frame
     }

@@ -74,6 +74,27 @@ extension KafkaClient {
         }
     }
 
+    /// Some settings of many topics, without the topics whose settings this client may not read.
+    package func configs(
+        _ keys: [String], ofTopics topics: [String]
+    ) throws(ClientError) -> [String: [DescribeConfigsResponse.Results.Configs]] {
+        var found: [String: [DescribeConfigsResponse.Results.Configs]] = [:]
+        for batch in topics.batches {
+            var request = DescribeConfigsRequest()
+            request.resources = batch.map { name in
+                var resource = DescribeConfigsRequest.Resources()
+                resource.resourceType = ConfigResource.topic(name).type
+                resource.resourceName = name
+                resource.configurationKeys = keys
+                return resource
+            }
+            for result in try ask(request).results where result.errorCode == 0 {
+                found[result.resourceName] = result.configs
+            }
+        }
+        return found
+    }
+
     /// Sets the settings that have a value, and resets those that have none to their defaults.
     package func change(
         _ resource: ConfigResource, _ changes: [(key: String, value: String?)],

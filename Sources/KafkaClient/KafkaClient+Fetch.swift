@@ -11,9 +11,12 @@ package enum IsolationLevel: Int8, Sendable {
 
 extension KafkaClient {
     /// Fetches from a partition, from an offset on; waits `maxWaitMs` where there is nothing yet.
+    ///
+    /// `admits` is asked whether there is memory for the answer: the first batch comes whole, however large.
     package func fetch(
         topic name: String, partition index: Int32, from offset: Offset, maxWaitMs: Int32,
-        maxBytes: Int32 = 4 << 20, isolation: IsolationLevel = .readUncommitted
+        maxBytes: Int32 = 4 << 20, isolation: IsolationLevel = .readUncommitted,
+        admits: ((Int) -> Bool)? = nil
     ) throws(ClientError) -> FetchedRecords {
         try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             var partition = FetchRequest.Topics.Partitions()
@@ -30,6 +33,8 @@ extension KafkaClient {
             request.maxBytes = maxBytes
             request.isolationLevel = isolation.rawValue
             request.topics = [wanted]
+            broker.admits = admits
+            defer { broker.admits = nil }
             // Without an id of the topic, versions that name it by one are of no use.
             let answer = try broker.askKeepingFrame(
                 request, atMost: topic.topicId.isZero ? 12 : .max)
@@ -91,6 +96,27 @@ package struct FetchedRecords: ~Copyable {
         frame = answer.intoFrame()
     }
 
+    package var isEmpty: Bool { range.isEmpty }
+
+    /// The offsets that the whole batches before `end` cover, with the gaps around them; their bytes; those of the largest.
+    package func extent(
+        before end: Offset
+    ) throws(ClientError) -> (offsets: Range<Offset>, byteCount: Int, largest: Int) {
+        var (first, next, rest, largest) = (offset, offset, range, 0)
+        while next < end, let header = RecordBatchHeader(frame.bytes.extracting(rest)),
+            header.hasPossibleOffsets, header.nextOffset > next,
+            header.byteCount >= RecordBatchHeader.byteCount, header.byteCount <= rest.count
+        {
+            guard header.baseOffset < end else {
+                return (first..<end, range.count - rest.count, largest)
+            }
+            (first, next) = (min(first, header.baseOffset), header.nextOffset)
+            (rest, largest) = (rest.dropFirst(header.byteCount), max(largest, header.byteCount))
+        }
+        guard next > offset else { throw damaged(frame.bytes.extracting(range), comingTo: offset) }
+        return (first..<next, range.count - rest.count, largest)
+    }
+
     /// Calls `body` with each record from the requested offset on, until it returns false.
     ///
     /// Control records are left out, and with ``IsolationLevel/readCommitted`` those of aborted transactions.
@@ -99,10 +125,20 @@ package struct FetchedRecords: ~Copyable {
     package func forEachRecord(
         _ body: (RecordPlace, borrowing Record) -> Bool
     ) throws(ClientError) -> Offset {
+        try forEachRecord(in: offset..<Offset(rawValue: .max), admits: { _ in true }, body)
+    }
+
+    /// The same for a range, which may begin anywhere in the first batch.
+    ///
+    /// It stops where `admits` has no memory for expanding a batch.
+    package func forEachRecord(
+        in wanted: Range<Offset>, admits: (Int) -> Bool,
+        _ body: (RecordPlace, borrowing Record) -> Bool
+    ) throws(ClientError) -> Offset {
         var next = offset
         var rest = range
         var filter = AbortedFilter(aborted)
-        while !rest.isEmpty {
+        while !rest.isEmpty, next < wanted.upperBound {
             let bytes = frame.bytes.extracting(rest)
             let header: RecordBatchHeader
             do throws(RecordBatchError) {
@@ -118,13 +154,15 @@ package struct FetchedRecords: ~Copyable {
                     topic: topic, partition: partition, offset: next, next: next.advanced(by: 1))
             }
             let isLeftOut = filter.leavesOut(header, endsAborted: header.abortsTransaction(bytes))
-            if !isLeftOut {
-                guard try show(bytes, header, &next, body) else { return next }
+            if !isLeftOut, header.nextOffset > wanted.lowerBound,
+                let stop = try show(bytes, wanted, comingTo: next, admits, body)
+            {
+                return stop
             }
             next = max(next, header.nextOffset)
             rest = rest.dropFirst(header.byteCount)
         }
-        return next
+        return min(next, wanted.upperBound)
     }
 
     /// Whether the batch at the front lies between what was read and what follows it: the checksum does
@@ -160,30 +198,39 @@ package struct FetchedRecords: ~Copyable {
             next: Offset(rawValue: max(next, last).rawValue &+ 1))
     }
 
-    /// Whether `body` wants more.
+    /// Shows the records of the batch at the front; returns where to continue if no more are wanted.
     private func show(
-        _ bytes: RawSpan, _ header: RecordBatchHeader, _ next: inout Offset,
+        _ bytes: RawSpan, _ wanted: Range<Offset>, comingTo next: Offset, _ admits: (Int) -> Bool,
         _ body: (RecordPlace, borrowing Record) -> Bool
-    ) throws(ClientError) -> Bool {
-        var goesOn = true
-        var position = next
-        do throws(RecordBatchError) {
-            try RecordBatch(atFrontOf: bytes).forEachRecord { record in
-                let place = RecordPlace(
-                    offset: header.baseOffset.advanced(by: record.offsetDelta),
-                    timestamp: header.timestamp(ofDelta: record.timestampDelta),
-                    hasAppendTime: header.attributes.usesLogAppendTime,
-                    leaderEpoch: header.leaderEpoch)
-                guard place.offset >= offset else { return true }
-                position = place.offset.advanced(by: 1)
-                goesOn = body(place, record)
-                return goesOn
+    ) throws(ClientError) -> Offset? {
+        var (position, goesOn, limit) = (wanted.lowerBound, true, 1 << 20)
+        while true {
+            do throws(RecordBatchError) {
+                let batch = try RecordBatch(atFrontOf: bytes)
+                let header = batch.header
+                guard !header.attributes.isCompressed || admits(2 * limit) else {
+                    return max(position, next)
+                }
+                try batch.forEachRecord(expandingTo: limit) { record in
+                    let place = RecordPlace(
+                        offset: Offset(
+                            rawValue: header.baseOffset.rawValue &+ Int64(record.offsetDelta)),
+                        timestamp: header.timestamp(ofDelta: record.timestampDelta),
+                        hasAppendTime: header.attributes.usesLogAppendTime,
+                        leaderEpoch: header.leaderEpoch)
+                    guard place.offset >= position else { return true }
+                    let isWanted = place.offset < wanted.upperBound
+                    position = isWanted ? place.offset.advanced(by: 1) : wanted.upperBound
+                    goesOn = isWanted && body(place, record)
+                    return goesOn
+                }
+                return goesOn ? nil : position
+            } catch .expandsTooFar where limit < Decompression.largestBatch {
+                limit *= 4
+            } catch {
+                throw damaged(bytes, comingTo: next)
             }
-        } catch {
-            throw damaged(bytes, comingTo: next)
         }
-        next = position
-        return goesOn
     }
 }
 

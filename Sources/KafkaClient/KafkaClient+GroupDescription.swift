@@ -12,6 +12,30 @@ extension KafkaClient {
         }
     }
 
+    /// The numbers of members of many groups of one coordinator, without the groups that it refuses.
+    package func memberCounts(
+        of groups: [GroupListing], at broker: Int32
+    ) throws(ClientError) -> [String: Int] {
+        var counts: [String: Int] = [:]
+        for group in groups where group.state == "Empty" { counts[group.id] = 0 }
+        let active = groups.filter { counts[$0.id] == nil }
+        for batch in active.filter({ $0.type == "consumer" }).map(\.id).batches {
+            var request = ConsumerGroupDescribeRequest()
+            request.groupIds = batch
+            for group in try ask(request, of: .broker(broker)).groups where group.errorCode == 0 {
+                counts[group.groupId] = group.members.count
+            }
+        }
+        for batch in active.filter({ $0.type == "classic" }).map(\.id).batches {
+            var request = DescribeGroupsRequest()
+            request.groups = batch
+            for group in try ask(request, of: .broker(broker)).groups where group.errorCode == 0 {
+                counts[group.groupId] = group.members.count
+            }
+        }
+        return counts
+    }
+
     /// Nil where it is no such group, or the broker knows none.
     private func describeConsumerGroup(
         _ id: String, at broker: Int32

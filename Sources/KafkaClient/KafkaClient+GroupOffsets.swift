@@ -53,6 +53,28 @@ extension KafkaClient {
         }
     }
 
+    /// The offsets of many groups of one coordinator (KIP-709), without the groups that it refuses.
+    package func committedOffsets(
+        of groups: [String], at broker: Int32
+    ) throws(ClientError) -> [String: [CommittedOffset]] {
+        var found: [String: [CommittedOffset]] = [:]
+        for batch in groups.batches {
+            var request = OffsetFetchRequest()
+            request.groups = batch.map { id in
+                var wanted = OffsetFetchRequest.Groups()
+                (wanted.groupId, wanted.topics) = (id, nil)
+                return wanted
+            }
+            let response = try ask(request, of: .broker(broker), atMost: Self.newestByName)
+            for group in response.groups where group.errorCode == 0 {
+                found[group.groupId] = group.topics.flatMap(Self.offsets).filter {
+                    $0.offset >= .zero
+                }
+            }
+        }
+        return found
+    }
+
     /// Commits offsets for a group: as one of its members, or from outside if it has none.
     package func commit(
         _ offsets: [PartitionName: Offset], for group: String, as member: GroupMembership? = nil

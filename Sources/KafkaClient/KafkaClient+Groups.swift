@@ -17,18 +17,22 @@ extension KafkaClient {
     package func groups() throws(ClientError) -> [GroupListing] {
         var groups: [GroupListing] = []
         for broker in try metadata(of: []).brokers {
-            let id = broker.nodeId
-            groups += try retrying { () throws(ClientError) in
-                let response = try ask(ListGroupsRequest(), of: .broker(id))
-                try check(response.errorCode, "groups of broker \(id)", nil)
-                return response.groups.map { group in
-                    GroupListing(
-                        id: group.groupId, type: group.groupType.lowercased(),
-                        state: group.groupState, protocolType: group.protocolType, coordinator: id)
-                }
-            }
+            groups += try self.groups(at: broker.nodeId)
         }
         return groups.sorted { $0.id < $1.id }
+    }
+
+    /// The groups that one broker coordinates.
+    package func groups(at id: Int32) throws(ClientError) -> [GroupListing] {
+        try retrying { () throws(ClientError) in
+            let response = try ask(ListGroupsRequest(), of: .broker(id))
+            try check(response.errorCode, "groups of broker \(id)", nil)
+            return response.groups.map { group in
+                GroupListing(
+                    id: group.groupId, type: group.groupType.lowercased(),
+                    state: group.groupState, protocolType: group.protocolType, coordinator: id)
+            }
+        }
     }
 
     /// Deletes a group that has no members, with its offsets.

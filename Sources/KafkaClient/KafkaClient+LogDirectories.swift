@@ -24,13 +24,17 @@ package struct LogDirectory: Sendable {
 }
 
 extension KafkaClient {
-    /// The data directories of brokers, of all for nil.
+    /// The data directories of brokers, with the replicas of some partitions; nil stands for all.
     package func logDirectories(
-        of brokers: [Int32]? = nil
+        of brokers: [Int32]? = nil, holding partitions: [PartitionName]? = nil
     ) throws(ClientError) -> [LogDirectory] {
         let known = brokers == nil ? try metadata(of: []).brokers.map(\.nodeId).sorted() : []
         var request = DescribeLogDirsRequest()
-        request.topics = nil
+        request.topics = partitions?.byTopic().map { group in
+            var topic = DescribeLogDirsRequest.Topics()
+            (topic.topic, topic.partitions) = (group.topic, group.partitions)
+            return topic
+        }
         var directories: [LogDirectory] = []
         for broker in brokers ?? known {
             directories += try retrying { () throws(ClientError) in

@@ -88,9 +88,10 @@ extension KafkaClient {
         return Dictionary(grouping: partitions.filter { leaders[$0] != nil }) { leaders[$0] ?? -1 }
     }
 
-    private func offsets(
+    /// Asks one leader; `skippingErrors` leaves out the partitions that it refuses.
+    func offsets(
         _ query: OffsetQuery, of partitions: [PartitionName], isolation: IsolationLevel,
-        at broker: BrokerConnection
+        at broker: BrokerConnection, skippingErrors: Bool = false
     ) throws(ClientError) -> [PartitionName: FoundOffset] {
         guard broker.version(of: ListOffsetsRequest.self) ?? 0 >= query.wire.version else {
             throw .notSupported(address: broker.address.description, api: .listOffsets)
@@ -112,7 +113,7 @@ extension KafkaClient {
         }
         var found: [PartitionName: FoundOffset] = [:]
         for topic in try broker.ask(request).topics {
-            for result in topic.partitions {
+            for result in topic.partitions where result.errorCode == 0 || !skippingErrors {
                 let index = result.partitionIndex
                 try check(result.errorCode, "partition \(index) of \(topic.name)", nil)
                 guard result.offset >= 0 else { continue }

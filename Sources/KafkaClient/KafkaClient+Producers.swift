@@ -38,6 +38,27 @@ extension KafkaClient {
         }
     }
 
+    /// The producers with an open transaction in partitions of one leader, without the partitions that it refuses.
+    package func openTransactions(
+        in partitions: [PartitionName], at broker: Int32
+    ) throws(ClientError) -> [ActiveProducer] {
+        var request = DescribeProducersRequest()
+        request.topics = partitions.byTopic().map { group in
+            var topic = DescribeProducersRequest.Topics()
+            (topic.name, topic.partitionIndexes) = (group.topic, group.partitions)
+            return topic
+        }
+        var open: [ActiveProducer] = []
+        for topic in try ask(request, of: .broker(broker)).topics {
+            for partition in topic.partitions {
+                for told in partition.activeProducers where told.currentTxnStartOffset >= 0 {
+                    open.append(ActiveProducer(told, topic.name, partition.partitionIndex))
+                }
+            }
+        }
+        return open
+    }
+
     /// Ends a transaction in one partition by a marker of an operator's: its records are aborted.
     ///
     /// It is for transactions that no coordinator will end. The marker is on the disk on return.

@@ -18,11 +18,12 @@ extension KafkaClient {
     ///
     /// Within another operation nothing is repeated: the outer one begins again, and finds the present leader
     /// or coordinator.
+    @_semantics("optimize.sil.specialize.generic.never")
     package func retrying<Result: ~Copyable>(
-        _ body: () throws(ClientError) -> Result
+        atMostMs limitMs: Int64 = .max, _ body: () throws(ClientError) -> Result
     ) throws(ClientError) -> Result {
         guard operation == nil else { return try body() }
-        let wait = Wait(limitMs: Int64(timeoutMs), tell: whileWaiting)
+        let wait = Wait(limitMs: min(Int64(timeoutMs), limitMs), tell: whileWaiting)
         operation = Operation(wait: wait)
         defer { operation = nil }
         let backoff = Backoff(firstMs: 20, longestMs: 500)
@@ -40,11 +41,18 @@ extension KafkaClient {
         }
     }
 
+    /// Runs requests that have so long for their answers, and are not repeated.
+    func once(forMs limitMs: Int64, _ body: () throws -> Void) rethrows {
+        operation = Operation(wait: Wait(limitMs: limitMs, tell: whileWaiting))
+        defer { operation = nil }
+        try body()
+    }
+
     /// Waits until the broker reads requests again, after this client has exceeded a quota.
     func waitForQuota(of connection: BrokerConnection) throws(ClientError) {
         let remainingMs = connection.quotaRemainingMs
         guard remainingMs > 0 else { return }
-        let waitedMs = operation.map { Int64(timeoutMs) - $0.wait.remainingMs } ?? 0
+        let waitedMs = operation?.wait.spentMs ?? 0
         guard waitedMs + remainingMs <= longestQuotaWaitMs else {
             throw .refused(
                 .throttlingQuotaExceeded, subject: connection.address.description,

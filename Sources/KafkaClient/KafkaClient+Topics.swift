@@ -1,6 +1,7 @@
 package import Bytes
 import KafkaMessages
 import KafkaProtocol
+package import Security
 
 extension KafkaClient {
     /// Creates a topic; -1 partitions or replicas take the broker's default.
@@ -86,6 +87,18 @@ extension KafkaClient {
                 try checkTopic(result.errorCode, name, result.errorMessage)
             }
         }
+    }
+
+    /// What this client may do with a topic (KIP-430).
+    package func operations(onTopic name: String) throws(ClientError) -> [AclOperation] {
+        var topic = MetadataRequest.Topics()
+        topic.name = name
+        var request = MetadataRequest()
+        request.topics = [topic]
+        request.allowAutoTopicCreation = false
+        request.includeTopicAuthorizedOperations = true
+        let bits = try ask(request).topics.first?.topicAuthorizedOperations ?? 0
+        return AclOperation.allCases.filter { bits >> $0.rawValue & 1 == 1 }
     }
 
     /// The topic, or nil if it does not exist.

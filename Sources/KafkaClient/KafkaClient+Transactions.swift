@@ -52,11 +52,11 @@ package struct TransactionFilter: Equatable, Sendable {
 }
 
 extension KafkaClient {
-    /// The transactional ids that all brokers coordinate, sorted by name.
+    /// The transactional ids that brokers coordinate, all for nil, sorted by name.
     ///
     /// - Throws: `refused` with UNSUPPORTED_VERSION where a broker is too old for the filter.
     package func transactions(
-        _ filter: TransactionFilter = TransactionFilter()
+        _ filter: TransactionFilter = TransactionFilter(), at brokers: [Int32]? = nil
     ) throws(ClientError) -> [TransactionListing] {
         var request = ListTransactionsRequest()
         request.stateFilters = filter.states.map(\.name)
@@ -65,8 +65,9 @@ extension KafkaClient {
         request.transactionalIdPattern = filter.pattern
         let needed: Int16 = filter.pattern != nil ? 2 : filter.longerThanMs != nil ? 1 : 0
         var found: [TransactionListing] = []
-        for broker in try metadata(of: []).brokers {
-            found += try list(request, version: needed, at: broker.nodeId)
+        let known = brokers == nil ? try metadata(of: []).brokers.map(\.nodeId) : []
+        for broker in brokers ?? known {
+            found += try list(request, version: needed, at: broker)
         }
         return found.sorted { $0.id < $1.id }
     }

@@ -9,6 +9,8 @@ package final class KafkaClient {
     let bootstrap: [BootstrapAddress]
     let identity: ClientIdentity
     let security: ClientSecurity
+    /// Nil unless the client runs inside a broker, whose address is then the only one of ``bootstrap``.
+    private let dialer: (any BrokerDialer)?
     /// How long an operation is repeated while it fails in a way that can pass.
     let timeoutMs: Int32
     /// How long one request waits for its answer, so that there is time left to ask again.
@@ -36,8 +38,10 @@ package final class KafkaClient {
     /// Nothing is connected yet.
     package init(
         bootstrap: [BootstrapAddress], identity: ClientIdentity,
-        security: ClientSecurity = ClientSecurity(), timeoutMs: Int32 = 30_000
+        security: ClientSecurity = ClientSecurity(), timeoutMs: Int32 = 30_000,
+        dialer: (any BrokerDialer)? = nil
     ) {
+        self.dialer = dialer
         self.bootstrap = bootstrap
         self.identity = identity
         self.security = security
@@ -50,6 +54,17 @@ package final class KafkaClient {
 
     /// Whether its connections are encrypted.
     package var usesTLS: Bool { security.tls != nil }
+
+    /// For how many more milliseconds a quota keeps a broker from reading this client's requests.
+    package var quotaRemainingMs: Int64 { connections.values.map(\.quotaRemainingMs).max() ?? 0 }
+
+    /// Forgets all that it knows of the cluster, and keeps only the connections that are still open.
+    package func forget() {
+        (brokers, topics, reached, failures) = ([:], [:], [], [:])
+        for (address, connection) in connections where connection.isClosed {
+            connections[address] = nil
+        }
+    }
 
     /// The receiver of a request.
     package enum Destination {
@@ -70,6 +85,8 @@ package final class KafkaClient {
         switch destination {
         case .anyBroker: return first
         case .broker(let id): return try connection(toBroker: id)
+        // A change and the reading after it go to the same broker, which so knows of the change.
+        case .controller where dialer != nil: return first
         case .controller:
             // A broker of KRaft names any broker, which passes the request on.
             let id = try metadata(of: []).controllerId
@@ -218,6 +235,7 @@ package final class KafkaClient {
     ///
     /// A node may take connections and serve no clients, so one whose connection has failed comes later.
     private func anyConnection() throws(ClientError) -> BrokerConnection {
+        guard dialer == nil else { return try connection(at: bootstrap[0]) }
         if let known = connections.values.first { return known }
         let others = brokers.sorted { $0.key < $1.key }.map(\.value)
         var failure: ClientError?
@@ -244,12 +262,28 @@ package final class KafkaClient {
     }
 
     private func connection(at address: BootstrapAddress) throws(ClientError) -> BrokerConnection {
+        let address = dialer?.isOwn(address) == true ? bootstrap[0] : address
         if let known = connections[address] { return known }
-        let made = try BrokerConnection(
-            to: address, as: identity, security: security, timeoutMs: answerTimeoutMs,
-            wait: { [weak self] in self?.operation?.wait })
+        let made = try connect(to: address, timeoutMs: answerTimeoutMs) { [weak self] in
+            self?.operation?.wait
+        }
         connections[address] = made
         reached.insert(address.description)
+        return made
+    }
+
+    /// A new connection, which the client does not keep.
+    func connect(
+        to address: BootstrapAddress, timeoutMs: Int32, wait: @escaping () -> Wait? = { nil }
+    ) throws(ClientError) -> BrokerConnection {
+        if let dialer, dialer.isOwn(address) {
+            return try BrokerConnection(
+                to: address, as: identity, timeoutMs: timeoutMs, inside: dialer, wait: wait)
+        }
+        let (identity, security) = dialer?.credentials(for: address) ?? (identity, security)
+        let made = try BrokerConnection(
+            to: address, as: identity, security: security, timeoutMs: timeoutMs, wait: wait)
+        try dialer?.introduce(made)
         return made
     }
 }

@@ -4,6 +4,7 @@ import Syscalls
 package final class Wait {
     private let begin = Instant.now()
     private var limitMs: Int64
+    private let firstLimitMs: Int64
     private var nextNoticeMs = Wait.timeoutMs
     private let tell: (String) -> Void
 
@@ -14,6 +15,7 @@ package final class Wait {
     /// Begins now; nil waits without a limit.
     package init(limitMs: Int64?, tell: @escaping (String) -> Void) {
         self.limitMs = limitMs ?? .max / 2
+        firstLimitMs = self.limitMs
         self.tell = tell
     }
 
@@ -21,6 +23,9 @@ package final class Wait {
 
     /// How many milliseconds are left.
     package var remainingMs: Int64 { max(0, limitMs - elapsedMs) }
+
+    /// How much of the limit is used.
+    var spentMs: Int64 { firstLimitMs - remainingMs }
 
     /// Tells the sentence after two seconds, and then every ten.
     package func note(_ sentence: @autoclosure () -> String) {

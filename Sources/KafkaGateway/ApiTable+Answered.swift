@@ -102,6 +102,8 @@ extension ApiTable {
         Row(
             AskLake.self,
             needs: [.describe(.topic), .read(.topic), .delete(.topic), .clusterAction]),
+        Row(ActForClient.self, needs: [.clusterAction]),
+        Row(DescribeHistory.self, needs: [.describe(.cluster)]),
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.
@@ -111,6 +113,7 @@ extension ApiTable {
         .describeQuorum, .addRaftVoter, .removeRaftVoter, .updateRaftVoter, .brokerRegistration,
         .brokerHeartbeat, .controllerRegistration, .allocateProducerIds, .describeCluster,
         .alterPartition, .assignReplicasToDirs, .locateNodes, .describeNode, .alterLakeTable,
+        .actForClient,
     ]
 
     /// docs/manual/protocol.md: the rows as a page.

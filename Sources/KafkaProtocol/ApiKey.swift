@@ -53,7 +53,8 @@ extension ApiKey: CustomStringConvertible {
     private static let ownNames: [(key: ApiKey, name: String)] = [
         (.locateNodes, "LocateNodes"), (.describeNode, "DescribeNode"),
         (.askRegistry, "AskRegistry"), (.alterLakeTable, "AlterLakeTable"),
-        (.askLake, "AskLake"),
+        (.askLake, "AskLake"), (.actForClient, "ActForClient"),
+        (.describeHistory, "DescribeHistory"),
     ]
 
     /// The names, by number.
@@ -254,4 +255,6 @@ extension ApiKey {
     package static let askRegistry = ApiKey(rawValue: 10_065)
     package static let alterLakeTable = ApiKey(rawValue: 10_066)
     package static let askLake = ApiKey(rawValue: 10_067)
+    package static let actForClient = ApiKey(rawValue: 10_068)
+    package static let describeHistory = ApiKey(rawValue: 10_069)
 }

@@ -27,6 +27,17 @@ import CRE2
         unsafe cre2_find(expression, text, text.utf8.count, 0, nil, 0) != 0
     }
 
+    /// Whether any part of the bytes matches; they need not be UTF-8.
+    package func occurs(in bytes: RawSpan) -> Bool {
+        unsafe bytes.withUnsafeBytes { bytes in
+            let start = unsafe bytes.baseAddress?.assumingMemoryBound(to: CChar.self)
+            return unsafe cre2_find(expression, start, bytes.count, 0, nil, 0) != 0
+        }
+    }
+
+    /// The most steps that one byte of a text can take.
+    package var size: Int { unsafe Int(cre2_size(expression)) }
+
     /// Whether the whole text matches.
     func matches(_ text: String) -> Bool {
         unsafe cre2_matches(expression, text, text.utf8.count) != 0

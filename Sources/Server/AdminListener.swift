@@ -3,11 +3,13 @@ import ClusterBroker
 import ClusterMetadata
 import Configuration
 import GatewayNetwork
+import HttpApi
 import KafkaGateway
 import Scheduling
 import Syscalls
 import TLS
 import Telemetry
+import Text
 
 /// The addresses of `strom.admin.listener`, with metrics, health and the services of `strom.admin.services`.
 struct AdminListener {
@@ -19,6 +21,8 @@ struct AdminListener {
 
     private let settings: AdminConfiguration
     private let capacity: HttpCapacity
+    private let api: ApiRouter?
+    private let sampler: HistorySampler
     /// One for each address of the settings.
     private var servers: [AdminServer] = []
 
@@ -86,7 +90,8 @@ struct AdminListener {
 
     /// Begins to answer; nil without addresses.
     init?(
-        on addresses: [Address], _ pages: AdminPages, _ logins: KafkaLogins, _ startup: Startup
+        on addresses: [Address], _ pages: AdminPages, _ access: ClusterAccess,
+        _ logins: KafkaLogins, _ startup: Startup
     ) throws(Failure) {
         guard !addresses.isEmpty else { return nil }
         let settings = startup.configuration.admin
@@ -101,7 +106,11 @@ struct AdminListener {
                 about: reason, now: .now(), "the admin listener refuses requests",
                 ["reason": reason])
         }
-        let routes = pages.routes.filter { settings.services.contains($0.service) }
+        api = ApiRouter(logins.broker.core, access, version: Version.number)
+        sampler = try starting { () throws(Errno) in try pages.sampleHistory() }
+        let routes = (pages.routes + (api?.routes ?? [])).filter {
+            settings.services.contains($0.service)
+        }
         let login = AdminLogin(startup)
         let rights = HttpRights(logins.broker.configuration.authorization, logins.log) {
             logins.broker.image.acls
@@ -147,12 +156,16 @@ struct AdminListener {
         for (endpoint, server) in zip(settings.listeners, servers) {
             let url = "\(endpoint.name.lowercased())://\(server.address)"
             log.info("serving HTTP", ["url": url, "services": services])
+            guard api != nil, settings.services.contains(.console) else { continue }
+            log.info("serving the console", ["url": "\(url)/console/"])
         }
     }
 
     /// Answers the requests that wait with 503, and then nobody any more.
     func stop() {
         for server in servers { server.stop() }
+        api?.stop()
+        sampler.stop()
         capacity.stop()
     }
 }

@@ -4,6 +4,7 @@ import Configuration
 import Scheduling
 import Syscalls
 import Telemetry
+import Text
 
 /// What a broker does beside serving, each on a thread of its own, until it stops.
 struct BackgroundThreads {

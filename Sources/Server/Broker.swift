@@ -6,6 +6,7 @@ import ClusterPeers
 import Configuration
 import EventLoop
 import GatewayNetwork
+import HttpApi
 import KafkaGateway
 import LogEngine
 import OAuth
@@ -13,6 +14,7 @@ import Security
 package import Syscalls
 import TLS
 package import Telemetry
+package import Text
 
 /// The broker of this process, from its settings to the requests that it serves.
 ///
@@ -63,7 +65,12 @@ package struct Broker {
         self.gateway = gateway
         let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
         let logins = KafkaLogins(broker, listeners, tokens, startup.logs.log("network"))
-        admin = try AdminListener(on: adminAddresses, pages, logins, startup)
+        let between =
+            listeners.first { $0.name == broker.configuration.brokerListenerName } ?? listeners[0]
+        let access = ClusterAccess(peers) { principal, address throws(Errno) in
+            try gateway.connect(principal, at: address, to: between)
+        }
+        admin = try AdminListener(on: adminAddresses, pages, access, logins, startup)
         watch.wait(for: "this node to answer at its advertised address")
         if !broker.isServing, startup.isJoining { try checkAddress(startup.configuration) }
         while true {

@@ -5,6 +5,7 @@ import Configuration
 package import LogEngine
 import Syscalls
 package import Telemetry
+package import Text
 
 /// All data directories of this process.
 package struct DataDirectories {

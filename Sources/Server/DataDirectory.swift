@@ -1,7 +1,7 @@
 import Configuration
 package import LogEngine
 import Syscalls
-import Text
+package import Text
 
 /// A data directory of this process, which no other broker can open.
 package struct DataDirectory {

@@ -2,7 +2,7 @@ import Configuration
 import LogEngine
 import Security
 import Syscalls
-import Text
+package import Text
 
 /// What `strom storage format` leaves in a data directory for the first start.
 package struct FirstStart {

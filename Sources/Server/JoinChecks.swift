@@ -3,6 +3,7 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Syscalls
+import Text
 
 /// Finds the mistakes of `--join` before the cluster hears of the node.
 struct JoinChecks {

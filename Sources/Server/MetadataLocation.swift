@@ -3,6 +3,7 @@ import ClusterMetadata
 import ClusterRaft
 import Configuration
 import LogEngine
+import Text
 
 /// Where among the data directories of a node the metadata log is, and what the others know if it is gone.
 struct MetadataLocation {

@@ -6,6 +6,7 @@ import KafkaProtocol
 package import LogEngine
 import Security
 import TLS
+import Text
 
 /// What a node is called, as far as the settings do not say it.
 package enum NodeIdentity {

@@ -4,6 +4,7 @@ import KafkaProtocol
 package import LogEngine
 import Syscalls
 package import Telemetry
+package import Text
 
 /// The machine of this process for a start that leaves no trace: changes of the data directories stay in memory, and
 /// no other node is asked.

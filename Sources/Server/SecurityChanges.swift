@@ -6,6 +6,7 @@ import GatewayNetwork
 import KafkaGateway
 import TLS
 import Telemetry
+import Text
 
 /// Follows the settings of TLS and SASL that are changed while the broker runs, and reports those that are not in force.
 struct SecurityChanges: Sendable {

@@ -77,6 +77,7 @@ final class ServiceDoor: Sendable {
         let (rules, isTrade) = (policy.rules, route.login == .tradedForToken)
         if let refusal = browsers.refusal(
             of: request, requiresLogin: rules.isRequired, takesForm: isTrade)
+            ?? browsers.refusal(ofChange: request, in: route.service)
         {
             return refusal
         }
@@ -84,9 +85,9 @@ final class ServiceDoor: Sendable {
             let reasons = ["nobody can log in at this address"] + rules.obstacles.prefix(1)
             return .refused(status: 403, reason: reasons.joined(separator: ": "))
         }
-        if isTrade { return .afterBody { [self] in trade($0, from: client, by: rules) } }
+        if isTrade { return .afterBody { [self] in trade($0, from: client, by: rules, route) } }
         let name = "\(route.service.rawValue) \(request.method.prefix(16))"
-        let header = rules.isRequired ? request.header("authorization") ?? "" : ""
+        let header = rules.isRequired ? authorization(of: request, route) : ""
         guard !header.isEmpty || !client.certificates.isEmpty && !rules.ways.isEmpty else {
             return rules.isRequired ? Self.unknown : grant(.anonymous, client, name)
         }
@@ -103,16 +104,34 @@ final class ServiceDoor: Sendable {
         }
     }
 
+    /// The login of a request; the console's cookie opens only the services that the console uses.
+    private func authorization(of request: RouteRequest, _ route: HttpRoute) -> String {
+        if let header = request.header("authorization") { return header }
+        guard route.service != .catalog else { return "" }
+        return request.cookie(in: broker.image.clusterID).map { "Bearer \($0)" } ?? ""
+    }
+
     /// Takes the name and password of OAuth's client credentials, from the form or by HTTP Basic.
     ///
-    /// A token buys no new one, so a stolen one ends.
-    private func trade(_ request: RouteRequest, from client: HttpClient, by rules: LoginRules)
+    /// A token buys no new one, so a stolen one ends; the console gets it back, for its cookie.
+    private func trade(
+        _ request: RouteRequest, from client: HttpClient, by rules: LoginRules, _ route: HttpRoute
+    )
         -> Admission
     {
         guard rules.ways.contains(where: { $0.sasl != nil }) else {
             return .granted(.anonymous, .none)
         }
-        var given = BasicLogin(header: request.header("authorization") ?? "")
+        let header = request.header("authorization") ?? ""
+        if route.service == .api, header.lowercased().hasPrefix("bearer ") {
+            return .pending { [self] in
+                guard let login = check(header, client, by: rules) else { return Self.unknown }
+                return .traded(
+                    token: String(header.split(separator: " ").last ?? ""),
+                    seconds: min(login.remainingMs / 1000, LoginToken.seconds))
+            }
+        }
+        var given = BasicLogin(header: header)
         if let user = request.formField("client_id"),
             let secret = request.formField("client_secret")
         {

@@ -3,6 +3,7 @@ package import Configuration
 import Syscalls
 package import TLS
 import Telemetry
+package import Text
 
 extension Startup {
     /// Reads the certificates of a listener; nil if it does not use TLS.

@@ -7,6 +7,7 @@ import Security
 import Syscalls
 import TLS
 import Telemetry
+import Text
 
 extension Startup {
     /// Begins to read the keys that verify the tokens of OAUTHBEARER.

@@ -1,6 +1,7 @@
 package import Configuration
 import Syscalls
 package import Telemetry
+package import Text
 
 /// The settings that a broker starts with, from flags, environment and file.
 package struct Startup {

@@ -78,6 +78,21 @@ package struct Socket: ~Copyable, Sendable {
         return socket
     }
 
+    /// Two sockets of this process that are connected to each other.
+    ///
+    /// - Returns: a blocking one; `serve` gets the other, which does not block.
+    package static func paired(_ serve: (consuming FileDescriptor) -> Void) throws(Errno) -> Socket
+    {
+        var ends: [CInt] = [-1, -1]
+        let type = CInt(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
+        _ = try call { unsafe socketpair(AF_UNIX, type, 0, &ends) }
+        let own = Socket(FileDescriptor(owning: ends[0]))
+        let other = FileDescriptor(owning: ends[1])
+        _ = try call { fcntl(ends[1], F_SETFL, O_NONBLOCK) }
+        serve(other)
+        return own
+    }
+
     /// The error that waits on the socket, which this call clears.
     package func connectionFailure() -> Errno? {
         let error = shims_socket_error(descriptor.rawValue)

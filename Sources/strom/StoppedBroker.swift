@@ -10,6 +10,7 @@ import Security
 import Server
 import Syscalls
 import Telemetry
+import Text
 
 /// The broker of a data directory that is not running: it starts without listeners, takes one change, and stops.
 struct StoppedBroker {

@@ -3,6 +3,7 @@ import KafkaClient
 import SchemaClient
 import Server
 import Syscalls
+import Text
 
 /// The program: `strom serve` is the broker, all else is the command line that sends requests to brokers.
 @main

@@ -8,6 +8,7 @@ import LogEngine
 import Server
 import Syscalls
 import Telemetry
+import Text
 
 /// The start of a broker whose changes of the disk stay in memory.
 struct TrialStart {

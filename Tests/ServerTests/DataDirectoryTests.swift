@@ -2,6 +2,7 @@ import Configuration
 import LogEngine
 import Syscalls
 import Testing
+import Text
 
 @testable import Server
 

@@ -1,6 +1,7 @@
 import Configuration
 import Syscalls
 import Testing
+import Text
 
 @testable import Server
 

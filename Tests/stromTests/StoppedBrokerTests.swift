@@ -1,7 +1,7 @@
 import ArgumentParser
-import Server
 import Syscalls
 import Testing
+import Text
 
 @testable import strom
 

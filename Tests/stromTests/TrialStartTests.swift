@@ -1,8 +1,8 @@
 import ArgumentParser
 import KafkaProtocol
-import Server
 import Syscalls
 import Testing
+import Text
 
 @testable import strom
 

@@ -98,6 +98,9 @@ void http_release(http_connection *connection);
 /// Has the step that waits asked again; for any thread, also after the connection has closed or its server has stopped.
 void http_wake(http_connection *connection);
 
+/// Whether the client has closed its side, which the library does not notice on a suspended connection; for any thread.
+bool http_has_left(http_connection *connection);
+
 #ifdef __cplusplus
 }
 #endif

@@ -21,6 +21,9 @@ int cre2_matches(const cre2_expression *expression, const char *text, size_t len
 /// How many groups the pattern has.
 int cre2_groups(const cre2_expression *expression);
 
+/// How many instructions the program has.
+int cre2_size(const cre2_expression *expression);
+
 /// Finds the first match that begins at `start` or later.
 ///
 /// Writes where the match and its groups begin and end, `count` pairs in all; a group without a match is empty.

@@ -23,6 +23,7 @@ package import Telemetry
 package final class LocalBroker: Sendable {
     package let core: BrokerCore
     package let scheduler: TaskScheduler
+    package let history: NodeHistory = NodeHistory()
 
     // MARK: Logs and directories
 

@@ -24,7 +24,8 @@ package struct PeerLogins: Sendable {
         self.failed = failed
     }
 
-    func login(for purpose: ConnectionKey.Purpose) -> ClientLogin? {
+    /// The login for a connection that is made now; nil if it needs none.
+    package func login(for purpose: ConnectionKey.Purpose) -> ClientLogin? {
         switch purpose {
         case .quorum, .controller, .forwarding, .heartbeats, .incarnation:
             withToken(changed.controllers ?? controllers, controllerToken)

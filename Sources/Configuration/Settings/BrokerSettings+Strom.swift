@@ -33,7 +33,15 @@ extension BrokerSettings {
         ),
         Setting(
             "strom.admin.services", .string, "metrics",
-            "What strom.admin.listener serves: a list of metrics, registry and catalog, or all. Metrics and health are always served."
+            "What strom.admin.listener serves: a list of metrics, registry, catalog, api and console, or all. Metrics and health are always served, and console includes api."
+        ),
+        Setting(
+            "strom.api.read.only", .boolean, "false",
+            "If true, the HTTP API and the console of this broker change nothing, and produce no records."
+        ),
+        Setting(
+            "strom.api.masked.fields", .string, "",
+            "Fields of records that the HTTP API and the console of this broker hide: a list of [TOPIC:]PATH, such as pay*:value.card.number,headers.authorization."
         ),
         Setting(
             "strom.admin.hosts", .string, "",

@@ -6,6 +6,9 @@ package enum AdminService: String, Sendable, CaseIterable {
     case metrics
     case registry
     case catalog
+    case api
+    /// The pages for browsers; they need ``api``, and turn it on.
+    case console
 }
 
 /// The settings of the admin listener (`strom.admin.*`).
@@ -20,6 +23,10 @@ package struct AdminConfiguration: Sendable, Equatable {
     package var hosts: [String] = []
     /// Whether other machines may send passwords without TLS.
     package var takesClearPasswords = false
+    /// Whether the API and the console refuse changes.
+    package var isReadOnly: Bool = false
+    /// The fields of records that the API and the console hide.
+    package var masks: [FieldMask] = []
 
     package init() {}
 
@@ -28,6 +35,8 @@ package struct AdminConfiguration: Sendable, Equatable {
         let named = try Self.services(values.text("strom.admin.services") ?? "")
         services = listeners.isEmpty ? [] : named
         hosts = try Self.hosts(values.text("strom.admin.hosts") ?? "")
+        isReadOnly = values.flag("strom.api.read.only")
+        masks = try Self.masks(values.text("strom.api.masked.fields") ?? "")
         try readUsers(values)
     }
 
@@ -44,6 +53,18 @@ package struct AdminConfiguration: Sendable, Equatable {
         }
         return AdminService.allCases.filter {
             $0 == .metrics || names.contains("all") || names.contains($0.rawValue)
+                || $0 == .api && names.contains("console")
+        }
+    }
+
+    private static func masks(_ text: String) throws(SettingError) -> [FieldMask] {
+        try listItems(text).map { item throws(SettingError) in
+            guard let mask = FieldMask(item) else {
+                throw .badValue(
+                    "strom.api.masked.fields", value: item,
+                    allowed: "a list such as key,orders:value.card.number,headers.authorization")
+            }
+            return mask
         }
     }
 

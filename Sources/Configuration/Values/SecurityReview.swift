@@ -67,7 +67,7 @@ package struct SecurityReview {
         BrokerSettings.security.filter { row in
             !row.summary.hasPrefix("No effect") && !row.name.hasSuffix(".password")
                 && !row.name.hasPrefix("sasl.login.") && !plugins.contains(row.name)
-        }.map(\.name) + authorization
+        }.map(\.name) + authorization + ["strom.api.read.only", "strom.api.masked.fields"]
 
     /// Settings that name a Java class which decides who gets in, and the classes whose work Strom does itself.
     private static let classes = [
@@ -299,6 +299,11 @@ package struct SecurityReview {
         // A variable of Strom that names no setting gets this prefix.
         let own = "strom."
         let bare = text.hasPrefix(own) ? String(text.dropFirst(own.count)) : text
+        if ["api.mask", "api.read", "console.mask", "console.read"].contains(where: bare.hasPrefix)
+        {
+            return .lost(
+                "it is not a setting; the API has strom.api.read.only and strom.api.masked.fields")
+        }
         let candidates = Self.protections + choices(madeBy: value)
         let key =
             Self.meant(by: text, among: candidates)

@@ -42,6 +42,7 @@ extension ClusterApi {
     }
 }
 
+extension ActForClient: ClusterApi {}
 extension AddRaftVoter: ClusterApi {}
 extension AllocateProducerIds: ClusterApi {}
 extension AlterLakeTable: ClusterApi {}
@@ -55,6 +56,7 @@ extension BrokerRegistration: ClusterApi {}
 extension ControllerRegistration: ClusterApi {}
 extension DescribeAcls: ClusterApi {}
 extension DescribeClientQuotas: ClusterApi {}
+extension DescribeHistory: ClusterApi {}
 extension DescribeLogDirs: ClusterApi {}
 extension DescribeNode: ClusterApi {}
 extension DescribeQuorum: ClusterApi {}
@@ -72,6 +74,7 @@ extension UpdateFeatures: ClusterApi {}
 extension UpdateRaftVoter: ClusterApi {}
 extension Vote: ClusterApi {}
 
+extension ActForClientResponse: CodedResponse {}
 extension AddRaftVoterResponse: CodedResponse {}
 extension AllocateProducerIdsResponse: CodedResponse {}
 extension AlterLakeTableResponse: CodedResponse {}
@@ -85,6 +88,7 @@ extension BrokerRegistrationResponse: CodedResponse {}
 extension ControllerRegistrationResponse: CodedResponse {}
 extension DescribeAclsResponse: CodedResponse {}
 extension DescribeClientQuotasResponse: CodedResponse {}
+extension DescribeHistoryResponse: CodedResponse {}
 extension DescribeLogDirsResponse: CodedResponse {}
 extension DescribeNodeResponse: CodedResponse {}
 extension DescribeQuorumResponse: CodedResponse {}

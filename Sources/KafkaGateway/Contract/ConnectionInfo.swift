@@ -50,4 +50,10 @@ package final class ConnectionInfo {
         self.isForControllers = isForControllers
         self.login = login
     }
+
+    /// Makes the further requests those of a client of the HTTP API; like a token's bearer, it gets no tokens.
+    package func act(for principal: Principal, at address: IPAddress) {
+        requester = Requester(principal, at: address)
+        usesToken = true
+    }
 }

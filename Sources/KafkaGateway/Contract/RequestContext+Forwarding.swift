@@ -1,3 +1,4 @@
+import Authorization
 import Bytes
 import ClusterBroker
 import ClusterMetadata
@@ -14,7 +15,7 @@ extension RequestContext {
         let request = RequestForwarder.ForwardedRequest(
             bytes: unsafe frame.withUnsafeBytes { unsafe Array($0) },
             principal: connection.principal, usesToken: connection.usesToken,
-            host: connection.peerAddress.ip.bytes)
+            host: connection.requester.address.bytes)
         let answer = Answer<RequestForwarder.ForwardingResult>(to: loop)
         let deadline = loop.now.advanced(byMilliseconds: loop.configuration.requests.timeoutMs)
         broker.forwarder.forward(request, until: deadline, answer.give)

@@ -98,5 +98,7 @@ extension ApiFacts {
         ApiFacts(key: 10065, name: "AskRegistry", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10066, name: "AlterLakeTable", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.controller]),
         ApiFacts(key: 10067, name: "AskLake", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
+        ApiFacts(key: 10068, name: "ActForClient", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
+        ApiFacts(key: 10069, name: "DescribeHistory", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
     ]
 }

@@ -25,6 +25,9 @@ package final class CompiledSchema {
         schema = try type.parse(registered.text, references: sources)
     }
 
+    /// The name of its records, or of its first message; nil if they have none.
+    package var recordName: String? { try? schema.recordName(message: [0]) }
+
     /// The position of a Protobuf message; nil if the schema has none of that name.
     package func position(ofMessage name: String) -> [Int]? {
         (schema as? ProtobufSchema)?.position(ofMessage: name)

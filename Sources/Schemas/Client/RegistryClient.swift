@@ -12,9 +12,9 @@ package struct RegistryClient {
         case mode
     }
 
-    private let connection: RegistryConnection
+    private let connection: any RegistryTransport
 
-    package init(_ connection: RegistryConnection) { self.connection = connection }
+    package init(_ connection: any RegistryTransport) { self.connection = connection }
 
     /// The names of the subjects; with `deleted` also of those that are soft-deleted.
     package func subjects(prefix: String?, deleted: Bool) throws(RegistryError) -> [String] {

@@ -1,8 +1,8 @@
-import Encoding
+package import Encoding
 package import Web
 
 /// Sends requests to the servers of one registry: to the one that answered last, and then to the others.
-package final class RegistryConnection {
+package final class RegistryConnection: RegistryTransport {
     /// Gives the value of the header `Authorization` for a request.
     package typealias Login = () throws(RegistryError) -> String
 
@@ -39,23 +39,9 @@ package final class RegistryConnection {
         }
     }
 
-    /// Makes a request, and returns what `read` finds in the answer.
-    ///
-    /// It must do no harm to repeat the request.
-    func ask<Answer>(
-        _ method: String, _ path: String, body: JSON? = nil, read: (JSON) -> Answer?
-    ) throws(RegistryError) -> Answer {
-        let bytes = try askAny(method, path, body: body)
-        guard let json = bytes.isEmpty ? .null : JSON(reading: bytes), let answer = read(json)
-        else {
-            throw .malformed(
-                address: addresses[current].url,
-                reason: "the answer to \(method) \(path) is not the expected JSON")
-        }
-        return answer
-    }
+    package var url: String { addresses[current].url }
 
-    private func askAny(
+    package func exchange(
         _ method: String, _ path: String, body: JSON?
     ) throws(RegistryError) -> [UInt8] {
         // What a server has said tells more than the silence of another one.

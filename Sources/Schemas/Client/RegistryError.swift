@@ -16,7 +16,7 @@ package enum RegistryError: Error, Equatable, CustomStringConvertible {
     case unusable(String)
 
     /// The error in an answer of which only the beginning may be known.
-    init(status: Int, body: String, from address: String) {
+    package init(status: Int, body: String, from address: String) {
         // The message is the last member, and the cut can be inside an escape.
         let texts = [body] + (0...11).map { String(body.dropLast($0)) + "\"}" }
         let json = texts.lazy.compactMap { JSON(reading: Array($0.utf8)) }.first

@@ -75,7 +75,8 @@ package final class SchemaCatalog {
         }
     }
 
-    private func compile(
+    /// Parses a schema, which need not be registered; errors call it by `name`.
+    package func compile(
         _ schema: RegisteredSchema, named name: String
     ) throws(RegistryError) -> CompiledSchema {
         let sources: [SchemaSource]

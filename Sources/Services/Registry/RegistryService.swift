@@ -84,6 +84,14 @@ package final class RegistryService: Service {
         registry(on: broker).schemas(done)
     }
 
+    /// Answers another service as it would a client with these rights; `done` is called at most once, on any thread.
+    package func answer(
+        _ request: RegistryRequest, _ rights: RouteRights, on broker: BrokerCore,
+        _ done: @escaping @Sendable (RegistryAnswer) -> Void
+    ) {
+        registry(on: broker).answer(request, rights, done)
+    }
+
     /// Answers the registry of another broker; `done` is called at most once, on any thread.
     package func answer(
         _ request: AskRegistryRequest, on broker: BrokerCore,

@@ -1,7 +1,9 @@
+import Administration
 internal import ArgumentParser
 import KafkaClient
 import Server
 import Syscalls
+import Text
 
 /// The options of every command that sends requests to a broker.
 struct ClientOptions: ParsableArguments {

@@ -1,7 +1,7 @@
 import Configuration
 import OAuth
 import Security
-import Server
+import Text
 
 extension ClientProperties {
     /// How the client logs in, and where it gets its tokens if the mechanism needs them.

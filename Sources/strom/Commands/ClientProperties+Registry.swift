@@ -2,9 +2,9 @@ import Configuration
 import OAuth
 import SchemaClient
 import Security
-import Server
 import Syscalls
 import TLS
+import Text
 import Web
 
 extension ClientProperties {

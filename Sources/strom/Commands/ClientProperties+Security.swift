@@ -1,7 +1,7 @@
 import Configuration
 import KafkaClient
-import Server
 import TLS
+import Text
 
 extension ClientProperties {
     /// How the properties protect connections: in the words of Kafka's Java clients or of librdkafka.

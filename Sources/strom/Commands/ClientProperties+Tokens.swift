@@ -1,6 +1,6 @@
 import Configuration
 import Security
-import Server
+import Text
 
 extension ClientProperties {
     /// Where the client gets its tokens for OAUTHBEARER, in the properties of Kafka or librdkafka.

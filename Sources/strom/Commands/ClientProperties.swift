@@ -1,6 +1,6 @@
 internal import ArgumentParser
 import Configuration
-import Server
+import Text
 
 /// Properties for Kafka's clients, as scripts for Kafka's tools give them.
 struct ClientProperties {

@@ -2,6 +2,7 @@ internal import ArgumentParser
 import LogEngine
 import Server
 import Syscalls
+import Text
 
 /// The options that name the data directories of a stopped node.
 struct DirectoryOptions: ParsableArguments {

@@ -4,6 +4,7 @@ import KafkaClient
 import Server
 import Syscalls
 import Telemetry
+import Text
 
 /// `strom serve`: the broker.
 struct Serve: ParsableCommand {

@@ -1,7 +1,7 @@
 import Encoding
 import KafkaClient
-import Server
 import Syscalls
+import Text
 
 /// Work on several names, where one failure does not keep the others from being tried.
 enum Each {

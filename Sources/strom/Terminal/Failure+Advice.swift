@@ -1,7 +1,7 @@
 import KafkaClient
 import KafkaProtocol
-import Server
 import TLS
+import Text
 
 extension Failure {
     /// The command has failed, and has already said why.

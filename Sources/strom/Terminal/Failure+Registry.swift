@@ -1,5 +1,5 @@
 import SchemaClient
-import Server
+import Text
 
 extension Failure {
     /// The error of a schema registry, with advice.

@@ -1,6 +1,6 @@
 import KafkaClient
-import Server
 import Syscalls
+import Text
 
 extension Wait {
     /// Says what the command waits for, such as `3 partitions to move`, if that has taken a while.

@@ -216,6 +216,7 @@ extension AccessSample {
         AccessSample(ListConfigResources.self), AccessSample(AddRaftVoter.self),
         AccessSample(RemoveRaftVoter.self), AccessSample(UpdateRaftVoter.self),
         AccessSample(DescribeUserScramCredentials.self), AccessSample(DescribeNode.self),
+        AccessSample(ActForClient.self), AccessSample(DescribeHistory.self),
         AccessSample(LocateNodes.self), AccessSample(AskRegistry.self),
         AccessSample(AlterLakeTable.self), AccessSample(AskLake.self) { $0.table = "t" },
         AccessSample(AlterUserScramCredentials.self) { request in

@@ -4,6 +4,7 @@ internal import Configuration
 internal import Server
 internal import Syscalls
 internal import Telemetry
+import Text
 
 /// A machine of a simulated cluster: its disks, and the process that runs there, if any.
 ///

@@ -3,6 +3,7 @@ internal import Configuration
 internal import KafkaMessages
 internal import Server
 internal import Syscalls
+import Text
 
 /// The machines, their addresses, and the start and the end of their processes.
 extension ClusterWorld {

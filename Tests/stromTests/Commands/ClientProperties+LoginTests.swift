@@ -1,6 +1,6 @@
 import Security
-import Server
 import Testing
+import Text
 
 @testable import strom
 

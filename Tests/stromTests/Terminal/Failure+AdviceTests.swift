@@ -1,7 +1,7 @@
 import KafkaProtocol
 import KafkaClient
-import Server
 import Testing
+import Text
 
 @testable import strom
 

@@ -33,3 +33,15 @@ def edited_records_are_read_on_request(broker):
     assert done.returncode == 1 and b"line 2: the field value is missing" in done.stderr, done.stderr
     assert strom("consume", "target", "--partition", "1", *FORMAT, broker=broker) == "1 bob=pears\n"
     assert "--records cannot" in strom("produce", "target", "--records", "-K", ":", broker=broker, code=64)
+
+
+@case
+def a_filter_chooses_records_and_fields(broker):
+    orders = b'a:{"amount": 5}\nb:text\nc:{"amount": 100.50, "to": {"city": "Ulm\x7f"}}\nd:{"amount": 101}\n'
+    strom("produce", "filtered", "-K", ":", "-H", "by=shop", broker=broker, input=orders)
+    consume = ("consume", "filtered", "--where", "amount > 100 and headers.by = 'shop'")
+    assert strom(*consume, "--format", "%k", broker=broker) == "cd"
+    fields = strom(*consume, "--count", "1", "--fields", "offset, amount, to.city", broker=broker)
+    assert fields == '{"offset":2,"amount":100.50,"to.city":"Ulm\\u007f"}\n'
+    done = run("consume", "filtered", "--where", "amount >", broker=broker)
+    assert done.returncode == 64 and b"position 9" in done.stderr, done.stderr

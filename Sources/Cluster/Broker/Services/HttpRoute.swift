@@ -1,5 +1,7 @@
 package import Configuration
+package import Scheduling
 package import Security
+package import Syscalls
 import Text
 
 /// A row in the table of the admin listener: which requests it takes, and what answers them.
@@ -92,6 +94,10 @@ package struct RouteRequest: Sendable {
     package var body: [UInt8] = []
     /// Who has logged in; anonymous for an open route, and on a listener without logins.
     package var principal = Principal.anonymous
+    /// Where the request comes from.
+    package var address: IPAddress = .any4
+    /// Whether the client has closed its connection; for any thread, and it costs a system call.
+    package var hasLeft: @Sendable () -> Bool = { false }
     /// What the principal may do.
     package var rights = RouteRights.all
     /// What the login was traded for; nil on other rows, and where clients send no passwords.
@@ -101,6 +107,18 @@ package struct RouteRequest: Sendable {
 
     /// The first value of a header, whose name is written in small letters.
     package func header(_ name: String) -> String? { headers.first { $0.name == name }?.value }
+
+    /// The name of the cookie with a browser's login; cookies know no ports, so each cluster has its own.
+    package static func cookieName(in cluster: String) -> String {
+        "strom-\(cluster.percentEncoded)"
+    }
+
+    /// The token in that cookie.
+    package func cookie(in cluster: String) -> String? {
+        let start = Self.cookieName(in: cluster) + "="
+        let all = (header("cookie") ?? "").split { $0 == ";" || $0 == " " }
+        return all.first { $0.hasPrefix(start) }.map { String($0.dropFirst(start.count)) }
+    }
 
     /// The first value of a field, if the body is a form (`application/x-www-form-urlencoded`).
     package func formField(_ name: String) -> String? {
@@ -119,12 +137,14 @@ package struct HttpAnswer: Sendable {
     package let body: [UInt8]
     /// Makes the pieces that follow ``body``, each when the client has taken the one before; nil if none follow.
     package let rest: Pieces?
+    /// Where ``rest`` runs if it may wait for long; nil for the thread of the metrics.
+    package var queue: WorkQueue?
     /// The size of a streamed answer with all its pieces; without it, they are sent in chunks.
     package var byteCount: Int?
     /// Beside `Content-Type`.
     package var headers: [(name: String, value: String)] = []
 
-    /// Returns the next piece of a streamed answer, or nil at its end; it runs on the thread of the metrics.
+    /// Returns the next piece of a streamed answer, or nil at its end.
     package typealias Pieces = @Sendable () -> [UInt8]?
 
     package init(

@@ -92,14 +92,18 @@ final class ClientConnection: Channel {
     var end: ConnectionEnd?
 
     init(_ client: ClientSocket, loop: GatewayLoop) throws(Errno) {
-        let local = try client.socket.localAddress()
+        let local =
+            if let inside = client.inside { inside.address } else { try client.socket.localAddress() }
+        let logsIn =
+            client.inside == nil && loop.context.configuration.logins[client.listener] != nil
         info = ConnectionInfo(
             listener: client.listener, localAddress: local, peerAddress: client.peer,
             publishedPort: loop.shared.published?.port(
                 for: client.peer.ip, at: client.listener, port: local.port),
             isForControllers: loop.context.configuration.controllerListenerNames
                 .contains(client.listener),
-            login: loop.context.configuration.logins[client.listener] == nil ? nil : SaslLogin())
+            login: logsIn ? SaslLogin() : nil)
+        if let inside = client.inside { info.act(for: inside.principal, at: client.peer.ip) }
         metered = MeteredConnection(from: client.peer.ip)
         self.client = client
         self.loop = loop

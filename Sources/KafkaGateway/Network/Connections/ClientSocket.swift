@@ -1,3 +1,4 @@
+import Security
 internal import Syscalls
 internal import TLS
 
@@ -11,11 +12,14 @@ final class ClientSocket: Sendable {
     let listener: String
     /// The certificates for the connection; nil without TLS.
     let tls: TLSContext?
+    /// For a connection from inside the process: whom it acts for, and the address that it seems to have reached.
+    let inside: (principal: Principal, address: SocketAddress)?
 
     init(
         _ descriptor: consuming FileDescriptor, peer: SocketAddress, listener: String,
-        tls: TLSContext? = nil
+        tls: TLSContext? = nil, inside: (principal: Principal, address: SocketAddress)? = nil
     ) {
+        self.inside = inside
         socket = Socket(descriptor)
         self.peer = peer
         self.listener = listener

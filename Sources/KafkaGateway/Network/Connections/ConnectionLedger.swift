@@ -103,6 +103,9 @@ package final class ConnectionLedger: Sendable {
         }
     }
 
+    /// Enters a connection of the HTTP API, which has limits of its own; returns the loop that serves it.
+    func admitInside(_ address: IPAddress) -> Int { counts.withLock { $0.enter(address) } }
+
     /// Takes a connection out again.
     package func leave(_ address: IPAddress, loop: Int) {
         counts.withLock { $0.leave(address, loop: loop) }

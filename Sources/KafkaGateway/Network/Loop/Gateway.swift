@@ -4,6 +4,7 @@ package import EventLoop
 package import KafkaGateway
 internal import KafkaProtocol
 internal import Scheduling
+package import Security
 package import Syscalls
 package import Telemetry
 
@@ -95,6 +96,18 @@ package final class Gateway: Sendable {
         } catch {
             beginnings.withLock { $0.append(error) }
             beginnings.wakeOne()
+        }
+    }
+
+    /// Connects a client of the HTTP API, as if it had logged in at a listener; for any thread.
+    package func connect(
+        _ principal: Principal, at address: IPAddress, to listener: BoundListener
+    ) throws(Errno) -> Socket {
+        try Socket.paired { descriptor in
+            let client = ClientSocket(
+                descriptor, peer: SocketAddress(ip: address, port: 0), listener: listener.name,
+                inside: (principal, listener.address))
+            doors[connections.admitInside(address)].arrivals.post(.connection(client))
         }
     }
 

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import Security
 
@@ -116,7 +117,7 @@ struct AclPrincipal: ExpressibleByArgument, Equatable {
 
     init?(argument: String) {
         guard !argument.isEmpty else { return nil }
-        text = Principal(argument) == nil ? "User:\(argument)" : argument
+        text = Acl.principal(named: argument)
     }
 }
 

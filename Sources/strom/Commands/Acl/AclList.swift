@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -30,50 +31,25 @@ struct AclList: ParsableCommand {
         for filter in filters { found.formUnion(try client.acls(matching: filter)) }
         let users = Set(principal.map { ExactName($0.text) })
         let wanted = found.filter { users.isEmpty || users.contains(ExactName($0.principal)) }
-            .sorted { Self.key(of: $0) < Self.key(of: $1) }
+            .sorted(by: Acl.isListedBefore)
         guard KafkaOutput.isWanted, !options.json else {
             return try Self.print(wanted, asJSON: options.json)
         }
         try KafkaOutput.print(rows: KafkaOutput.rows(of: wanted))
     }
 
-    private static func key(of acl: Acl) -> (Int8, String, Int8, String, Int8) {
-        let pattern = acl.pattern
-        return (
-            pattern.type.rawValue, pattern.name, pattern.kind.rawValue, acl.principal,
-            acl.operation.rawValue
-        )
-    }
-
     /// Prints ACLs, one in a line.
     static func print(_ acls: [Acl], asJSON: Bool) throws {
-        guard !asJSON else { return try Output.print(.array(acls.map(json(of:)))) }
+        guard !asJSON else { return try Output.print(.array(acls.map(\.json))) }
         guard !acls.isEmpty else { return }
         var table = Table(
             "RESOURCE", "NAME", "PATTERN", "PRINCIPAL", "HOST", "PERMISSION", "OPERATION")
         for acl in acls {
             table.add(
-                "\(acl.pattern.type)", acl.pattern.name, name(of: acl.pattern.kind), acl.principal,
-                acl.host, name(of: acl.permission), "\(acl.operation)")
+                "\(acl.pattern.type)", acl.pattern.name, acl.pattern.kind.name, acl.principal,
+                acl.host, acl.permission.name, "\(acl.operation)")
         }
         try Output.print(table.lines)
     }
 
-    private static func json(of acl: Acl) -> JSON {
-        .object([
-            ("resource_type", .string("\(acl.pattern.type)")), ("name", .string(acl.pattern.name)),
-            ("pattern_type", .string(name(of: acl.pattern.kind))),
-            ("principal", .string(acl.principal)), ("host", .string(acl.host)),
-            ("operation", .string("\(acl.operation)")),
-            ("permission", .string(name(of: acl.permission))),
-        ])
-    }
-
-    static func name(of kind: ResourcePattern.Kind) -> String {
-        kind == .prefixed ? "PREFIXED" : "LITERAL"
-    }
-
-    static func name(of permission: Acl.Permission) -> String {
-        permission == .allow ? "ALLOW" : "DENY"
-    }
 }

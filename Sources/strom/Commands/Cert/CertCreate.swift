@@ -1,7 +1,7 @@
 internal import ArgumentParser
-import Server
 import Syscalls
 import TLS
+import Text
 
 /// `strom cert create`.
 struct CertCreate: ParsableCommand {

@@ -1,9 +1,10 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Server
+import Text
 
 /// `strom cluster add-voter`.
 struct ClusterAddVoter: ParsableCommand {

@@ -1,9 +1,10 @@
+import Administration
 internal import ArgumentParser
 import ClusterMetadata
 import KafkaClient
 import KafkaMessages
 import LogEngine
-import Server
+import Text
 
 /// `strom cluster drain`.
 struct ClusterDrain: ParsableCommand {
@@ -30,23 +31,7 @@ struct ClusterDrain: ParsableCommand {
     func run() throws {
         let client = try options.client()
         var layout = try ClusterLayout.present(by: client)
-        // A broker that was unregistered too early can still be named by partitions.
-        let known = Set(try client.cluster().brokers.map(\.brokerId))
-            .union(layout.partitions.flatMap(\.replicas))
-        if let broker = brokers.first(where: { !known.contains($0) }) {
-            throw Failure(
-                "there is no broker \(broker)", advice: "`strom cluster status` shows the brokers.")
-        }
-        let stuck = layout.vacate(brokers)
-        if let first = stuck.first {
-            let names = brokers.map { "\($0)" }.joined(separator: " and ")
-            throw Failure(
-                "\(Count.of(stuck.count, "partition")) cannot leave broker \(names), because every other "
-                    + "broker has a replica already; the first is \(first.topic):\(first.partition)",
-                advice:
-                    "Add a broker, or use `strom topic reassign TOPIC --replicas COUNT` to have fewer "
-                    + "replicas.")
-        }
+        try layout.drain(brokers, by: client)
         try plan.run(MovePlan(layout), by: client, asJSON: options.json)
     }
 }

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -20,20 +21,7 @@ struct ClusterFeatures: ParsableCommand {
 
     func run() throws {
         let features = try options.client().features()
-        guard !options.json else {
-            return try Output.print(
-                .array(
-                    features.map { feature in
-                        .object([
-                            ("feature", .string(feature.name)), ("level", JSON(feature.finalized)),
-                            ("min", JSON(feature.lowest)), ("max", JSON(feature.highest)),
-                            (
-                                "release",
-                                JSON(KafkaRelease.name(of: feature.name, level: feature.finalized))
-                            ),
-                        ])
-                    }))
-        }
+        guard !options.json else { return try Output.print(.array(features.map(\.json))) }
         guard !KafkaOutput.isWanted else {
             return try KafkaOutput.print(rows: features.map(KafkaOutput.row(of:)))
         }

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -37,7 +38,9 @@ struct ClusterLogDirs: ParsableCommand {
                     .sorted { $0.partition < $1.partition }
             )
         }
-        guard !options.json else { return try Output.print(.array(shown.map(json(of:_:)))) }
+        guard !options.json else {
+            return try Output.print(.array(shown.map { $0.json(with: $1) }))
+        }
         guard !KafkaOutput.isWanted else {
             return try Output.print(verbatim: KafkaOutput.lines(of: directories, topics: topics))
         }
@@ -60,24 +63,4 @@ struct ClusterLogDirs: ParsableCommand {
         return lines + table.lines
     }
 
-    private func json(of directory: LogDirectory, _ replicas: [LogDirectory.Replica]) -> JSON {
-        .object([
-            ("broker", JSON(directory.broker)), ("directory", .string(directory.path)),
-            ("error", directory.error == .none ? .null : .string("\(directory.error)")),
-            ("totalBytes", directory.totalBytes.map { JSON($0) } ?? .null),
-            ("usableBytes", directory.usableBytes.map { JSON($0) } ?? .null),
-            (
-                "partitions",
-                .array(
-                    replicas.map { replica in
-                        .object([
-                            ("topic", .string(replica.partition.topic)),
-                            ("partition", JSON(replica.partition.index)),
-                            ("bytes", JSON(replica.byteCount)), ("lag", JSON(replica.lag)),
-                            ("future", .bool(replica.isFuture)),
-                        ])
-                    })
-            ),
-        ])
-    }
 }

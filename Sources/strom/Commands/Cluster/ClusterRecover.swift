@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import Bytes
 import ClusterBroker
@@ -9,6 +10,7 @@ import LogEngine
 import Server
 import Syscalls
 import Telemetry
+import Text
 
 /// `strom cluster recover`.
 struct ClusterRecover: ParsableCommand {

@@ -4,7 +4,7 @@ internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Server
+import Text
 
 /// `strom cluster remove-voter`.
 struct ClusterRemoveVoter: ParsableCommand {

@@ -8,6 +8,7 @@ import LogEngine
 import ObjectStorage
 import Server
 import Syscalls
+import Text
 import Tiering
 
 /// `strom cluster restore`.

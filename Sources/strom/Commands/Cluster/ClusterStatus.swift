@@ -1,7 +1,8 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
-import Server
+import Text
 
 /// `strom cluster status`.
 struct ClusterStatus: ParsableCommand {
@@ -33,7 +34,8 @@ struct ClusterStatus: ParsableCommand {
         let problems = overview.problems(options: given)
         let suggestions = overview.suggestions(options: given)
         if options.json {
-            try Output.print(json(of: overview, problems, suggestions))
+            try Output.print(
+                overview.json(problems: problems.map(\.json), suggestions: suggestions.map(\.json)))
         } else {
             try Output.print(lines(of: overview, problems + suggestions))
         }
@@ -57,30 +59,14 @@ struct ClusterStatus: ParsableCommand {
         ] + table.lines + problems.flatMap { [""] + $0.lines }
     }
 
-    private func json(
-        of overview: ClusterOverview, _ problems: [ClusterProblem], _ suggestions: [ClusterProblem]
-    ) -> JSON {
-        .object([
-            ("cluster", .string(overview.id)),
-            ("leader", overview.leader.map { JSON($0) } ?? .null),
-            ("epoch", overview.epoch.map { JSON($0) } ?? .null),
-            ("nodes", .array(overview.nodes.map { json(of: $0, in: overview) })),
-            ("problems", .array(problems.map(\.json))),
-            ("suggestions", .array(suggestions.map(\.json))),
-        ])
-    }
+}
 
-    private func json(of node: ClusterNode, in overview: ClusterOverview) -> JSON {
-        let restart = overview.restart(of: node)
-        return .object([
-            ("node", JSON(node.id)), ("host", JSON(node.address?.host)),
-            ("port", node.address.map { JSON($0.port) } ?? .null),
-            ("leader", .bool(node.isLeader)),
-            ("voter", node.isVoter.map { .bool($0) } ?? .null), ("broker", .bool(node.isBroker)),
-            ("state", .string(node.state.rawValue)), ("lag", node.lag.map { JSON($0) } ?? .null),
-            ("partitions", JSON(node.partitions)),
-            ("restart", restart?.json ?? .null), ("safeToRestart", .bool(restart?.isSafe ?? false)),
-            ("neededForWrites", JSON(restart?.refusingPartitions ?? 0)),
-        ])
+extension ClusterSurvey {
+    /// A survey that tells the terminal what it waits for.
+    init(_ options: ClientOptions) throws {
+        let client = try options.client()
+        let leader = try options.client(longestMs: Self.longestElectionMs)
+        leader.whileWaiting = { _ in Notice.print("waiting for a node to lead") }
+        self.init(by: client, leader: leader) { Notice.print($0) }
     }
 }

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import ClusterMetadata
 import KafkaClient
@@ -43,15 +44,5 @@ struct ClusterUpgrade: ParsableCommand {
         }
         let wanted = options.releaseVersion == nil ? highest : options.levels(among: features)
         return FeatureStep.steps(to: wanted, from: features).filter { $0.to > $0.from }
-    }
-}
-
-extension ClusterFeature {
-    /// Whether `strom cluster upgrade` raises it unasked.
-    ///
-    /// How voters are named is no matter of the version that the nodes run.
-    var followsUpgrades: Bool {
-        name != Self.kraftVersion
-            && (!SupportedFeature.finalizedByFirstUse.contains(name) || finalized > 0)
     }
 }

@@ -1,8 +1,9 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaMessages
-import Server
+import Text
 
 /// `strom config describe`.
 struct ConfigDescribe: ParsableCommand {
@@ -29,10 +30,6 @@ struct ConfigDescribe: ParsableCommand {
 
     @OptionGroup var options: ClientOptions
 
-    private static let sources = [
-        "", "topic", "broker", "all brokers", "file", "default", "logger", "client metrics",
-        "group",
-    ]
     private static let fallbackSource: Int8 = 5
 
     func run() throws {
@@ -46,7 +43,7 @@ struct ConfigDescribe: ParsableCommand {
                 among: try client.configs(of: target.resource).map(\.name))
         }
         let configs = found.filter { !changed || $0.configSource != Self.fallbackSource }
-        guard !options.json else { return try Output.print(.array(configs.map(json(of:)))) }
+        guard !options.json else { return try Output.print(.array(configs.map(\.json))) }
         guard !KafkaOutput.isWanted else {
             return try Output.print(
                 KafkaOutput.lines(
@@ -56,21 +53,9 @@ struct ConfigDescribe: ParsableCommand {
         for config in configs {
             table.add(
                 config.name, config.isSensitive ? "(secret)" : config.value ?? "-",
-                source(config.configSource), config.documentation ?? "")
+                config.sourceName, config.documentation ?? "")
         }
         try Output.print(table.lines)
     }
 
-    private func source(_ number: Int8) -> String {
-        Self.sources.indices.contains(Int(number)) ? Self.sources[Int(number)] : "\(number)"
-    }
-
-    private func json(of config: DescribeConfigsResponse.Results.Configs) -> JSON {
-        .object([
-            ("key", .string(config.name)), ("value", JSON(config.value)),
-            ("source", .string(source(config.configSource))),
-            ("readOnly", .bool(config.readOnly)), ("secret", .bool(config.isSensitive)),
-            ("documentation", JSON(config.documentation)),
-        ])
-    }
 }

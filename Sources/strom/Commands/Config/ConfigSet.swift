@@ -1,8 +1,9 @@
+import Administration
 internal import ArgumentParser
 import Configuration
 internal import Encoding
 import KafkaClient
-import Server
+import Text
 
 /// `strom config set`.
 struct ConfigSet: ParsableCommand {

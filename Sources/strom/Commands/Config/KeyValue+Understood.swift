@@ -1,3 +1,5 @@
+import Administration
+
 extension KeyValue {
     /// The setting as brokers read it: `retention.ms=7d` has its value in milliseconds.
     ///

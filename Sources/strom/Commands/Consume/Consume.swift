@@ -1,7 +1,9 @@
+import Administration
 internal import ArgumentParser
 import KafkaClient
 import KafkaProtocol
-import Server
+import RecordText
+import Text
 
 /// `strom consume`.
 struct Consume: ParsableCommand {
@@ -25,6 +27,12 @@ struct Consume: ParsableCommand {
                                      after @ because it is not an offset: @1796119200
               -90m                   the same, 90 minutes ago
 
+            FILTERS (--where, --fields)
+              amount, items[*].sku   fields of a value that is JSON, or is decoded
+              key, value, headers.NAME, partition, offset, timestamp
+              = != < <= > >=  in (1, 2)  contains 'a'  like 'a%'  matches '^a'
+              is null  and  or  not
+
             TOKENS (--format)
               %t topic  %p partition  %o offset  %T timestamp  %h headers
               %k key    %K its size   %s value   %S its size   %% a percent sign
@@ -35,6 +43,8 @@ struct Consume: ParsableCommand {
               strom consume orders --from -10 --follow
               strom consume orders --partition 0 --from 100 --count 5 --json
               strom consume orders --format '%k: %s\\n' --from 2026-12-01
+              strom consume orders --where "amount > 100 and country = 'DE'"
+              strom consume orders --fields 'offset, key, customer.name'
               strom consume orders --group billing --follow
               strom consume orders --decode --registry http://localhost:8081
               strom consume --matching 'orders-.*' --isolation-level read_committed
@@ -98,6 +108,7 @@ struct Consume: ParsableCommand {
             valueName: "key=value", visibility: .hidden))
     var properties: [KeyValue] = []
 
+    @OptionGroup var filtering: FilterOptions
     @OptionGroup var decoding: DecodingOptions
     @OptionGroup var options: ClientOptions
 
@@ -117,6 +128,13 @@ struct Consume: ParsableCommand {
 
     /// How the records are printed.
     func printer() throws -> RecordPrinter {
+        if let fields = try filtering.fieldList() {
+            guard format == nil, properties.isEmpty else {
+                throw ValidationError(
+                    "--fields cannot be used together with --format or --property.")
+            }
+            return .fields(fields)
+        }
         if options.json { return .json }
         if !properties.isEmpty {
             do { return .kafka(try KafkaFormat(properties)) } catch {
@@ -140,6 +158,7 @@ struct Consume: ParsableCommand {
             client: client, printer: try printer(), decoder: decoder,
             isolation: try properties.value(of: "isolation.level") ?? isolationLevel,
             left: count ?? .max, follows: follow, idleMs: idleTimeout?.milliseconds)
+        run.filter = try filtering.filter()
         let source = PartitionSource(topic: topic, pattern: matching, only: partition)
         if let matching, !follow, try source.topics(by: client).isEmpty {
             throw Failure.noMatch(matching)

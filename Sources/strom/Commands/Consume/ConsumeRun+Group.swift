@@ -1,5 +1,6 @@
 import KafkaClient
 import KafkaProtocol
+import RecordText
 import Syscalls
 
 extension ConsumeRun {

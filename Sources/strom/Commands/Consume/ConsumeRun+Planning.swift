@@ -1,6 +1,7 @@
 import KafkaClient
 import KafkaProtocol
-import Server
+import RecordText
+import Text
 
 extension ConsumeRun {
     /// Looks up where each partition starts and ends.

@@ -1,6 +1,9 @@
+import Filtering
 import KafkaClient
 import KafkaProtocol
+import RecordText
 import Syscalls
+import Text
 
 /// Reads partitions and prints their records.
 struct ConsumeRun {
@@ -27,6 +30,8 @@ struct ConsumeRun {
     /// After how many milliseconds without a record a run that follows stops; nil for never.
     let idleMs: Int64?
     var positions: [Position] = []
+    /// Which records are printed; nil for all.
+    var filter: Filter?
     private var lastRecord = Instant.now()
     /// The waits for partitions that give no record before their end.
     private var stalls: [PartitionName: Wait] = [:]
@@ -99,16 +104,18 @@ struct ConsumeRun {
     /// Prints what a fetch brings; if it fails, what came before is printed first.
     private mutating func fetch(_ index: Int, waitMs: Int32) throws {
         var lines: [[UInt8]] = []
-        var failure: ClientError?
+        var failure: (any Error)?
         let before = positions[index].next
-        do throws(ClientError) {
+        do {
             positions[index].next = try read(positions[index], waitMs: waitMs, into: &lines)
         } catch {
             failure = error
         }
         // Without its registry the run ends in good order: a group gets the offsets of what was printed.
         left = decoder?.failure == nil ? left - lines.count : 0
-        if !lines.isEmpty { lastRecord = .now() }
+        if !lines.isEmpty || (filter != nil && positions[index].next != before) {
+            lastRecord = .now()
+        }
         for line in lines { try output.add(line) }
         guard let failure else { return try checkProgress(of: positions[index], from: before) }
         try output.flush()
@@ -132,10 +139,11 @@ struct ConsumeRun {
     /// - Returns: where to continue.
     private func read(
         _ position: Position, waitMs: Int32, into lines: inout [[UInt8]]
-    ) throws(ClientError) -> Offset {
+    ) throws -> Offset {
         let fetched = try fetched(position.partition, from: position.next, waitMs: waitMs)
         var isBeyond = false
         var unprinted: Offset?
+        var failure: Failure?
         var room = decoder == nil ? Int.max : Self.mostDecodedBytes
         let next = try fetched.forEachRecord { place, record in
             guard place.offset < position.end ?? Offset(rawValue: .max) else {
@@ -150,11 +158,19 @@ struct ConsumeRun {
                 unprinted = place.offset
                 return false
             }
-            lines.append(printer.bytes(of: printed))
-            room -= lines[lines.count - 1].count
+            do {
+                if try filter.map({ try printed.withView($0.passes) }) ?? true {
+                    lines.append(printer.bytes(of: printed))
+                    room -= lines[lines.count - 1].count
+                }
+            } catch {
+                failure = Failure("partition \(partition.index) of \(partition.topic): \(error)")
+                return false
+            }
             // What lies after the end is not looked at: it may be damaged.
             return lines.count < left && place.offset.advanced(by: 1) != position.end
         }
+        if let failure { throw failure }
         return unprinted ?? (isBeyond ? position.end ?? next : next)
     }
 

@@ -1,6 +1,7 @@
+import Administration
 import KafkaClient
 import KafkaMessages
-import Server
+import Text
 
 /// The partitions that a command reads: of one topic, or of all that match a pattern.
 struct PartitionSource {
@@ -32,14 +33,5 @@ struct PartitionSource {
                 PartitionName(name, $0)
             }
         }
-    }
-}
-
-extension Failure {
-    /// A partition that the topic does not have.
-    static func noPartition(_ index: Int32, of topic: String, count: Int) -> Failure {
-        Failure(
-            "topic \(topic) has no partition \(index)",
-            advice: "Its partitions are numbered from 0 to \(count - 1).")
     }
 }

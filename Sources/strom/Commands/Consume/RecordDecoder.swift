@@ -1,9 +1,10 @@
 import KafkaClient
 import KafkaProtocol
+import RecordText
 import SchemaClient
 import SchemaCore
 import SchemaFormats
-import Server
+import Text
 
 /// Turns the keys and values that have a schema into JSON.
 final class RecordDecoder {
@@ -61,14 +62,10 @@ final class RecordDecoder {
     private func decoded(_ part: RecordPart, of record: PrintedRecord) throws -> DecodedPart? {
         guard let data = record.stored(part) else { return nil }
         let header = record.headers.last { $0.name == part.header }?.value
-        guard let identifier = try SchemaFrame.identifier(of: data, header: header) else {
-            return nil
-        }
-        let schema = try catalog.schema(identifier, near: part.subject(of: record.topic))
-        let (frame, count) = try SchemaFrame.read(header ?? data, identifier, schema.type)
-        let payload = Array(data.dropFirst(header == nil ? count : 0))
+        let decoder = PartDecoder(part, of: record.topic, catalog, checksJSON: true)
         var writer = JSONWriter()
-        try unsafe schema.decode(payload.span.bytes, message: frame.message, into: &writer)
+        guard let frame = try decoder.decode(unsafe data.span.bytes, header: header, into: &writer)
+        else { return nil }
         return DecodedPart(text: writer.text, frame: frame)
     }
 }

@@ -1,7 +1,8 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
-import Server
+import Text
 
 /// `strom doctor`.
 struct Doctor: ParsableCommand {

@@ -3,9 +3,9 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Security
-import Server
 import Syscalls
 import TLS
+import Text
 
 /// The checks of `strom doctor`, each of which needs those before it.
 struct Examination {

@@ -1,7 +1,8 @@
+import Administration
 internal import ArgumentParser
 import KafkaClient
 import KafkaProtocol
-import Server
+import Text
 
 /// `strom group delete`.
 struct GroupDelete: ParsableCommand {
@@ -33,14 +34,5 @@ struct GroupDelete: ParsableCommand {
                 throw Failure.hasMembers(name)
             }
         }
-    }
-}
-
-extension Failure {
-    /// Why the offsets of a group cannot be changed.
-    static func hasMembers(_ group: String) -> Failure {
-        Failure(
-            "group \(group) has members",
-            advice: "Stop them first; `strom group describe \(group)` shows where they run.")
     }
 }

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -32,7 +33,7 @@ struct GroupList: ParsableCommand {
         let groups = try options.client().groups().filter { group in
             Self.matches(group.state, state) && Self.matches(group.type, type)
         }
-        guard !options.json else { return try Output.print(.array(groups.map(json(of:)))) }
+        guard !options.json else { return try Output.print(.array(groups.map(\.json))) }
         guard !KafkaOutput.isWanted else {
             return try Output.print(
                 KafkaOutput.lines(of: groups, withType: !type.isEmpty, withState: !state.isEmpty))
@@ -53,11 +54,4 @@ struct GroupList: ParsableCommand {
         return wanted.isEmpty || wanted.contains { $0 == text.lowercased() }
     }
 
-    private func json(of group: GroupListing) -> JSON {
-        .object([
-            ("group", .string(group.id)), ("type", .string(group.type)),
-            ("state", .string(group.state)), ("protocol", .string(group.protocolType)),
-            ("coordinator", JSON(group.coordinator)),
-        ])
-    }
 }

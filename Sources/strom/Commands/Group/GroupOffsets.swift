@@ -1,7 +1,8 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
-import Server
+import Text
 
 /// `strom group offsets`.
 struct GroupOffsets: ParsableCommand {

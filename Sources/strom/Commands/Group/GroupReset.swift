@@ -1,9 +1,10 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
-import Server
 import Syscalls
+import Text
 
 /// `strom group reset`.
 struct GroupReset: ParsableCommand {
@@ -117,8 +118,9 @@ struct GroupReset: ParsableCommand {
         var json: [JSON] = []
         try Each.of(names) { name in
             try requireEmpty(name, client)
-            let steps = try plan(name, target, file, client)
-            if execute { try commit(steps, name, client) }
+            let reset = try OffsetReset(of: name, by: client)
+            let steps = try plan(reset, target, file, client)
+            if execute { try reset.commit(steps) }
             if options.json {
                 json.append(report.json(steps, of: name))
             } else if export {
@@ -134,32 +136,18 @@ struct GroupReset: ParsableCommand {
         }
     }
 
-    private func commit(_ steps: [ResetStep], _ name: String, _ client: KafkaClient) throws {
-        var offsets: [PartitionName: Offset] = [:]
-        for step in steps { offsets[step.partition] = Offset(rawValue: step.to) }
-        do {
-            try client.commit(offsets, for: name)
-        } catch {
-            // A member has joined meanwhile.
-            if case .refused(.unknownMemberId, _, _) = error { throw Failure.hasMembers(name) }
-            throw error
-        }
-    }
-
     private func requireEmpty(_ name: String, _ client: KafkaClient) throws {
         // The present offsets can be saved while the group works.
         if export, !execute { return }
-        do {
-            guard try client.describeGroup(name).isEmpty else { throw Failure.hasMembers(name) }
-        } catch ClientError.noSuchGroup where !topics.allTopics {
-            // The first offset creates it.
+        if try client.hasMembers(name, mayBeNew: !topics.allTopics) {
+            throw Failure.hasMembers(name)
         }
     }
 
     private func plan(
-        _ name: String, _ target: ResetTarget?, _ file: [FileOffset]?, _ client: KafkaClient
+        _ reset: OffsetReset, _ target: ResetTarget?, _ file: [FileOffset]?, _ client: KafkaClient
     ) throws -> [ResetStep] {
-        let committed = try client.committedOffsets(of: name)
+        let name = reset.group
         let rows = file?.filter { $0.group == nil || $0.group == name }.filter { row in
             topics.topic.isEmpty
                 || topics.topic.contains { $0.contains(row.partition.topic, row.partition.index) }
@@ -168,21 +156,13 @@ struct GroupReset: ParsableCommand {
             if let rows {
                 rows.map { ($0.partition, ResetTarget.offset($0.offset)) }
             } else if topics.allTopics {
-                committed.map { (PartitionName($0.topic, $0.partition), target ?? .current) }
+                reset.partitions.map { ($0, target ?? .current) }
             } else {
                 try topics.topic.flatMap { try $0.places(by: client) }.map {
                     ($0, target ?? .current)
                 }
             }
-        var steps: [ResetStep] = []
-        for (partition, target) in partitions {
-            let from = committed.first {
-                $0.topic == partition.topic && $0.partition == partition.index
-            }
-            let step = try ResetStep(
-                target, of: partition, from: from?.offset.rawValue, by: client)
-            if let step { steps.append(step) }
-        }
+        let steps = try partitions.compactMap { try reset.step(of: $0, to: $1) }
         guard !steps.isEmpty else {
             if let fromFile { throw Failure("\(fromFile.text) has no offsets for group \(name)") }
             throw Failure(

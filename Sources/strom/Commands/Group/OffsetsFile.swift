@@ -1,6 +1,6 @@
 import Encoding
 import KafkaClient
-import Server
+import Text
 
 /// An offset for a partition, as a file gives it.
 struct FileOffset: Equatable {

@@ -1,3 +1,4 @@
+import Administration
 internal import Encoding
 import KafkaClient
 import KafkaMessages

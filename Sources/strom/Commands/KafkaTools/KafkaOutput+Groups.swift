@@ -1,3 +1,4 @@
+import Administration
 import KafkaClient
 
 /// kafka-consumer-groups.

@@ -1,3 +1,4 @@
+import Administration
 import KafkaClient
 import KafkaMessages
 import Security
@@ -66,13 +67,13 @@ extension KafkaOutput {
             if place == 0 || acls[place - 1].pattern != pattern {
                 rows.append([
                     "Current ACLs for resource `ResourcePattern(resourceType=\(pattern.type), "
-                        + "name=\(pattern.name), patternType=\(AclList.name(of: pattern.kind)))`:"
+                        + "name=\(pattern.name), patternType=\(pattern.kind.name))`:"
                 ])
             }
             rows.append([
                 "",
                 "(principal=\(acl.principal), host=\(acl.host), operation=\(acl.operation), "
-                    + "permissionType=\(AclList.name(of: acl.permission)))",
+                    + "permissionType=\(acl.permission.name))",
             ])
             if place == acls.count - 1 || acls[place + 1].pattern != pattern { rows.append([]) }
         }

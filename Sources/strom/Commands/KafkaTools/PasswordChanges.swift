@@ -1,6 +1,6 @@
 import KafkaClient
 import Security
-import Server
+import Text
 
 /// The passwords that kafka-configs sets and deletes: `--add-config SCRAM-SHA-256=[iterations=8192,password=secret]`.
 struct PasswordChanges {

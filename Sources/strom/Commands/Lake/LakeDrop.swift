@@ -1,8 +1,9 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaMessages
 import LakeService
-import Server
+import Text
 
 /// `strom lake drop`.
 struct LakeDrop: ParsableCommand {
@@ -39,11 +40,7 @@ struct LakeDrop: ParsableCommand {
                 guard ifExists else { throw Failure.noTable(name) }
                 return try Output.print(options.json ? [] : ["\(name): does not exist"])
             }
-            guard !report.isFilled else {
-                throw Failure(
-                    "the topic \(report.topic) still fills the table",
-                    advice: "First run `strom config delete --topic \(report.topic) strom.lake`.")
-            }
+            try report.requireUnfilled()
             // If the table is gone now, an earlier attempt has lost its answer.
             if !dryRun { _ = try client.ask(.drop, about: name) }
             dropped.append(report.json)

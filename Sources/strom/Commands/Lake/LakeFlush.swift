@@ -1,8 +1,9 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaMessages
 import LakeService
-import Server
+import Text
 
 /// `strom lake flush`.
 struct LakeFlush: ParsableCommand {
@@ -28,9 +29,7 @@ struct LakeFlush: ParsableCommand {
         var flushed: [JSON] = []
         try Each.of(topics) { name in
             guard let report = try client.ask(.flush, about: name)?.tables.first else {
-                throw Failure(
-                    "there is no topic \(name) with strom.lake",
-                    advice: Failure.noTable(name).advice)
+                throw Failure.noFilledTable(name)
             }
             flushed.append(report.json)
             if !options.json { try Output.print(["\(name): up to date"]) }

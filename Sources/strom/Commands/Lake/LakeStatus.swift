@@ -1,7 +1,8 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaMessages
-import Server
+import Text
 
 /// `strom lake status`.
 struct LakeStatus: ParsableCommand {

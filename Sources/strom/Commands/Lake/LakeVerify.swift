@@ -1,8 +1,9 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaMessages
 import LakeService
-import Server
+import Text
 
 /// `strom lake verify`.
 struct LakeVerify: ParsableCommand {

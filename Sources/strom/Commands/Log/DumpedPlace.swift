@@ -1,5 +1,5 @@
-import Server
 import Syscalls
+import Text
 
 /// The directory that `strom log dump` looks in, and the file in it; empty for all files.
 struct DumpedPlace {

@@ -1,8 +1,9 @@
+import Administration
 internal import ArgumentParser
 import Configuration
 import LogEngine
-import Server
 import Syscalls
+import Text
 
 /// `strom log check`.
 struct LogCheckCommand: ParsableCommand {

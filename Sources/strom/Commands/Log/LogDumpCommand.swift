@@ -1,8 +1,8 @@
 internal import ArgumentParser
 import LogEngine
 import SegmentDump
-import Server
 import Syscalls
+import Text
 
 /// `strom log dump`.
 struct LogDumpCommand: ParsableCommand {

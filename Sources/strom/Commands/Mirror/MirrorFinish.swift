@@ -1,10 +1,11 @@
+import Administration
 internal import ArgumentParser
 import Configuration
 internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Server
+import Text
 
 /// `strom mirror finish`.
 struct MirrorFinish: ParsableCommand {

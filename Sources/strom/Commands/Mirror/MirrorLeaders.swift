@@ -4,7 +4,6 @@ import KafkaClient
 import KafkaMessages
 import KafkaProtocol
 import Mirroring
-import Server
 import Syscalls
 import Text
 

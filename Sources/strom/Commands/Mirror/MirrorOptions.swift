@@ -1,5 +1,5 @@
 internal import ArgumentParser
-import Server
+import Text
 
 /// The other cluster, and what is copied from it.
 struct MirrorOptions: ParsableArguments {

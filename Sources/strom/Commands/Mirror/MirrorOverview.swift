@@ -1,10 +1,11 @@
+import Administration
 import Bytes
 import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Server
 import Syscalls
+import Text
 
 /// What the threads of `strom mirror` tell each other.
 final class MirrorOverview: Sendable {

@@ -1,9 +1,10 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import Scheduling
-import Server
 import Syscalls
+import Text
 
 /// `strom mirror --from`.
 struct MirrorRun: ParsableCommand {

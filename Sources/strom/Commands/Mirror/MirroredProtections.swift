@@ -1,3 +1,4 @@
+import Administration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol

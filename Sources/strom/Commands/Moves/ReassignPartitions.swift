@@ -1,6 +1,7 @@
+import Administration
 internal import ArgumentParser
 import KafkaClient
-import Server
+import Text
 
 /// `strom topic reassign-partitions`: kafka-reassign-partitions, with the output that scripts read.
 struct ReassignPartitions: ParsableCommand {

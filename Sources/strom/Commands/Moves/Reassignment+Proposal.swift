@@ -1,3 +1,4 @@
+import Administration
 import ClusterMetadata
 import Encoding
 import KafkaClient
@@ -5,6 +6,7 @@ import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import Server
+import Text
 
 extension Reassignment {
     /// What `--generate` prints: the present replicas of topics, and a plan that spreads them over brokers.

@@ -1,8 +1,9 @@
+import Administration
 import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
-import Server
+import Text
 
 /// The plan in a file of kafka-reassign-partitions, and the steps of that tool.
 ///

@@ -1,3 +1,4 @@
+import Administration
 import Encoding
 
 /// How many records and bytes were transferred, in how long.

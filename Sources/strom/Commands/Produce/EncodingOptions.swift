@@ -1,4 +1,6 @@
+import Administration
 internal import ArgumentParser
+import RecordText
 import SchemaClient
 import SchemaFormats
 
@@ -46,10 +48,11 @@ struct EncodingOptions: ParsableArguments {
         let choice =
             part == .key
             ? SchemaChoice(
-                subject: keySubject?.text, version: keySchemaVersion, id: keySchemaId,
+                subject: keySubject?.text, version: keySchemaVersion?.choice, id: keySchemaId,
                 message: keyMessage)
             : SchemaChoice(
-                subject: subject?.text, version: schemaVersion, id: schemaId, message: message)
+                subject: subject?.text, version: schemaVersion?.choice, id: schemaId,
+                message: message)
         let isAsked = part == .key ? keySchema : schema
         return isAsked || choice.namesSchema || choice.message != nil ? choice : nil
     }
@@ -78,14 +81,6 @@ struct EncodingOptions: ParsableArguments {
     }
 }
 
-/// The schema that the options name for keys or for values.
-struct SchemaChoice {
-    var subject: String?
-    var version: SchemaVersion?
-    var id: Int32?
-    /// The name of a Protobuf message.
-    var message: String?
-
-    /// Whether it is another one than the latest of the topic's subject, or is said to be that one.
-    var namesSchema: Bool { subject != nil || version != nil || id != nil }
+extension SchemaVersion {
+    fileprivate var choice: SchemaChoice.Version { number.map { .number($0) } ?? .latest }
 }

@@ -1,10 +1,12 @@
+import Administration
 import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import RecordText
 import SchemaClient
-import Server
 import Syscalls
+import Text
 
 /// Turns lines into records.
 struct LineSender {

@@ -1,3 +1,4 @@
+import Administration
 import KafkaClient
 
 /// How a line is divided into headers, key and value.

@@ -1,7 +1,9 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
+import RecordText
 import SchemaFormats
 
 /// `strom produce`.

@@ -1,7 +1,8 @@
 import Encoding
+import RecordText
 import SchemaCore
 import SchemaFormats
-import Server
+import Text
 
 /// Turns the JSON in lines into records with schemas.
 struct RecordEncoder {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
-import Server
+import Text
 
 /// `strom quota delete`.
 struct QuotaDelete: ParsableCommand {

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -24,7 +25,7 @@ struct QuotaList: ParsableCommand {
     func run() throws {
         let client = try options.client()
         let found = try client.quotas(of: target.parts)
-        guard !options.json else { return try Output.print(.array(found.map(json(of:)))) }
+        guard !options.json else { return try Output.print(.array(found.map(\.json))) }
         guard !KafkaOutput.isWanted else { return try printAsKafka(found, by: client) }
         guard !found.isEmpty else { return }
         var table = Table("USER", "CLIENT", "ADDRESS", "QUOTA", "VALUE")
@@ -63,19 +64,4 @@ struct QuotaList: ParsableCommand {
         Int64(exactly: value).map(String.init) ?? String(value)
     }
 
-    private func json(of quotas: EntityQuotas) -> JSON {
-        .object([
-            (
-                "entity",
-                .object(quotas.entity.map { ($0.kind.rawValue, JSON($0.name)) })
-            ),
-            (
-                "quotas",
-                .object(
-                    quotas.values.sorted { $0.key < $1.key }.map { key, value in
-                        (key, Int64(exactly: value).map(JSON.int) ?? .double(value))
-                    })
-            ),
-        ])
-    }
 }

@@ -3,7 +3,7 @@ import ClusterMetadata
 internal import Encoding
 import KafkaClient
 import Security
-import Server
+import Text
 
 /// `strom quota set`.
 struct QuotaSet: ParsableCommand {

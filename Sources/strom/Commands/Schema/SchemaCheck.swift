@@ -3,7 +3,7 @@ internal import Encoding
 import SchemaClient
 import SchemaCore
 import SchemaFormats
-import Server
+import Text
 
 /// `strom schema check`.
 struct SchemaCheck: ParsableCommand {

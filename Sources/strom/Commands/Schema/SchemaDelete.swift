@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import Encoding
 import SchemaClient
-import Server
+import Text
 
 /// `strom schema delete`.
 struct SchemaDelete: ParsableCommand {

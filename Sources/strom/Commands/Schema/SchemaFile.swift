@@ -1,7 +1,7 @@
 internal import ArgumentParser
 import SchemaCore
 import SchemaFormats
-import Server
+import Text
 
 /// A file with a schema.
 ///

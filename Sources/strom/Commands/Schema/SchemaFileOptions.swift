@@ -1,7 +1,7 @@
 internal import ArgumentParser
 import SchemaClient
 import SchemaFormats
-import Server
+import Text
 
 /// How a file becomes a schema for a registry.
 struct SchemaFileOptions: ParsableArguments {

@@ -3,6 +3,7 @@ import ClusterMetadata
 import LogEngine
 import Server
 import Syscalls
+import Text
 
 /// `strom storage format`, as `kafka-storage.sh` has it.
 struct StorageFormat: ParsableCommand {

@@ -4,6 +4,7 @@ import ClusterBroker
 import LogEngine
 import Server
 import Syscalls
+import Text
 
 /// `strom storage renew`.
 struct StorageRenew: ParsableCommand {

@@ -4,9 +4,9 @@ internal import Encoding
 import KafkaProtocol
 import LogTier
 import ObjectStorage
-import Server
 import Syscalls
 import Telemetry
+import Text
 import Tiering
 
 /// The options of commands that read what an object store knows of a cluster.

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -37,19 +38,6 @@ struct TierStatus: ParsableCommand {
 
     @OptionGroup var options: ClientOptions
 
-    /// What is known of a partition.
-    struct Row: Equatable {
-        let partition: PartitionName
-        let start: Offset
-        let localStart: Offset
-        /// The first offset that is not in the object store.
-        let pending: Offset
-        let end: Offset
-
-        var tiered: String { (start..<max(start, pending)).text }
-        var waiting: Int64 { max(0, end.rawValue - pending.rawValue) }
-    }
-
     func run() throws {
         guard metrics.isEmpty else {
             let properties = try options.properties()
@@ -57,40 +45,17 @@ struct TierStatus: ParsableCommand {
             guard !options.json else { return try Output.print(.array(brokers.map(\.json))) }
             return try Output.print(TierTraffic.lines(brokers))
         }
-        let rows = try rows(options.client())
-        guard !options.json else { return try Output.print(.array(rows.map(json))) }
+        let client = try options.client()
+        let rows = try TieredPartition.all(
+            among: TopicSelection.places(of: topics, by: client), by: client)
+        guard !options.json else { return try Output.print(.array(rows.map(\.json))) }
         var table = Table("TOPIC", "PARTITION", "TIERED", "LOCAL", "END", "WAITING")
         for row in rows {
             table.add(
-                row.partition.topic, "\(row.partition.index)", row.tiered, "\(row.localStart)",
+                row.partition.topic, "\(row.partition.index)", row.tiered.text, "\(row.localStart)",
                 "\(row.end)", "\(row.waiting)")
         }
         try Output.print(table.lines)
     }
 
-    private func rows(_ client: KafkaClient) throws -> [Row] {
-        let partitions = try TopicSelection.places(of: topics, by: client)
-        let pending = try client.offsets(.firstPendingUpload, of: partitions)
-        let tiered = partitions.filter { pending[$0] != nil }.sorted()
-        let starts = try client.offsets(.beginning, of: tiered)
-        let localStarts = try client.offsets(.firstLocal, of: tiered)
-        let ends = try client.offsets(.end, of: tiered)
-        return tiered.compactMap { partition in
-            guard let start = starts[partition]?.offset, let local = localStarts[partition]?.offset,
-                let end = ends[partition]?.offset, let pending = pending[partition]?.offset
-            else { return nil }
-            return Row(
-                partition: partition, start: start, localStart: local, pending: pending, end: end)
-        }
-    }
-
-    private func json(of row: Row) -> JSON {
-        .object([
-            ("topic", .string(row.partition.topic)), ("partition", JSON(row.partition.index)),
-            ("startOffset", JSON(row.start.rawValue)),
-            ("localStartOffset", JSON(row.localStart.rawValue)),
-            ("pendingOffset", JSON(row.pending.rawValue)), ("endOffset", JSON(row.end.rawValue)),
-            ("waitingRecords", JSON(row.waiting)),
-        ])
-    }
 }

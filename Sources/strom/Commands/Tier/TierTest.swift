@@ -1,7 +1,7 @@
 internal import ArgumentParser
 import ObjectStorage
-import Server
 import Syscalls
+import Text
 
 /// `strom tier test`.
 struct TierTest: ParsableCommand {

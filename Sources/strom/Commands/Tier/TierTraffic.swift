@@ -3,8 +3,8 @@ import Encoding
 import KafkaClient
 import OAuth
 import Security
-import Server
 import Syscalls
+import Text
 
 /// A broker's requests and bytes in the object store, from its metrics: Kafka's protocol has no place for them.
 struct TierTraffic {

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import ClusterBroker
 internal import Encoding
@@ -5,7 +6,7 @@ import KafkaProtocol
 import LogEngine
 import LogTier
 import ObjectStorage
-import Server
+import Text
 import Tiering
 
 /// `strom tier verify`.

@@ -1,6 +1,6 @@
 import Encoding
 import KafkaClient
-import Server
+import Text
 
 /// The JSON files of Kafka's tools: `{"version": 1, "partitions": [{"topic": "orders", "partition": 0, …}]}`.
 enum PartitionsFile {

@@ -1,7 +1,9 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
+import RecordText
 
 /// `strom topic delete-records`.
 struct TopicDeleteRecords: ParsableCommand {

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -48,7 +49,9 @@ struct TopicDescribe: ParsableCommand {
         try Each.of(try names(client)) { name in
             let description = try TopicDescription(of: name, by: client, showing: isShown)
             guard !isFiltered || !description.partitions.isEmpty else { return }
-            if !changed || !description.configs.isEmpty { descriptions.append(description) }
+            if !changed || description.configs?.isEmpty == false {
+                descriptions.append(description)
+            }
         } end: {
             guard !options.json else { return try Output.print(.array(descriptions.map(\.json))) }
             guard KafkaOutput.isWanted else {

@@ -1,8 +1,9 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
-import Server
+import Text
 
 /// `strom topic elect`.
 struct TopicElect: ParsableCommand {
@@ -66,13 +67,7 @@ extension PartitionOutcome {
         nothing: String, asJSON: Bool
     ) throws {
         let outcomes = outcomes.sorted { ($0.topic, $0.partition) < ($1.topic, $1.partition) }
-        let words = outcomes.map { outcome in
-            switch outcome.code {
-            case .none: done
-            case unneeded: reason
-            default: outcome.message ?? "\(outcome.code)"
-            }
-        }
+        let words = outcomes.map { $0.words(done: done, unneeded: unneeded, because: reason) }
         if asJSON {
             try Output.print(.array(zip(outcomes, words).map { $0.json($1) }))
         } else if outcomes.isEmpty {
@@ -91,10 +86,4 @@ extension PartitionOutcome {
                 + "\(first.topic):\(first.partition): \(words)")
     }
 
-    private func json(_ words: String) -> JSON {
-        .object([
-            ("topic", .string(topic)), ("partition", JSON(partition)),
-            ("error", code == .none ? .null : .string("\(code)")), ("result", .string(words)),
-        ])
-    }
 }

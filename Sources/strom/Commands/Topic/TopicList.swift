@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -69,10 +70,6 @@ struct TopicList: ParsableCommand {
     }
 
     private func json(of topic: MetadataResponse.Topics, _ usage: TopicUsage?) -> JSON {
-        .object(
-            [
-                ("topic", JSON(topic.name)), ("id", .string("\(topic.topicId)")),
-                ("partitions", JSON(topic.partitions.count)), ("internal", .bool(topic.isInternal)),
-            ] + (usage?.members ?? []))
+        TopicSummary(topic).json.with(usage?.members ?? [])
     }
 }

@@ -2,7 +2,7 @@ import ClusterGroups
 import ClusterMetadata
 import KafkaClient
 import KafkaMessages
-import Server
+import Text
 
 /// Topics by a regular expression, which must match the whole name.
 enum TopicPattern {

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import ClusterMetadata
 internal import Encoding
@@ -117,7 +118,7 @@ struct TopicReassign: ParsableCommand {
     }
 
     private func show(_ moves: [Move]) throws {
-        guard !options.json else { return try Output.print(.array(moves.map(json(of:)))) }
+        guard !options.json else { return try Output.print(.array(moves.map(\.json))) }
         guard !moves.isEmpty else { return try Output.print(["no partition is moving"]) }
         var table = Table("TOPIC", "PARTITION", "REPLICAS", "ADDING", "REMOVING")
         for move in moves {
@@ -128,14 +129,6 @@ struct TopicReassign: ParsableCommand {
         try Output.print(table.lines)
     }
 
-    private func json(of move: Move) -> JSON {
-        .object([
-            ("topic", .string(move.name.topic)), ("partition", JSON(move.name.index)),
-            ("replicas", .array(move.replicas.map { JSON($0) })),
-            ("adding", .array(move.adding.map { JSON($0) })),
-            ("removing", .array(move.removing.map { JSON($0) })),
-        ])
-    }
 }
 
 /// The IDs of brokers, written as `2,3,1`.

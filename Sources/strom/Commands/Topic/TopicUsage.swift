@@ -1,3 +1,4 @@
+import Administration
 import Encoding
 import KafkaClient
 import KafkaMessages
@@ -25,23 +26,16 @@ struct TopicUsage: Equatable {
     static func all(
         of topics: [MetadataResponse.Topics], by client: KafkaClient
     ) throws(ClientError) -> [String: TopicUsage] {
-        let partitions = topics.flatMap { topic in
-            topic.partitions.map { PartitionName(topic.name ?? "", $0.partitionIndex) }
-        }
-        let first = try client.offsets(.beginning, of: partitions)
-        let end = try client.offsets(.end, of: partitions)
+        let topics = topics.map(TopicSummary.init).filter { $0.partitionCount > 0 }
+        let ranges = try client.ranges(of: topics.flatMap(\.partitions))
         let sizes = try sizes(by: client)
         var usages: [String: TopicUsage] = [:]
-        for (topic, partitions) in Dictionary(grouping: partitions, by: \.topic) {
-            let counts = partitions.compactMap { partition -> Int64? in
-                guard let first = first[partition], let end = end[partition] else { return nil }
-                return max(0, end.offset.rawValue - first.offset.rawValue)
-            }
-            usages[topic] = TopicUsage(
-                records: counts.count == partitions.count ? counts.reduce(0, +) : nil,
-                byteCount: sizes.map { sizes in partitions.reduce(0) { $0 + sizes[$1, default: 0] }
-                }
-            )
+        for topic in topics {
+            usages[topic.name] = TopicUsage(
+                records: topic.records(in: ranges),
+                byteCount: sizes.map { sizes in
+                    topic.partitions.reduce(0) { $0 + sizes[$1, default: 0] }
+                })
         }
         for group in try client.groups() where group.protocolType != "share" {
             for topic in Set(try client.committedOffsets(of: group.id).map(\.topic)) {
@@ -55,17 +49,11 @@ struct TopicUsage: Equatable {
     private static func sizes(
         by client: KafkaClient
     ) throws(ClientError) -> [PartitionName: Int64]? {
-        let directories: [LogDirectory]
         do throws(ClientError) {
-            directories = try client.logDirectories()
+            return try client.logDirectories().sizes
         } catch {
             guard error.isAnswer else { throw error }
             return nil
         }
-        var sizes: [PartitionName: Int64] = [:]
-        for replica in directories.flatMap(\.replicas) {
-            sizes[replica.partition] = max(sizes[replica.partition, default: 0], replica.byteCount)
-        }
-        return sizes
     }
 }

@@ -1,8 +1,9 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
 import KafkaProtocol
-import Server
+import Text
 
 /// `strom txn abort`.
 struct TxnAbort: ParsableCommand {
@@ -50,26 +51,16 @@ struct TxnAbort: ParsableCommand {
         let client = try options.client()
         if let id { return try abort(id, client) }
         guard let partition, let index = partition.partitions?.first, let start else { return }
-        let known = try client.producers(topic: partition.topic, partition: index)
-        guard let producer = known.first(where: { $0.transactionStart?.rawValue == start }) else {
-            throw Failure(
-                "no open transaction starts at offset \(start) of \(partition.topic):\(index)",
-                advice: "`strom txn producers \(partition.topic):\(index)` shows open transactions."
-            )
-        }
-        try client.abort(producer)
+        let producer = try client.abortTransaction(
+            at: start, of: PartitionName(partition.topic, index))
         try tell(
             "\(partition.topic):\(index): transaction of producer \(producer.id.rawValue) aborted",
             "\(start)")
     }
 
-    /// Aborts the transaction of an ID; without an open one its producer is left alone.
     private func abort(_ id: String, _ client: KafkaClient) throws {
-        switch TransactionState(argument: try client.describeTransaction(id).state) {
-        case .ongoing:
-            try client.fence(transactionalID: id)
-            try tell("\(id): transaction aborted, producer fenced", id)
-        case .prepareCommit: throw Failure("the transaction of \(id) is already being committed")
+        switch try client.abortTransaction(of: id) {
+        case .ongoing: try tell("\(id): transaction aborted, producer fenced", id)
         case .prepareAbort: try tell("\(id): transaction is already being aborted", id)
         default:
             try tell("\(id): nothing to do, no transaction is open", nil)

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -55,23 +56,4 @@ extension TransactionDescription {
         return lines + table.lines
     }
 
-    var json: JSON {
-        .object([
-            ("transactionalId", .string(id)), ("state", .string(state)),
-            ("producer", JSON(producerID.rawValue)),
-            ("producerEpoch", JSON(producerEpoch.rawValue)), ("timeoutMs", JSON(timeoutMs)),
-            ("startTimeMs", startTimeMs.map { JSON($0) } ?? .null),
-            ("coordinator", JSON(coordinator)),
-            (
-                "topics",
-                .array(
-                    partitions.map { topic in
-                        .object([
-                            ("topic", .string(topic.topic)),
-                            ("partitions", .array(topic.partitions.map { JSON($0) })),
-                        ])
-                    })
-            ),
-        ])
-    }
 }

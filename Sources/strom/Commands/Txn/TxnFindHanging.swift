@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -61,44 +62,4 @@ struct TxnFindHanging: ParsableCommand {
         let names = try client.metadata(of: nil).topics.compactMap(\.name).sorted()
         return try names.flatMap { try TopicSelection(topic: $0).places(by: client) }
     }
-}
-
-extension KafkaClient {
-    /// The open transactions that no coordinator knows (KIP-664).
-    func withoutCoordinator(_ open: [ActiveProducer]) throws(ClientError) -> [ActiveProducer] {
-        guard !open.isEmpty else { return [] }
-        var filter = TransactionFilter()
-        filter.producerIDs = Set(open.map(\.id)).sorted { $0.rawValue < $1.rawValue }
-        var coordinated: Set<ActiveProducer.Place> = []
-        for listed in try transactions(filter) {
-            guard let told = try description(of: listed.id) else { continue }
-            for topic in told.partitions {
-                for partition in topic.partitions {
-                    coordinated.insert(
-                        .init(id: told.producerID, topic: topic.topic, partition: partition))
-                }
-            }
-        }
-        return open.filter { !coordinated.contains($0.place) }
-    }
-
-    /// Nil if the ID has expired meanwhile.
-    private func description(of id: String) throws(ClientError) -> TransactionDescription? {
-        do {
-            return try describeTransaction(id)
-        } catch ClientError.noSuchTransaction {
-            return nil
-        }
-    }
-}
-
-extension ActiveProducer {
-    /// A producer in a partition.
-    fileprivate struct Place: Hashable {
-        let id: ProducerID
-        let topic: String
-        let partition: Int32
-    }
-
-    fileprivate var place: Place { Place(id: id, topic: topic, partition: partition) }
 }

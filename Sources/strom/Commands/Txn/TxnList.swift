@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -45,7 +46,7 @@ struct TxnList: ParsableCommand {
         filter.longerThanMs = longerThan?.milliseconds
         filter.pattern = matching
         let found = try options.client().transactions(filter)
-        guard !options.json else { return try Output.print(.array(found.map(json(of:)))) }
+        guard !options.json else { return try Output.print(.array(found.map(\.json))) }
         guard !found.isEmpty else { return }
         var table = Table("TRANSACTIONAL ID", "PRODUCER", "STATE", "COORDINATOR")
         for listed in found {
@@ -55,13 +56,6 @@ struct TxnList: ParsableCommand {
         try Output.print(table.lines)
     }
 
-    private func json(of listed: TransactionListing) -> JSON {
-        .object([
-            ("transactionalId", .string(listed.id)),
-            ("producer", JSON(listed.producerID.rawValue)), ("state", .string(listed.state)),
-            ("coordinator", JSON(listed.coordinator)),
-        ])
-    }
 }
 
 extension TransactionState: ExpressibleByArgument {

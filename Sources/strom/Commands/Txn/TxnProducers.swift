@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -50,13 +51,4 @@ extension ActiveProducer {
         lastTimestampMs < 0 ? "-" : Timestamp(rawValue: lastTimestampMs).iso8601
     }
 
-    var json: JSON {
-        .object([
-            ("topic", .string(topic)), ("partition", JSON(partition)),
-            ("producer", JSON(id.rawValue)), ("producerEpoch", JSON(epoch)),
-            ("lastSequence", JSON(lastSequence)), ("lastTimestampMs", JSON(lastTimestampMs)),
-            ("coordinatorEpoch", JSON(coordinatorEpoch)),
-            ("openSince", transactionStart.map { JSON($0.rawValue) } ?? .null),
-        ])
-    }
 }

@@ -1,4 +1,6 @@
+import Administration
 internal import ArgumentParser
+import KafkaClient
 import Security
 
 /// `strom user`.
@@ -10,9 +12,6 @@ struct User: ParsableCommand {
             brokers know no passwords, only what is needed to check them.
             """,
         subcommands: [UserAdd.self, UserList.self, UserPassword.self, UserDelete.self])
-
-    /// The mechanisms for which users have passwords.
-    static let mechanisms = SaslMechanism.allCases.filter { $0.scram != nil }
 }
 
 /// How a password is kept.
@@ -31,7 +30,7 @@ struct PasswordOptions: ParsableArguments {
             "How often the password is hashed, from 4096 to 16384.", valueName: "number"))
     var iterations = ScramCredential.iterationRange.lowerBound
 
-    var mechanisms: [SaslMechanism] { chosen.isEmpty ? User.mechanisms : chosen }
+    var mechanisms: [SaslMechanism] { chosen.isEmpty ? UserPasswords.mechanisms : chosen }
 
     func validate() throws {
         guard ScramCredential.iterationRange.contains(iterations) else {
@@ -41,10 +40,13 @@ struct PasswordOptions: ParsableArguments {
 }
 
 extension SaslMechanism: ExpressibleByArgument {
-    static var allValueStrings: [String] { User.mechanisms.map(\.rawValue) }
+    static var allValueStrings: [String] { UserPasswords.mechanisms.map(\.rawValue) }
 
     init?(argument: String) {
-        guard let found = User.mechanisms.first(where: { $0.rawValue == argument.uppercased() })
+        guard
+            let found = UserPasswords.mechanisms.first(where: {
+                $0.rawValue == argument.uppercased()
+            })
         else { return nil }
         self = found
     }

@@ -1,6 +1,7 @@
+import Administration
 internal import ArgumentParser
 import KafkaClient
-import Server
+import Text
 
 /// `strom user add`.
 struct UserAdd: ParsableCommand {
@@ -48,11 +49,7 @@ struct UserAdd: ParsableCommand {
             .add(name, try password.input.password(of: name), password)
         } else {
             let client = try options.client()
-            guard try client.users([name]).isEmpty else {
-                throw Failure(
-                    "user \(name) already exists",
-                    advice: "`strom user password \(name)` changes the password.")
-            }
+            try client.requireNoUser(name)
             try client.setPassword(
                 try password.input.password(of: name), of: name, for: password.mechanisms,
                 iterations: password.iterations)

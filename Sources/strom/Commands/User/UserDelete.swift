@@ -1,7 +1,8 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
-import Server
+import Text
 
 /// `strom user delete`.
 struct UserDelete: ParsableCommand {
@@ -22,7 +23,7 @@ struct UserDelete: ParsableCommand {
         }
         for user in users {
             try client.deletePasswords(
-                of: user.name, for: User.mechanisms.filter { user.iterations[$0] != nil })
+                of: user.name, for: user.mechanisms)
         }
         try Self.report(names, "deleted", asJSON: options.json)
     }

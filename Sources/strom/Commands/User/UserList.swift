@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -12,21 +13,13 @@ struct UserList: ParsableCommand {
 
     func run() throws {
         let users = try options.client().users()
-        guard !options.json else { return try Output.print(.array(users.map(Self.json))) }
+        guard !options.json else { return try Output.print(.array(users.map(\.json))) }
         guard !users.isEmpty else { return }
         var table = Table("USER", "MECHANISMS")
-        for user in users { table.add(user.name, Self.mechanisms(of: user).joined(separator: ",")) }
+        for user in users {
+            table.add(user.name, user.mechanisms.map(\.rawValue).joined(separator: ","))
+        }
         try Output.print(table.lines)
     }
 
-    private static func mechanisms(of user: UserPasswords) -> [String] {
-        user.iterations.keys.map(\.rawValue).sorted()
-    }
-
-    static func json(_ user: UserPasswords) -> JSON {
-        .object([
-            ("name", .string(user.name)),
-            ("mechanisms", .array(mechanisms(of: user).map(JSON.string))),
-        ])
-    }
 }

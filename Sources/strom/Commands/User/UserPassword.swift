@@ -1,6 +1,7 @@
+import Administration
 internal import ArgumentParser
 import KafkaClient
-import Server
+import Text
 
 /// `strom user password`.
 struct UserPassword: ParsableCommand {
@@ -25,18 +26,11 @@ struct UserPassword: ParsableCommand {
         let client = try options.client()
         guard let user = try client.users([name]).first else { throw Failure(noUser: name) }
         // A mechanism with the old password would still let somebody in.
-        let present = User.mechanisms.filter { user.iterations[$0] != nil }
+        let present = user.mechanisms
         try client.setPassword(
             try password.input.password(of: name), of: name,
             for: password.chosen.isEmpty ? present : password.chosen,
             iterations: password.iterations)
         try UserDelete.report([name], "changed", asJSON: options.json)
-    }
-}
-
-extension Failure {
-    /// No user has the name.
-    init(noUser name: String) {
-        self.init("user \(name) does not exist", advice: "`strom user list` shows all users.")
     }
 }

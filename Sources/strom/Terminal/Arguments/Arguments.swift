@@ -1,5 +1,5 @@
-import Server
 import Syscalls
+import Text
 
 /// The arguments that the program was started with, byte for byte.
 ///

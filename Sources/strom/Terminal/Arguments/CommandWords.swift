@@ -1,6 +1,6 @@
 internal import ArgumentParser
 import Configuration
-import Server
+import Text
 
 /// Other names of commands: those of Kafka's tools, and what people try first.
 enum CommandWords {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
-import Server
 import Syscalls
+import Text
 
 /// The path of a file, which need not be UTF-8; `-` is standard input.
 struct FilePath: ExpressibleByArgument, Equatable {

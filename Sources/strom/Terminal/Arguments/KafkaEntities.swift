@@ -1,4 +1,4 @@
-import Server
+import Text
 
 /// The entities of kafka-configs: `--entity-type topics --entity-name orders` is `--topic orders`.
 enum KafkaEntities {

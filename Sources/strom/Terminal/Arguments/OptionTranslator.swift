@@ -1,4 +1,3 @@
-import Server
 import Text
 
 /// Writes the options of other tools as a command has them.

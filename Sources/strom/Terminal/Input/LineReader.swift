@@ -1,6 +1,6 @@
 import Bytes
-import Server
 import Syscalls
+import Text
 
 /// The lines of a file or of standard input, as bytes.
 ///

@@ -1,7 +1,7 @@
 internal import ArgumentParser
 import KafkaClient
-import Server
 import Syscalls
+import Text
 
 /// Where a command gets a password from: never from the command line, which other users of the machine can see.
 struct PasswordInput: ParsableArguments {

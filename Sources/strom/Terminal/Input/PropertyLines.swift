@@ -1,5 +1,5 @@
 import Configuration
-import Server
+import Text
 
 /// A properties file that knows the line of each property, to name it in a failure.
 struct PropertyLines {

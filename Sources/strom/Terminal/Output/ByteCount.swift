@@ -1,3 +1,5 @@
+import Administration
+
 /// Numbers of bytes as people read them.
 enum ByteCount {
     private static let units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"]

@@ -1,4 +1,6 @@
+import Administration
 import KafkaClient
+import RecordText
 import SchemaFormats
 
 /// How records are printed with the formatter properties of Kafka's console consumer.

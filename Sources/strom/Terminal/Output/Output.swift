@@ -1,7 +1,8 @@
+import Administration
 import Encoding
-import Server
 import Syscalls
 import Telemetry
+import Text
 
 /// Standard output as bytes, written in large pieces.
 struct ByteOutput {

@@ -1,4 +1,5 @@
 import KafkaClient
+import RecordText
 import SchemaFormats
 
 /// How records are printed: text with tokens, as kcat has them.

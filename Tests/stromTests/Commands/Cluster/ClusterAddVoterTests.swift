@@ -1,7 +1,8 @@
+import Administration
 import KafkaClient
 import KafkaProtocol
-import Server
 import Testing
+import Text
 
 @testable import strom
 

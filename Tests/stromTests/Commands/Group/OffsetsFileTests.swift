@@ -1,7 +1,7 @@
 import Foundation
 import KafkaClient
-import Server
 import Testing
+import Text
 
 @testable import strom
 

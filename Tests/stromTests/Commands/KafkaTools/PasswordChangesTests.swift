@@ -1,7 +1,7 @@
 import ArgumentParser
 import Security
-import Server
 import Testing
+import Text
 
 @testable import strom
 

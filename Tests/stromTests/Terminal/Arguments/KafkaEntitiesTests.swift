@@ -1,5 +1,5 @@
-import Server
 import Testing
+import Text
 
 @testable import strom
 

@@ -1,5 +1,7 @@
+import Administration
 import KafkaClient
 import KafkaProtocol
+import RecordText
 import Testing
 
 @testable import strom

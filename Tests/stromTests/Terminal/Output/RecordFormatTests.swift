@@ -1,6 +1,7 @@
 import Encoding
 import KafkaClient
 import KafkaProtocol
+import RecordText
 import Testing
 
 @testable import strom

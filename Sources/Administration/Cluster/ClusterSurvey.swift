@@ -1,0 +1,110 @@
+import ClusterMetadata
+package import KafkaClient
+import KafkaMessages
+
+/// Asks a cluster and each of its nodes for what `strom cluster status` shows.
+package struct ClusterSurvey {
+    private typealias Quorum = (
+        quorum: ClusterOverview.Quorum, nodes: [DescribeQuorumResponse.Nodes]
+    )
+
+    private let client: KafkaClient
+    /// For what only the leader knows: it gives up soon, because there may be none.
+    private let leader: KafkaClient
+    private let tell: (String) -> Void
+
+    /// How long the leader is waited for; an election takes less.
+    package static let longestElectionMs: Int64 = 5000
+
+    /// `tell` gets what the nodes say of themselves if the cluster cannot be described.
+    package init(
+        by client: KafkaClient, leader: KafkaClient? = nil,
+        tell: @escaping (String) -> Void = { _ in }
+    ) {
+        self.client = client
+        self.leader = leader ?? client
+        self.tell = tell
+    }
+
+    /// The cluster as it is now.
+    package func overview() throws -> ClusterOverview {
+        let cluster = try client.cluster()
+        let metadata = try metadata()
+        let minimums = try client.minInSyncReplicas(of: metadata.topics.compactMap(\.name))
+        let (reached, alerts) = visitBrokers(of: cluster)
+        let quorum = try quorum()
+        var overview = ClusterOverview(
+            cluster, metadata, quorum, reached: reached,
+            moves: quorum == nil ? [] : moves() ?? [], minimums: minimums,
+            alerts: alerts + alertsOfControllers(quorum?.nodes ?? [], in: cluster))
+        if quorum != nil { try addFeatures(to: &overview) }
+        return overview
+    }
+
+    /// All topics; a node that cannot tell them, because it does not take part, says why.
+    private func metadata() throws -> MetadataResponse {
+        do {
+            return try client.metadata(of: nil)
+        } catch {
+            for problem in client.alertsOfBootstrapNodes().flatMap(\.problems) {
+                tell("\(problem.sentence). \(problem.advice)")
+            }
+            throw error
+        }
+    }
+
+    /// The brokers that answer and do not name another cluster, and their alerts.
+    private func visitBrokers(
+        of cluster: DescribeClusterResponse
+    ) -> (reached: Set<Int32>, alerts: [DescribeNodeResponse]) {
+        var (reached, alerts) = (Set<Int32>(), [DescribeNodeResponse]())
+        for broker in cluster.brokers {
+            guard let node = probe(broker.address, in: cluster) else { continue }
+            reached.insert(broker.brokerId)
+            if let told = node.alerts() { alerts.append(told) }
+        }
+        return (reached, alerts)
+    }
+
+    /// The alerts of the voters that are no brokers.
+    private func alertsOfControllers(
+        _ voters: [DescribeQuorumResponse.Nodes], in cluster: DescribeClusterResponse
+    ) -> [DescribeNodeResponse] {
+        voters.filter { voter in !cluster.brokers.contains { $0.brokerId == voter.nodeId } }
+            .compactMap { $0.listeners.first.flatMap { probe($0.address, in: cluster)?.alerts() } }
+    }
+
+    private func probe(_ address: BootstrapAddress, in cluster: DescribeClusterResponse)
+        -> NodeProbe?
+    {
+        guard let node = client.probe(address) else { return nil }
+        return node.cluster()?.clusterId ?? cluster.clusterId == cluster.clusterId ? node : nil
+    }
+
+    /// Nil while nobody leads.
+    private func quorum() throws -> Quorum? {
+        do {
+            return try leader.retrying(atMostMs: Self.longestElectionMs) { () throws(ClientError) in
+                try leader.quorumWithNodes()
+            }
+        } catch {
+            guard error.isPassing else { throw error }
+            return nil
+        }
+    }
+
+    private func moves() -> [ListPartitionReassignmentsResponse.Topics]? {
+        try? leader.retrying(atMostMs: Self.longestElectionMs) { () throws(ClientError) in
+            try leader.reassignments()
+        }
+    }
+
+    private func addFeatures(to overview: inout ClusterOverview) throws {
+        let features = try client.features()
+        overview.hasNamedVoters = features.contains {
+            $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
+        }
+        overview.upgradableFeatures = features.filter(\.followsUpgrades)
+            .filter { $0.finalized < $0.highest }.map(\.name)
+    }
+}

@@ -1,0 +1,118 @@
+package import Encoding
+package import KafkaClient
+import KafkaProtocol
+import Syscalls
+
+/// How far a group has read a partition.
+package struct PartitionLag: Equatable {
+    package let topic: String
+    package let partition: Int32
+    /// Nil if the group has committed no offset.
+    package let committed: Int64?
+    package let metadata: String
+    /// The first offset that still exists.
+    let start: Int64
+    /// Nil where the partition cannot be asked, for it is deleted or has no leader.
+    package let end: Int64?
+    /// The age of the record that the group reads next; 0 if there is none.
+    var milliseconds: Int64?
+
+    init(
+        topic: String, partition: Int32, committed: Int64?, metadata: String = "", start: Int64 = 0,
+        end: Int64?, milliseconds: Int64?
+    ) {
+        self.topic = topic
+        self.partition = partition
+        self.committed = committed
+        self.metadata = metadata
+        self.start = start
+        self.end = end
+        self.milliseconds = milliseconds
+    }
+
+    /// The lag in records alone.
+    init(of partition: PartitionName, _ committed: CommittedOffset?, in range: Range<Int64>?) {
+        self.init(
+            topic: partition.topic, partition: partition.index,
+            committed: committed?.offset.rawValue,
+            metadata: committed?.metadata ?? "", start: range?.lowerBound ?? 0,
+            end: range?.upperBound, milliseconds: nil)
+    }
+
+    /// Records that the group can still read.
+    package var records: Int64? {
+        guard let committed, let end else { return nil }
+        return max(end - max(committed, start), 0)
+    }
+
+    /// The columns: committed, end, lag, seconds.
+    package var cells: [String] {
+        [
+            committed.map(String.init) ?? "-", end.map(String.init) ?? "-",
+            records.map(String.init) ?? "-", milliseconds.map(Self.seconds) ?? "-",
+        ]
+    }
+
+    /// The same for JSON.
+    package var members: [(String, JSON)] {
+        [
+            ("topic", .string(topic)), ("partition", JSON(partition)),
+            ("committed", committed.map { JSON($0) } ?? .null),
+            ("end", end.map { JSON($0) } ?? .null), ("lag", records.map { JSON($0) } ?? .null),
+            ("lagSeconds", milliseconds.map { .double(Double($0) / 1000) } ?? .null),
+        ]
+    }
+
+    /// With one digit after the point.
+    package static func seconds(_ milliseconds: Int64) -> String {
+        let tenths = (milliseconds + 50) / 100
+        return "\(tenths / 10).\(tenths % 10)"
+    }
+}
+
+extension KafkaClient {
+    /// Asks how far a group has read a partition.
+    package func lag(
+        of committed: CommittedOffset?, topic: String, partition: Int32
+    ) throws(ClientError) -> PartitionLag {
+        let offset = committed?.offset.rawValue
+        var range: (start: Int64, end: Int64)?
+        var milliseconds: Int64?
+        do {
+            let start = try self.offset(.beginning, topic: topic, partition: partition).rawValue
+            let end = try self.offset(.end, topic: topic, partition: partition).rawValue
+            range = (start, end)
+            if let offset {
+                milliseconds = try age(
+                    of: max(offset, start), before: end, topic: topic, partition)
+            }
+        } catch {
+            // The committed offset is shown all the same.
+            switch error {
+            case .noSuchTopic, .noLeader, .refused: break
+            default: throw error
+            }
+        }
+        return PartitionLag(
+            topic: topic, partition: partition, committed: offset,
+            metadata: committed?.metadata ?? "", start: range?.start ?? 0, end: range?.end,
+            milliseconds: milliseconds)
+    }
+
+    /// Milliseconds since the record at an offset was made, by its timestamp and this machine's clock.
+    ///
+    /// It is what the metric `strom_group_lag_seconds` shows.
+    func age(
+        of offset: Int64, before end: Int64, topic: String, _ partition: Int32
+    ) throws(ClientError) -> Int64? {
+        guard offset < end else { return 0 }
+        let time = try timestamp(at: Offset(rawValue: offset), topic: topic, partition: partition)
+        guard let time, time >= 0 else { return nil }
+        return max(Timestamp.now().rawValue - time, 0)
+    }
+}
+
+extension CommittedOffset {
+    /// The partition that it is for.
+    package var place: PartitionName { PartitionName(topic, partition) }
+}

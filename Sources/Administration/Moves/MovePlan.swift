@@ -1,0 +1,159 @@
+package import ClusterMetadata
+package import Encoding
+package import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+package import LogEngine
+package import Text
+
+/// The brokers that partitions are to have, to be shown before anything moves.
+package struct MovePlan {
+    /// The change of one partition.
+    package struct Step: Equatable {
+        package let partition: PartitionName
+        package let from: [Int32]
+        package let to: [Int32]
+        /// The size of one replica.
+        package let bytes: Int64
+
+        /// The brokers that have to copy the partition.
+        package var copies: Int { to.count { !from.contains($0) } }
+    }
+
+    package let steps: [Step]
+
+    /// What a layout changes.
+    package init(_ layout: ClusterLayout) {
+        steps = layout.moves.map { move in
+            Step(
+                partition: PartitionName(move.name.topic, move.name.partition.rawValue),
+                from: move.before, to: move.replicas, bytes: move.bytes)
+        }
+    }
+
+    /// The format of kafka-reassign-partitions, for `strom topic reassign --from-file`.
+    package var file: JSON {
+        .object([
+            ("version", .int(1)),
+            (
+                "partitions",
+                .array(
+                    steps.map { step in
+                        .object([
+                            ("topic", .string(step.partition.topic)),
+                            ("partition", JSON(step.partition.index)),
+                            ("replicas", .array(step.to.map { JSON($0) })),
+                        ])
+                    })
+            ),
+        ])
+    }
+
+    package var json: JSON {
+        .array(
+            steps.map { step in
+                .object([
+                    ("topic", .string(step.partition.topic)),
+                    ("partition", JSON(step.partition.index)),
+                    ("replicas", .array(step.from.map { JSON($0) })),
+                    ("newReplicas", .array(step.to.map { JSON($0) })),
+                    ("bytesToCopy", JSON(step.bytes * Int64(step.copies))),
+                ])
+            })
+    }
+}
+
+extension ClusterLayout {
+    /// The brokers that run, and all partitions with their sizes.
+    ///
+    /// - Throws: a failure while partitions move: nobody knows yet where they will be.
+    package static func present(by client: KafkaClient) throws -> ClusterLayout {
+        guard try client.reassignments().isEmpty else {
+            throw Failure(
+                "partitions are moving", advice: "`strom topic reassign` shows when they are done.")
+        }
+        // A broker that has just died does not answer, and is fenced by the next attempt.
+        let (running, directories) = try client.retrying { () throws(ClientError) in
+            let running = try client.cluster().brokers.filter { !$0.isFenced }
+            return (running, try client.logDirectories(of: running.map(\.brokerId)))
+        }
+        let sizes = directories.sizes
+        let disks = Dictionary(grouping: directories, by: \.broker).mapValues { directories in
+            directories.reduce(Int64(0)) { $0 + ($1.totalBytes ?? 0) }
+        }
+        let knowsDisks = running.allSatisfy { disks[$0.brokerId, default: 0] > 0 }
+        let partitions = try client.metadata(of: nil).topics.flatMap { topic in
+            topic.partitions.map { partition in
+                let name = PartitionName(topic.name ?? "", partition.partitionIndex)
+                return Partition(
+                    TopicPartition(
+                        topic: name.topic, partition: PartitionIndex(rawValue: name.index)),
+                    on: partition.replicaNodes, bytes: sizes[name, default: 0])
+            }
+        }
+        return ClusterLayout(
+            brokers: running.map { broker in
+                Broker(
+                    id: broker.brokerId, rack: broker.rack,
+                    capacity: knowsDisks ? disks[broker.brokerId, default: 1] : 1)
+            }, partitions: partitions.sorted { $0.name < $1.name })
+    }
+}
+
+extension ClusterLayout {
+    /// The layout with partitions on the brokers that were named for them.
+    package func moving(_ targets: [PartitionName: [Int32]?]) -> ClusterLayout {
+        var next = self
+        for (index, partition) in partitions.enumerated() {
+            if let replicas = targets[PartitionName(partition.name)] ?? nil {
+                next.place(index, on: replicas)
+            }
+        }
+        return next
+    }
+
+    /// Takes all replicas from brokers; fails if one is unknown, or a partition has nowhere to go.
+    package mutating func drain(_ brokers: [Int32], by client: KafkaClient) throws {
+        // A broker that was unregistered too early can still be named by partitions.
+        let known = Set(try client.cluster().brokers.map(\.brokerId))
+            .union(partitions.flatMap(\.replicas))
+        if let broker = brokers.first(where: { !known.contains($0) }) {
+            throw Failure(
+                "there is no broker \(broker)", advice: "`strom cluster status` shows the brokers.")
+        }
+        let stuck = vacate(brokers)
+        if let first = stuck.first {
+            let names = brokers.map { "\($0)" }.joined(separator: " and ")
+            throw Failure(
+                "\(Count.of(stuck.count, "partition")) cannot leave broker \(names), because every other "
+                    + "broker has a replica already; the first is \(first.topic):\(first.partition)",
+                advice:
+                    "Add a broker, or use `strom topic reassign TOPIC --replicas COUNT` to have fewer "
+                    + "replicas.")
+        }
+    }
+
+    /// The brokers of partitions that are to have so many replicas.
+    ///
+    /// - Throws: a failure if there are fewer brokers.
+    package func replicated(
+        _ chosen: [PartitionName], times count: Int
+    ) throws(Failure) -> [PartitionName: [Int32]?] {
+        guard count <= brokers.count else {
+            throw Failure(
+                "there cannot be \(Count.of(count, "replica")), because \(Count.of(brokers.count, "broker")) run"
+            )
+        }
+        var next = self
+        let names = Set(chosen)
+        next.replicate(times: count) { names.contains(PartitionName($0.name)) }
+        return Dictionary(
+            uniqueKeysWithValues: next.moves.map { (PartitionName($0.name), $0.replicas) })
+    }
+}
+
+extension PartitionName {
+    package init(_ name: TopicPartition) {
+        self.init(name.topic, name.partition.rawValue)
+    }
+}

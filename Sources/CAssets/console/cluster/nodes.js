@@ -1,0 +1,50 @@
+/** @import {View} from "../ui/view.js" */
+import { h } from "../lib/dom.js";
+import { bytes, count, plural, UNKNOWN } from "../lib/format.js";
+import { bar } from "../ui/chart.js";
+import { badge, dim } from "../ui/parts.js";
+import { table } from "../ui/table.js";
+
+/** @param {{totalBytes?: number?, usableBytes?: number?}} disk */
+export function diskUse({ totalBytes, usableBytes }) {
+    if (!totalBytes || usableBytes == null) return dim(UNKNOWN);
+    const share = 1 - usableBytes / totalBytes;
+    return h("span", { title: `${bytes(usableBytes)} free` }, bar(share, share > 0.9 ? "bad" : "info"));
+}
+
+/** @param {Api.ClusterNode} node */
+function restart({ restart, safeToRestart, neededForWrites }) {
+    if (safeToRestart || !restart) return restart && "safe";
+    if (!restart.keepsMajority) return "stops the quorum";
+    return `stops ${restart.offlinePartitions ? "" : "writes to "}${
+        plural(restart.offlinePartitions || neededForWrites, "partition")
+    }`;
+}
+
+/** @param {View} view @param {Api.ClusterStatus} status @param {Api.Broker[]} brokers */
+export function nodesTable(view, status, brokers) {
+    const rows = status.nodes.map((node) => ({ ...brokers.find(({ broker }) => broker === node.node), ...node }));
+    return table(view, "nodes", rows, [
+        {
+            title: "Node",
+            value: (n) => n.node,
+            cell: (n) => h(n.broker ? "a" : "span", { href: `#/cluster/nodes/${n.node}` }, `Node ${n.node}`),
+        },
+        {
+            title: "State",
+            value: (n) => n.state,
+            cell: (n) => badge(n.state, n.state === "up" ? "good" : n.state === "behind" ? "warn" : "bad"),
+        },
+        {
+            title: "Address",
+            value: (n) => n.host && `${n.host}:${n.port}${n.rack ? ` (${n.rack})` : ""}`,
+            classes: "minor",
+        },
+        { title: "Role", value: (n) => n.leader ? "controller" : n.voter ? "voter" : "broker", classes: "minor" },
+        { title: "Replicas", value: (n) => n.partitions, format: count, classes: "minor" },
+        { title: "Leaders", value: (n) => n.leaders, format: count, classes: "minor" },
+        { title: "Stored", value: (n) => n.bytes, format: bytes, classes: "minor" },
+        { title: "Disk", cell: diskUse },
+        { title: "Restart", value: restart },
+    ], { title: "Nodes" });
+}

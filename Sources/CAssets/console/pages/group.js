@@ -1,0 +1,74 @@
+/** @import {View} from "../ui/view.js" */
+import { remove, reset } from "../groups/changes.js";
+import { stateOf } from "../groups/list.js";
+import { note, samplesOf, trendOf } from "../groups/trend.js";
+import { path } from "../lib/api.js";
+import { h } from "../lib/dom.js";
+import { count, duration, rounded, UNKNOWN } from "../lib/format.js";
+import { chart } from "../ui/chart.js";
+import { action, badge, empty, facts, heading, link } from "../ui/parts.js";
+import { table } from "../ui/table.js";
+
+/** @param {number?} seconds */
+const age = (seconds) => seconds === null ? UNKNOWN : seconds ? duration(seconds * 1000) : "0 s";
+
+/** @param {Api.GroupPartition} place */
+function unread({ topic, partition, committed, lag }) {
+    const href = path`#/topics/${topic}/records?direction=forward&partitions=${partition}&from=${committed ?? 0}`;
+    return !!lag && h("a", { href }, "Unread records");
+}
+
+/** @param {View} view @param {Api.Group} group */
+function render(view, group) {
+    const samples = samplesOf(group.group), trend = trendOf(samples);
+    const clients = new Map(group.members.map(({ member, client }) => [member, client]));
+    return [
+        heading(group.group, {
+            under: "Groups",
+            badges: [stateOf(group), badge(group.type)],
+            actions: [
+                action("Delete", () => remove(view, group), "bad"),
+                action("Reset offsets", () => reset(view, group), "primary"),
+            ],
+        }),
+        facts({
+            "Lag in records": count(group.lag),
+            "Lag in time": age(group.lagSeconds),
+            Trend: h(`span.${trend.tone}`, {}, trend.text),
+            "Catches up in": trend.rest ?? UNKNOWN,
+            Members: group.members.length,
+            Coordinator: `Node ${group.coordinator}`,
+        }),
+        chart("Lag, as this tab has seen it", { Records: samples }, rounded),
+        table(view, "offsets", group.partitions, [
+            { title: "Topic", value: (p) => p.topic, cell: (p) => link("topics", p.topic) },
+            { title: "Partition", value: (p) => p.partition, format: String },
+            { title: "Committed", value: (p) => p.committed, format: count, classes: "minor" },
+            { title: "End", value: (p) => p.end, format: count, classes: "minor" },
+            { title: "Lag", value: (p) => p.lag, format: count },
+            { title: "Behind by", value: (p) => p.lagSeconds, format: age },
+            { title: "Client", value: (p) => p.member && clients.get(p.member), classes: "minor" },
+            { title: "", cell: unread, classes: "minor" },
+        ], { title: "Offsets", none: empty("No offsets", "They appear when a member commits.") }),
+        table(view, "members", group.members, [
+            { title: "Client", value: (m) => m.client },
+            { title: "Host", value: (m) => m.host },
+            { title: "Member", value: (m) => m.instance ?? m.member, classes: "minor" },
+            {
+                title: "Partitions",
+                value: (m) => m.assignment.map((a) => `${a.topic}: ${a.partitions?.join(", ")}`).join("; "),
+                classes: "wrap",
+            },
+        ], { title: "Members", none: empty("No consumer is running", "The offsets can be reset now.") }),
+    ];
+}
+
+/** @param {View} view @param {string} name */
+export function show(view, name) {
+    async function load() {
+        const group = await view.get("groups/{group}", [name]);
+        note([group]);
+        return group;
+    }
+    return view.show(load, (group) => render(view, group));
+}

@@ -1,0 +1,80 @@
+// Is the cluster healthy, and what should be done?
+/** @import {View} from "../ui/view.js" */
+import { History } from "../cluster/history.js";
+import { nodesTable } from "../cluster/nodes.js";
+import { optional } from "../lib/api.js";
+import { h } from "../lib/dom.js";
+import { bytes, count, plural, sentence, sum } from "../lib/format.js";
+import { session } from "../lib/session.js";
+import { card, code, dim, empty, facts, heading, notice, prose, stack } from "../ui/parts.js";
+
+/** @param {Api.ClusterProblem} problem */
+const remedy = ({ advice, commands, purposes }) => [
+    advice && prose(sentence(advice)),
+    commands.map((command, at) => [purposes[at] && dim(sentence(purposes[at])), code(command)]),
+];
+
+/** @param {Api.ClusterStatus} status */
+function verdict({ problems, topics }) {
+    if (problems.length) return problems.map((p) => notice("bad", sentence(p.problem), remedy(p)));
+    return [
+        notice("good", "The cluster is healthy", "All nodes are up, and all replicas are in sync."),
+        !topics &&
+        h(
+            "div.card",
+            {},
+            empty(
+                "Write your first record",
+                "Create a topic under Topics, or in a terminal:",
+                "echo hello | strom produce greetings",
+            ),
+        ),
+    ];
+}
+
+/** @param {Api.ClusterStatus} status @param {Api.Broker[]} brokers */
+function figures(status, brokers) {
+    const up = status.nodes.filter((node) => node.state === "up").length, all = status.nodes.length;
+    /** @param {number} value @param {string} tone */
+    const alarming = (value, tone) => h(`span.${value ? tone : ""}`, {}, count(value));
+    return facts({
+        "Nodes up": h(`span.${up < all ? "bad" : ""}`, {}, `${up} of ${all}`),
+        Topics: count(status.topics),
+        Partitions: count(status.partitions),
+        "Under-replicated": alarming(status.underReplicatedPartitions, "warn"),
+        Offline: alarming(status.offlinePartitions, "bad"),
+        Stored: bytes(sum(brokers, (broker) => broker.bytes)),
+    });
+}
+
+/** @param {View} view */
+export function show(view) {
+    const history = new History(view);
+    // Sizes and charts may fail with a node, and must not hide the reason.
+    const load = () =>
+        Promise.all([optional(view.get("cluster")), view.get("brokers").catch(() => []), history.load()]);
+    return view.show(load, ([status, brokers]) => {
+        const head = heading("Overview", {
+            actions: h("small", {}, `${session.bootstrap} · cluster ${session.cluster}`),
+        });
+        if (!status) {
+            const more = h(
+                "p",
+                {},
+                "That needs DESCRIBE on the cluster. You can go on to ",
+                h("a", { href: "#/topics" }, "your topics"),
+                ".",
+            );
+            return [head, notice("info", "You may not see the health of the cluster", more)];
+        }
+        const hints = status.suggestions.map((p) => h("div.stack.tight", {}, sentence(p.problem), remedy(p)));
+        return [
+            head,
+            stack(verdict(status)),
+            figures(status, brokers),
+            history.charts(),
+            nodesTable(view, status, brokers),
+            hints.length > 0 && card(plural(hints.length, "suggestion"), null, stack(hints)),
+        ];
+    });
+}

@@ -1,0 +1,105 @@
+// Topics as Iceberg tables.
+/** @import {View} from "../ui/view.js" */
+import { call, path } from "../lib/api.js";
+import { bytes, count, sentence } from "../lib/format.js";
+import { offers, session } from "../lib/session.js";
+import { confirmLoss } from "../ui/dialog.js";
+import {
+    action,
+    badge,
+    card,
+    code,
+    empty,
+    facts,
+    heading,
+    link,
+    notice,
+    pairs,
+    prose,
+    since,
+    stack,
+} from "../ui/parts.js";
+import { table } from "../ui/table.js";
+
+/** @param {Api.Table} table */
+const stateOf = ({ state, error }) => error ? badge("failing", "bad") : badge(state, state === "active" ? "good" : "");
+
+/** @param {string} name */
+function queries(name) {
+    if (!offers("catalog")) {
+        return notice("info", "The catalog is off", prose("Readers need `catalog` in `strom.admin.services`."));
+    }
+    const uri = new URL("../iceberg", location.href), needsLogin = session.canLogOut;
+    const login = needsLogin
+        ? `\n    CLIENT_ID 'USER', CLIENT_SECRET 'PASSWORD', OAUTH2_SERVER_URI '${uri}/v1/oauth/tokens'`
+        : " AUTHORIZATION_TYPE 'none'";
+    const sql =
+        `ATTACH '' AS lake (TYPE iceberg, ENDPOINT '${uri}',${login});\nSELECT * FROM lake.live."${name}" LIMIT 10;`;
+    const python = `from pyiceberg.catalog import load_catalog
+catalog = load_catalog("strom", uri="${uri}"${needsLogin ? ', credential="USER:PASSWORD"' : ""})
+print(catalog.load_table(("live", "${name}")).scan(limit=10).to_arrow())`;
+    return [card("Query with DuckDB", null, stack(code(sql))), card("Query with Python", null, stack(code(python)))];
+}
+
+/** @param {View} view @param {Api.Table} t */
+function one(view, t) {
+    const route = path`tables/${t.table}`;
+    const drop = () =>
+        confirmLoss(null, {
+            title: "Drop the table",
+            verb: "Drop",
+            done: "The table is dropped",
+            loses: `This deletes ${t.table} with all its rows (${count(t.rows)}) and files for good.`,
+            typed: t.table,
+            act: () => call("DELETE", route).then(() => location.hash = "#/tables"),
+        });
+    const flush = () => call("POST", `${route}/flush`).then(view.refresh);
+    const actions = ["new", "active"].includes(t.state)
+        ? action("Commit now", flush)
+        : action("Drop table", drop, "bad");
+    return [
+        heading(t.table, { under: "Tables", badges: stateOf(t), actions }),
+        t.error && notice("bad", sentence(t.error)),
+        facts({
+            Rows: count(t.rows),
+            Size: bytes(t.bytes),
+            Files: count(t.files),
+            Lag: count(t.lag),
+            "Bad records": count(t.badRecords),
+            "Last commit": since(t.commitTimeMs),
+        }),
+        queries(t.table),
+        card(
+            "Storage",
+            null,
+            stack(
+                pairs([["Topic", link("topics", t.topic)], ["Formats", t.formats.join(", ")], [
+                    "Location",
+                    t.location,
+                ]]),
+            ),
+        ),
+    ];
+}
+
+/** @param {View} view */
+export function show(view, name = "") {
+    if (name) return view.show(() => view.get("tables/{table}", [name]), (found) => one(view, found), 15_000);
+    const command = "strom config set --topic orders strom.lake=iceberg";
+    return view.show(() => view.get("tables"), (tables) => [
+        heading("Tables"),
+        table(view, "tables", tables, [
+            { title: "Table", value: (t) => t.table, cell: (t) => link("tables", t.table) },
+            { title: "State", value: (t) => t.state, cell: stateOf },
+            { title: "Topic", value: (t) => t.topic, classes: "minor" },
+            { title: "Formats", value: (t) => t.formats.join(", ") },
+            { title: "Last commit", value: (t) => t.commitTimeMs, format: since },
+        ], {
+            none: empty(
+                "No tables yet",
+                "With one setting a topic is also an Iceberg table, for DuckDB, Spark and Trino.",
+                command,
+            ),
+        }),
+    ]);
+}

@@ -1,0 +1,79 @@
+/** @import {View} from "../ui/view.js" */
+import { groupsTable } from "../groups/list.js";
+import { path } from "../lib/api.js";
+import { h } from "../lib/dom.js";
+import { bytes, count, sum } from "../lib/format.js";
+import { browse } from "../records/browser.js";
+import { countRecords } from "../records/scan.js";
+import { remove } from "../topics/changes.js";
+import { health, partitionsTable, traits } from "../topics/partitions.js";
+import { action, button, facts, heading, since } from "../ui/parts.js";
+import { settingsTable } from "../ui/settings.js";
+import { showTabs } from "../ui/tabs.js";
+
+const WHY_COUNT = "This figure counts offsets. After compaction or transactions there are fewer records.";
+
+/** @param {View} view @param {string} name */
+export function show(view, name, tab = "records") {
+    /** @type {Api.Topic} */
+    let topic;
+    /** @type {ReturnType<typeof browse> | undefined} */
+    let browser;
+    let counted = "";
+    /** @param {string} operation */
+    const may = (operation) => topic.operations.includes(operation);
+
+    async function recount() {
+        counted = "counting…";
+        view.draw();
+        counted = `${count(await countRecords(name, view.signal).finally(() => counted = ""))} counted`;
+        view.draw();
+    }
+    function head() {
+        const { partitions, configs } = topic;
+        const badges = [
+            health(
+                sum(partitions, (p) => +(p.leader === null)),
+                sum(partitions, (p) => +(p.inSync.length < p.replicas.length)),
+            ),
+            traits(configs),
+        ];
+        return [
+            heading(name, {
+                under: "Topics",
+                badges,
+                actions: !topic.internal && may("DELETE") && action("Delete topic", () => remove(topic), "bad"),
+            }),
+            facts({
+                Records: [
+                    count(topic.records),
+                    " ",
+                    h("small", {}, counted || button("Count", recount, "quiet", { title: WHY_COUNT })),
+                ],
+                Size: bytes(topic.bytes),
+                Partitions: count(partitions.length),
+                Replicas: partitions[0]?.replicas.length,
+                "Last write": since(topic.lastWriteMs),
+            }),
+        ];
+    }
+    async function load() {
+        topic = await view.get("topics/{topic}", [name]);
+        return head;
+    }
+    return showTabs(view, path`#/topics/${name}`, tab, load, {
+        Records: () => browser ??= browse(view, name, () => !topic.internal && may("WRITE")),
+        Partitions: () => () => partitionsTable(view, topic),
+        Groups: () => groupsTable(view, name),
+        async Settings() {
+            const settings = await view.get("topics/{topic}/configs", [name]);
+            return () =>
+                settingsTable(
+                    view,
+                    path`topics/${name}/configs`,
+                    settings.map((s) => ({ ...s, readOnly: s.readOnly || !may("ALTER_CONFIGS") })),
+                    "topic",
+                );
+        },
+    });
+}

@@ -1,0 +1,45 @@
+// Records as the API gives them, with the exact JSON of their members.
+/** @import {Query} from "../lib/api.js" */
+import { path, request } from "../lib/api.js";
+import { members, pieces } from "../lib/json.js";
+
+/** @typedef {Api.Record & {json: Record<string, string>}} Exact */
+/** @typedef {Omit<Api.RecordPage, "records"> & {records: Exact[]}} Page */
+/** @typedef {"key" | "value"} Part */
+
+/** @param {string} text @returns {Exact} */
+const recordOf = (text) => ({ ...JSON.parse(text), json: members(text) });
+
+/** @param {string} text @returns {Page} */
+export const pageOf = (text) => ({ ...JSON.parse(text), records: pieces(members(text).records).map(recordOf) });
+
+/** @param {string} topic @param {Query} query @param {AbortSignal} signal */
+export const readPage = async (topic, query, signal) =>
+    pageOf(await (await request("GET", path`topics/${topic}/records`, { query, signal })).text());
+
+/** @param {string} topic @param {Exact} record */
+export const routeOf = (topic, record) =>
+    path`topics/${topic}/partitions/${record.partition}/records/${record.json.offset}`;
+
+/** @param {string} topic @param {Exact} record @param {AbortSignal} [signal] */
+export const uncut = async (topic, record, signal) =>
+    record.truncated ? recordOf(await (await request("GET", routeOf(topic, record), { signal })).text()) : record;
+
+/** @param {Exact} record */
+export const placeOf = (record) => `${record.partition}:${record.json.offset}`;
+
+/** @param {string?} [encoding] */
+export const isJson = (encoding) => encoding === "json" || encoding === "schema";
+
+/** @param {Exact} record @param {Part} part */
+export function textOf(record, part) {
+    const encoding = record[`${part}Encoding`];
+    if (!encoding) return null;
+    return isJson(encoding) && !record.truncated?.includes(part) ? record.json[part] : String(record[part]);
+}
+
+/** The chosen fields; texts lose their quotes. @param {Exact} record @returns {Record<string, string>} */
+export function fieldsOf(record) {
+    const entries = Object.entries(members(record.json.fields ?? "{}"));
+    return Object.fromEntries(entries.map(([name, json]) => [name, json[0] === '"' ? JSON.parse(json) : json]));
+}

@@ -1,0 +1,86 @@
+// The form that chooses records. Its fields have the names of the API's parameters.
+/** @import {View} from "../ui/view.js" */
+/** @import {Child} from "../lib/dom.js" */
+import { Failure } from "../lib/api.js";
+import { h } from "../lib/dom.js";
+import { choice, field, LIST_OF_NUMBERS, valuesOf } from "../ui/form.js";
+import { button, failure, prose, row } from "../ui/parts.js";
+
+const OPTIONS = ["direction", "from", "partitions", "fields", "valueEncoding", "isolation"];
+const HELP =
+    "Filters take `=` `!=` `<` `>` `in (1, 2)` `contains` `like 'a%'` `matches` `is null`, joined by `and` `or` `not`. " +
+    "Fields are such as `customer.country`, `items[*].sku`, `key`, `headers.source` and `timestamp`.";
+
+/** What the URL asks of the API. @param {View} view */
+export function queryOf({ query }) {
+    const all = Object.fromEntries(["search", "filter", ...OPTIONS].map((name) => [name, query[name]]));
+    // A time without a zone is local, as those on the page are.
+    const [, day, time = "00:00"] = all.from?.match(/^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+))?$/) ?? [];
+    const local = day && Date.parse(`${day}T${time}`);
+    all.from = local ? `@${local}` : all.from;
+    all.direction ||= all.from ? "forward" : "backward";
+    all.partitions = all.partitions?.replaceAll(" ", "");
+    return all;
+}
+
+/** An error, with a mark at its position. @param {View} view @param {unknown} error */
+export function mistake({ query }, error) {
+    if (!(error instanceof Failure && error.position)) return failure(error);
+    const text = query.fields && (!query.filter || !/filter/.test(error.message)) ? query.fields : query.filter;
+    const letters = [...`${text} `], at = error.position - 1;
+    return failure(
+        error,
+        h("pre", {}, letters.slice(0, at).join(""), h("mark", {}, letters[at]), letters.slice(at + 1).join("")),
+    );
+}
+
+/** @param {View} view @param {(values: Record<string, string>) => void} submit @param {Child} more */
+export function searchForm(view, submit, more) {
+    const { query } = view, used = OPTIONS.filter((name) => query[name]).length;
+    const isOpen = query.options ? query.options === "1" : used > 0;
+    /** @param {Event} event */
+    function onsubmit(event) {
+        event.preventDefault();
+        submit(valuesOf(event.currentTarget));
+    }
+    /** @param {Event} event */
+    const onchange = (event) => void (event.target instanceof HTMLSelectElement && onsubmit(event));
+    /** @param {string} name @param {string} label @param {string} placeholder */
+    const box = (name, label, placeholder) => ({
+        name,
+        value: query[name] ?? "",
+        "aria-label": label,
+        placeholder,
+        spellcheck: "false",
+    });
+    const options = [
+        choice(
+            "Order",
+            "direction",
+            { "": "Automatic", backward: "Newest first", forward: "Oldest first" },
+            query.direction,
+        ),
+        field("From offset or time", "from", { value: query.from ?? "", placeholder: "-15m, 2026-12-01 10:00" }),
+        field("Partitions", "partitions", { ...LIST_OF_NUMBERS, value: query.partitions, placeholder: "all" }),
+        field("Fields as columns", "fields", { value: query.fields, placeholder: "key, customer.country" }),
+        choice(
+            "Values as",
+            "valueEncoding",
+            { "": "Automatic", text: "Text", json: "JSON", base64: "Bytes" },
+            query.valueEncoding,
+        ),
+        choice("Transactions", "isolation", { "": "All", read_committed: "Only committed" }, query.isolation),
+    ];
+    return h("form.stack", { role: "search", onsubmit, onchange }, [
+        row(
+            h("input", { type: "search", ...box("search", "Text", "Text in key, value or headers") }),
+            h("input.mono.filter", box("filter", "Filter", "Filter: amount > 100 and customer.country = 'DE'")),
+            h("button.primary", {}, "Search"),
+            button(["Options", used > 0 && ` (${used})`], () => view.set({ options: isOpen ? "0" : "1" }), "", {
+                "aria-expanded": `${isOpen}`,
+            }),
+            more,
+        ),
+        h("div.stack.tight", { hidden: !isOpen }, row(options), h("small", {}, prose(HELP))),
+    ]);
+}

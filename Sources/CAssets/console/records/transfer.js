@@ -1,0 +1,134 @@
+// Export and import. The JSON file is an array of the API's records, the oldest first.
+/** @import {Query} from "../lib/api.js" */
+/** @import {Progress} from "../ui/dialog.js" */
+/** @import {Exact} from "./record.js" */
+import { call, Failure, path } from "../lib/api.js";
+import { download, find } from "../lib/dom.js";
+import { bytes, count, plural } from "../lib/format.js";
+import { members, objectOf, parse, pieces } from "../lib/json.js";
+import { ask } from "../ui/dialog.js";
+import { check, choice, field } from "../ui/form.js";
+import { dim, row } from "../ui/parts.js";
+import { fieldsOf, textOf, uncut } from "./record.js";
+import { pages } from "./scan.js";
+
+const FILE_BYTES = 256 * 2 ** 20, REQUEST_LETTERS = 200_000, REQUEST_RECORDS = 1000;
+const TOO_LARGE = `The console takes files of up to ${
+    bytes(FILE_BYTES)
+}. Choose fewer records, or use the command line.`;
+
+/** An apostrophe keeps a spreadsheet from running a cell. @param {(string | null)[]} cells */
+const csvLine = (cells) =>
+    cells.map((cell) =>
+        cell === null ? "" : `"${/^\s*[=+\-@]|^[\t\r]/.test(cell) ? "'" : ""}${cell.replaceAll('"', '""')}"`
+    ) + "\r\n";
+
+/** @param {Exact} record */
+const cellsOf = (record) => ({
+    partition: record.json.partition,
+    offset: record.json.offset,
+    timestamp: record.timestamp < 0 ? null : new Date(record.timestamp).toJSON(),
+    ...record.fields
+        ? fieldsOf(record)
+        : { key: textOf(record, "key"), value: textOf(record, "value"), headers: record.json.headers },
+});
+
+/** @param {string} topic @param {Query} query @param {boolean} isCsv @param {number} most @param {Progress} progress */
+async function collect(topic, query, isCsv, most, { signal, say }) {
+    const whole = { ...query, fields: isCsv && query.fields, limit: Math.min(most, 1000), previewBytes: 4 * 2 ** 20 };
+    /** @type {string[]} */
+    const lines = [];
+    let size = 0, head = "";
+    for await (const page of pages(topic, whole, signal)) {
+        for (const found of page.records.slice(0, most - lines.length)) {
+            if (found.truncated && found.fields) {
+                throw new Error("A field is too large for a cell. Export JSON instead.");
+            }
+            const record = await uncut(topic, found, signal);
+            const line = isCsv ? csvLine(Object.values(cellsOf(record))) : objectOf(record.json);
+            if ((size += line.length) > FILE_BYTES) throw new Error(TOO_LARGE);
+            head ||= csvLine(Object.keys(cellsOf(record)));
+            lines.push(line);
+        }
+        if (lines.length >= most) break;
+        say(`${plural(lines.length, "record")} so far…`);
+    }
+    return { head, lines: query.direction === "backward" ? lines.reverse() : lines };
+}
+
+/** @param {string} topic @param {Query} query */
+export function exportRecords(topic, query) {
+    ask(null, {
+        title: "Export records",
+        verb: "Export",
+        body: () => [
+            dim("The file gets the records that match your search, also those that are not shown yet."),
+            row(
+                choice("Format", "format", { json: "JSON, which can be imported", csv: "CSV, for spreadsheets" }),
+                field("At most", "most", { type: "number", min: 1, value: 10000, required: true }),
+            ),
+        ],
+        async act({ format, most }, progress) {
+            const { head, lines } = await collect(topic, query, format === "csv", +most, progress);
+            download(
+                `${topic}.${format}`,
+                format === "csv" ? ["\ufeff", head, lines.join("")] : ["[\n", lines.join(",\n"), "\n]\n"],
+            );
+            return `Exported ${plural(lines.length, "record")}${lines.length < +most ? "" : ", which is your limit"}`;
+        },
+    });
+}
+
+/** @param {File} [file] */
+async function recordsIn(file) {
+    if (!file || file.size > FILE_BYTES) throw new Error(TOO_LARGE);
+    const text = await file.text(), all = parse(text, "The file");
+    if (!Array.isArray(all)) throw new Error("The file is not an array of records. Export makes one.");
+    const wrong = all.findIndex((record) => record?.value === undefined || record.masked || record.truncated);
+    if (wrong >= 0) throw new Error(`Record ${wrong + 1} is masked or cut, or has no value. Nothing was imported.`);
+    return pieces(text);
+}
+
+/** @param {string} topic @param {string[]} records @param {Record<string, string>} dropped @param {Progress} progress */
+async function write(topic, records, dropped, { signal, say }) {
+    let written = 0;
+    try {
+        while (written < records.length && !signal.aborted) {
+            let size = 0;
+            const batch = records.slice(written, written + REQUEST_RECORDS).filter((text, at) =>
+                (size += text.length) < REQUEST_LETTERS || !at
+            );
+            const body = `{"records":[${batch.map((text) => objectOf({ ...members(text), ...dropped }))}]}`;
+            /** @type {Api.ProducedRecords} */
+            const result = await call("POST", path`topics/${topic}/records`, { body });
+            written += result.written;
+            if (result.written < batch.length) {
+                throw new Error(`${result.records.find((record) => record.error)?.error}`);
+            }
+            say(`${count(written)} of ${count(records.length)}…`);
+        }
+    } catch (error) {
+        const known = `${count(written)} of ${
+            count(records.length)
+        } are known to be written. Another import writes them again.`;
+        throw written && error instanceof Error ? new Failure(503, error.message, known) : error;
+    }
+    return `Imported ${count(written)} of ${plural(records.length, "record")}`;
+}
+
+/** @param {{refresh: () => unknown}} list @param {string} topic */
+export function importRecords(list, topic) {
+    ask(list, {
+        title: `Import into ${topic}`,
+        verb: "Import",
+        body: () => [
+            field("A JSON export", "file", { type: "file", accept: ".json", required: true }),
+            check("Keep the partitions", "partition", { checked: true }),
+            check("Keep the timestamps, by which retention deletes", "timestamp", { checked: true }),
+        ],
+        async act({ partition, timestamp }, progress) {
+            const dropped = { ...!partition && { partition: "" }, ...!timestamp && { timestamp: "" } };
+            return write(topic, await recordsIn(find("dialog [type=file]")?.files?.[0]), dropped, progress);
+        },
+    });
+}

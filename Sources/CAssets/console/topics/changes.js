@@ -1,0 +1,105 @@
+// The dialogs that change topics.
+/** @import {View} from "../ui/view.js" */
+import { call, path } from "../lib/api.js";
+import { bytes, count, plural } from "../lib/format.js";
+import { plain } from "../lib/units.js";
+import { ask, confirmLoss } from "../ui/dialog.js";
+import { choice, field, LIST_OF_NUMBERS, LOCAL_TIME, numbers } from "../ui/form.js";
+import { notice, row } from "../ui/parts.js";
+
+export function create() {
+    const number = { type: "number", min: 1, placeholder: "default" };
+    ask(null, {
+        title: "Create a topic",
+        verb: "Create",
+        done: "The topic is created",
+        body: () => [
+            field("Name", "topic", { required: true }),
+            row(field("Partitions", "partitions", number), field("Replicas", "replicas", number)),
+            row(
+                choice("Cleanup", "cleanup.policy", {
+                    "": "default",
+                    delete: "Delete old records",
+                    compact: "Keep the last of each key",
+                }),
+                field("Retention", "retention.ms", { placeholder: "default", hint: "Such as 4 weeks, or unlimited" }),
+            ),
+            field("More settings", "more", {
+                rows: 2,
+                placeholder: "strom.lake=iceberg",
+                hint: "One NAME=VALUE in each line",
+            }),
+        ],
+        async act({ topic, partitions, replicas, more, ...chosen }) {
+            const lines = more.split("\n").filter((line) => line.trim()).map((line) => line.trim().split(/ *= *(.*)/));
+            const all = [...Object.entries(chosen).filter(([, value]) => value), ...lines];
+            const configs = Object.fromEntries(all.map(([key, value = ""]) => [key, plain(key, value)]));
+            await call("POST", "topics", {
+                body: { topic, partitions: +partitions || undefined, replicas: +replicas || undefined, configs },
+            });
+            location.hash = path`#/topics/${topic}`;
+        },
+    });
+}
+
+/** @param {Api.Topic} topic */
+export function remove({ topic, records, bytes: size, groups }) {
+    const contents = records === null ? "all its records" : plural(records, "record");
+    confirmLoss(null, {
+        title: "Delete the topic",
+        verb: "Delete",
+        loses: `This deletes ${topic} and ${contents}${size ? ` (${bytes(size)})` : ""} for good.`,
+        more: () => groups.length > 0 && `These groups lose their offsets in it: ${groups.join(", ")}.`,
+        typed: topic,
+        done: `Deleted ${topic}`,
+        act: () => call("DELETE", path`topics/${topic}`).then(() => location.hash = "#/topics"),
+    });
+}
+
+/** @param {View} view @param {Api.Topic} topic */
+export function addPartitions(view, { topic, partitions }) {
+    const min = partitions.length + 1;
+    ask(view, {
+        title: "Add partitions",
+        verb: "Add",
+        done: "The partitions are added",
+        body: () => [
+            field("New total", "total", { type: "number", min, value: min, required: true }),
+            notice(
+                "warn",
+                "Partitions cannot be removed again.",
+                "New records of a key may go to another partition than its old ones.",
+            ),
+        ],
+        act: ({ total }) => call("POST", path`topics/${topic}/partitions`, { body: { partitions: +total } }),
+    });
+}
+
+/** @param {View} view @param {Api.Topic} topic */
+export function deleteRecords(view, { topic, records }) {
+    confirmLoss(view, {
+        title: "Delete records",
+        verb: "Delete",
+        loses: `This deletes the chosen records of ${topic} for good, also unread ones. It has ${
+            count(records)
+        } in all.`,
+        more: ({ before = "time" }) => [
+            row(
+                choice("Records", "before", { time: "Before a time", offset: "Before an offset", end: "All" }),
+                field("Partitions", "partitions", { ...LIST_OF_NUMBERS, placeholder: "all" }),
+            ),
+            before === "time" && field("Time", "time", LOCAL_TIME),
+            before === "offset" && field("Offset", "offset", { type: "number", min: 0, required: true }),
+        ],
+        typed: topic,
+        done: "The records are deleted",
+        act({ before, time, offset, partitions }) {
+            const body = {
+                before,
+                value: time ? Date.parse(time) : offset && +offset,
+                partitions: numbers(partitions),
+            };
+            return call("POST", path`topics/${topic}/delete-records`, { body });
+        },
+    });
+}

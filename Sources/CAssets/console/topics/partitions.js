@@ -1,0 +1,49 @@
+/** @import {View} from "../ui/view.js" */
+import { path } from "../lib/api.js";
+import { h } from "../lib/dom.js";
+import { bytes, count } from "../lib/format.js";
+import { action, badge, since } from "../ui/parts.js";
+import { table } from "../ui/table.js";
+import { addPartitions, deleteRecords } from "./changes.js";
+
+/** @param {number} offline @param {number} behind */
+export function health(offline, behind) {
+    if (offline) return badge(`${count(offline)} offline`, "bad");
+    return behind ? badge(`${count(behind)} under-replicated`, "warn") : badge("in sync", "good");
+}
+
+/** @param {Api.Topic["configs"]} configs */
+export const traits = (configs) => [
+    configs?.["cleanup.policy"]?.includes("compact") && badge("compacted"),
+    configs?.["remote.storage.enable"] === "true" && badge("tiered"),
+    configs?.["strom.lake"] && badge("table"),
+];
+
+/** @param {View} view @param {Api.Topic} topic */
+export const partitionsTable = (view, topic) =>
+    table(view, "partitions", topic.partitions, [
+        {
+            title: "Partition",
+            value: (p) => p.partition,
+            cell: (p) =>
+                h(
+                    "a",
+                    { href: path`#/topics/${topic.topic}/records?partitions=${p.partition}` },
+                    `Partition ${p.partition}`,
+                ),
+        },
+        { title: "Leader", value: (p) => p.leader, cell: (p) => p.leader ?? badge("offline", "bad") },
+        {
+            title: "Replicas",
+            cell: (p) => p.replicas.map((id) => p.inSync.includes(id) ? badge(id) : badge(`${id} behind`, "warn")),
+        },
+        { title: "First offset", value: (p) => p.first, format: count },
+        { title: "End offset", value: (p) => p.end, format: count },
+        { title: "Size", value: (p) => p.bytes, format: bytes },
+        { title: "Last write", value: (p) => p.lastWriteMs, format: since },
+    ], {
+        tools: [
+            topic.operations.includes("DELETE") && action("Delete records", () => deleteRecords(view, topic), "bad"),
+            topic.operations.includes("ALTER") && action("Add partitions", () => addPartitions(view, topic)),
+        ],
+    });

@@ -1,0 +1,97 @@
+// Dialogs. One that fails stays open, with what was typed.
+/** @import {Child} from "../lib/dom.js" */
+/** @import {Values} from "./form.js" */
+import { find, h, patch } from "../lib/dom.js";
+import { field, valuesOf } from "./form.js";
+import { button, failure, notice, toast } from "./parts.js";
+
+/** @param {string} title @param {string} classes @param {Child} content */
+export function modal(title, classes, content) {
+    const dialog = /** @type {HTMLDialogElement} */ (h(`dialog.${classes}`, { "aria-label": title }, content));
+    dialog.onclose = () => dialog.remove();
+    document.body.append(dialog);
+    dialog.showModal();
+    return dialog;
+}
+
+/**
+ * @typedef {object} Question
+ * @property {string} title
+ * @property {string} verb
+ * @property {(values: Values) => Child} body is drawn again when a choice changes
+ * @property {(values: Values) => Promise<Child>} [preview] must be seen before `act`, again after each change
+ * @property {(values: Values, progress: Progress) => Promise<unknown>} act may return the text of a toast
+ * @property {string} [done] the text of the toast otherwise
+ * @property {boolean} [destroys]
+ * @property {boolean} [wide]
+ */
+/** @typedef {{signal: AbortSignal, say: (text: string) => void}} Progress */
+
+/** @param {{refresh: () => unknown}?} view @param {Question} question */
+export function ask(view, { title, verb, body, preview, act, done, destroys, wide }) {
+    const closed = new AbortController(), fields = h("div.stack", {}, body({}));
+    const outcome = h("div.stack", { "aria-live": "polite" });
+    const submit = h(`button.primary.${destroys ? "bad" : ""}`, {}, preview ? "Preview" : verb);
+    // A double click must not go past the preview.
+    submit.onclick = (event) => event.detail < 2;
+    let previewed = "";
+
+    /** @param {Child} content */
+    const say = (content) => patch(outcome, content);
+
+    async function proceed() {
+        const values = valuesOf(form);
+        if (preview && previewed !== JSON.stringify(values)) {
+            say(await preview(values));
+            previewed = JSON.stringify(values);
+            submit.textContent = verb;
+            return;
+        }
+        const result = await act(values, { signal: closed.signal, say });
+        dialog.close();
+        toast(done ?? String(result));
+        view?.refresh();
+    }
+
+    const buttons = h("div.row.end", {}, button("Cancel", () => dialog.close()), submit);
+    const form = h("form.stack", {}, h("h2", {}, title), fields, outcome, buttons);
+    form.onsubmit = async (event) => {
+        event.preventDefault();
+        submit.toggleAttribute("disabled", true);
+        await proceed().catch((error) => dialog.open ? say(failure(error)) : toast(error.message));
+        submit.toggleAttribute("disabled", false);
+        if (document.activeElement === document.body) submit.focus();
+    };
+    form.oninput = ({ target }) => {
+        if (target instanceof HTMLSelectElement) patch(fields, body(valuesOf(form)));
+        if (!previewed) return;
+        say(previewed = "");
+        submit.textContent = "Preview";
+    };
+    const dialog = modal(title, wide ? "wide" : "", form);
+    dialog.addEventListener("close", () => closed.abort());
+    find("input, select, textarea", fields)?.focus();
+}
+
+/**
+ * Says what will be lost, and with `typed` asks for that name.
+ * @param {{refresh: () => unknown}?} view
+ * @param {Omit<Question, "body"> & {loses: string, typed?: string, more?: Question["body"]}} question
+ */
+export function confirmLoss(view, { loses, typed, more, act, ...question }) {
+    ask(view, {
+        ...question,
+        destroys: true,
+        body: (
+            values,
+        ) => [
+            notice("bad", loses),
+            more?.(values),
+            typed && field(`Type ${typed} to confirm`, "typed", { required: true }),
+        ],
+        act(values, progress) {
+            if (values.typed !== typed) throw new Error(`That is not ${typed}. Nothing was changed.`);
+            return act(values, progress);
+        },
+    });
+}

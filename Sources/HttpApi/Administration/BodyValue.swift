@@ -1,0 +1,140 @@
+import Administration
+import Encoding
+
+/// A value in the body of a call; what it cannot be read as gets 400 with its path, such as `topics[2].topic`.
+struct BodyValue {
+    private let json: JSON?
+    private let path: String
+
+    /// Kafka's protocol carries strings of 32,767 bytes, and a prefix such as `User:` may be added.
+    static let longestText: Int = 32_000
+    private static let mostItems: Int = 10_000
+
+    init(_ json: JSON?, at path: String = "") {
+        (self.json, self.path) = (json, path)
+    }
+
+    /// Nil if the member is missing.
+    var given: BodyValue? { json == nil ? nil : self }
+
+    /// Nil if the value is null.
+    var unlessNull: BodyValue? { if case .null? = json { nil } else { self } }
+
+    subscript(name: String) -> BodyValue { member(name, json?[name]) }
+
+    private func member(_ name: String, _ value: JSON?) -> BodyValue {
+        BodyValue(
+            value, at: (path.isEmpty ? "" : path + ".") + String(name.unicodeScalars.prefix(200)))
+    }
+
+    /// The error that says something of this value.
+    func mistake(_ words: String, advice: String? = nil) -> ApiError {
+        ApiError(
+            400, "\(path.isEmpty ? "the body" : "the member \(path)") \(words)", advice: advice)
+    }
+
+    private func mustBe(_ kind: String) -> ApiError {
+        mistake(json == nil ? "is missing; it must be \(kind)" : "must be \(kind)")
+    }
+
+    /// The members of an object with any names, each once.
+    func entries() throws -> [(key: String, value: BodyValue)] {
+        guard let members = json?.members else { throw mustBe("an object") }
+        guard members.count <= Self.mostItems else {
+            throw mistake("has more than \(Self.mostItems) members")
+        }
+        var seen: Set<String> = []
+        return try members.map { name, json in
+            let value = member(name, json)
+            guard name.utf8.count <= Self.longestText else {
+                throw value.mistake("has too long a name")
+            }
+            guard seen.insert(name).inserted else { throw value.mistake("is given twice") }
+            return (name, value)
+        }
+    }
+
+    /// The value, if it is an object with no other members than these.
+    func object(_ known: [String]) throws -> BodyValue {
+        for (name, value) in try entries() where !known.contains(name) {
+            throw value.mistake(
+                "is not known here", advice: "These are: \(known.joined(separator: ", ")).")
+        }
+        return self
+    }
+
+    /// An empty list is refused, so that nobody takes it for all or for none.
+    func items() throws -> [BodyValue] {
+        guard let items = json?.items, 1...Self.mostItems ~= items.count else {
+            throw mustBe("an array of 1 to \(Self.mostItems) items")
+        }
+        return items.indices.map { BodyValue(items[$0], at: "\(path)[\($0)]") }
+    }
+
+    func text() throws -> String {
+        guard let text = json?.string else { throw mustBe("a string") }
+        guard text.utf8.count <= Self.longestText else {
+            throw mistake("has more than \(Self.longestText) bytes")
+        }
+        return text
+    }
+
+    /// A text that is not empty.
+    func name() throws -> String {
+        let name = try text()
+        guard !name.isEmpty else { throw mistake("must not be empty") }
+        return name
+    }
+
+    /// The one of some things that the value names.
+    func choice<Thing>(of things: [Thing], _ name: (Thing) -> String) throws -> Thing {
+        guard let found = things.first(where: { name($0) == json?.string }) else {
+            throw mustBe("one of " + things.map(name).joined(separator: ", "))
+        }
+        return found
+    }
+
+    func word(_ words: [String]) throws -> String { try choice(of: words) { $0 } }
+
+    func flag() throws -> Bool {
+        guard let flag = json?.boolean else { throw mustBe("true or false") }
+        return flag
+    }
+
+    func integer(from least: Int64, to most: Int64 = .max) throws -> Int64 {
+        guard let number = json?.integer, least...most ~= number else {
+            throw mustBe("a whole number from \(least) to \(most)")
+        }
+        return number
+    }
+
+    func number() throws -> Double {
+        guard let number = json.flatMap({ Double($0.text) }), number.isFinite else {
+            throw mustBe("a number")
+        }
+        return number
+    }
+
+    /// The id of a broker, or the number of a partition.
+    func id() throws -> Int32 { Int32(try integer(from: 0, to: Int64(Int32.max))) }
+
+    /// A list of those, each once.
+    func ids() throws -> [Int32] {
+        let ids = try items().map { try $0.id() }
+        guard Set(ids).count == ids.count else { throw mistake("has a number twice") }
+        return ids
+    }
+
+    /// A list of topics, each once, with some or all of their partitions.
+    func selections() throws -> [TopicSelection] {
+        let chosen = try items().map { item in
+            let item = try item.object(["topic", "partitions"])
+            return try TopicSelection(
+                topic: item["topic"].name(), partitions: item["partitions"].given?.ids())
+        }
+        guard Set(chosen.map(\.topic)).count == chosen.count else {
+            throw mistake("has a topic twice")
+        }
+        return chosen
+    }
+}

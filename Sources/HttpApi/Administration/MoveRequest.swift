@@ -1,0 +1,93 @@
+import Administration
+import ClusterMetadata
+import KafkaClient
+import KafkaMessages
+
+/// Reads where a call wants partitions to be, and checks that against the cluster.
+struct MoveRequest {
+    let call: ApiCall
+
+    /// The time that balancing takes grows with the square of this.
+    private static let mostBalanced: Int = 20_000
+
+    /// The plan for the body's goal.
+    func plan() throws -> MovePlan {
+        let body = try call.object("goal", "brokers", "topics", "replicas")
+        let goal = try body["goal"].word(["rebalance", "drain", "replicate", "place"])
+        var layout = try ClusterLayout.present(by: call.client)
+        try call.hold(rows: layout.partitions.count)
+        switch goal {
+        case "rebalance":
+            _ = try body.object(["goal"])
+            guard layout.partitions.count <= Self.mostBalanced else {
+                throw ApiError(
+                    409, "a broker balances at most \(Self.mostBalanced) partitions",
+                    advice: "`strom cluster rebalance` has no limit.")
+            }
+            layout.balance()
+        case "drain":
+            try layout.drain(body.object(["goal", "brokers"])["brokers"].ids(), by: call.client)
+        case "replicate":
+            let count = try body.object(["goal", "topics", "replicas"])["replicas"].integer(
+                from: 1, to: Int64(Int16.max))
+            layout = try layout.moving(
+                layout.replicated(call.partitions(body["topics"].selections()), times: Int(count)))
+        default:
+            let brokers = try brokers(
+                body.object(["goal", "topics", "brokers"])["brokers"], among: registered())
+            var targets: [PartitionName: [Int32]?] = [:]
+            for partition in try call.partitions(body["topics"].selections()) {
+                targets[partition] = brokers
+            }
+            layout = layout.moving(targets)
+        }
+        return MovePlan(layout)
+    }
+
+    /// The new replicas in the steps of a plan, which must still fit the cluster.
+    func targets(of steps: BodyValue) throws -> [PartitionName: [Int32]?] {
+        let known = try registered()
+        var present: [PartitionName: [Int32]] = [:]
+        for topic in try call.client.metadata(of: nil).topics {
+            for partition in topic.partitions {
+                present[PartitionName(topic.name ?? "", partition.partitionIndex)] =
+                    partition.replicaNodes
+            }
+        }
+        var targets: [PartitionName: [Int32]?] = [:]
+        for item in try steps.items() {
+            let step = try item.object([
+                "topic", "partition", "replicas", "newReplicas", "bytesToCopy",
+            ])
+            let name = try PartitionName(step["topic"].name(), step["partition"].id())
+            _ = try step["bytesToCopy"].given?.integer(from: 0)
+            guard
+                try targets.updateValue(brokers(step["newReplicas"], among: known), forKey: name)
+                    == nil
+            else {
+                throw steps.mistake("has \(name) twice")
+            }
+            guard let replicas = present[name] else {
+                throw ApiError(404, "partition \(name) does not exist")
+            }
+            if let expected = try step["replicas"].given?.ids(), expected != replicas {
+                throw ApiError(
+                    409, "\(name) has the replicas \(replicas.commaSeparated) by now",
+                    advice: "Make a new plan.")
+            }
+        }
+        return targets
+    }
+
+    private func registered() throws -> [Int32] {
+        try call.client.cluster().brokers.map(\.brokerId)
+    }
+
+    private func brokers(_ value: BodyValue, among known: [Int32]) throws -> [Int32] {
+        let ids = try value.ids()
+        for id in ids where !known.contains(id) {
+            throw value.mistake("names \(id), which is no broker")
+        }
+        return ids
+    }
+}

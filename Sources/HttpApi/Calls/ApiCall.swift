@@ -1,0 +1,106 @@
+import ClusterBroker
+import Configuration
+import Encoding
+import KafkaClient
+
+/// A request at its endpoint, with the memory that it holds; one thread at a time works for it.
+final class ApiCall {
+    let request: RouteRequest
+    /// The segments of the path that stand where the endpoint has braces.
+    let parameters: [String]
+    /// Acts as the caller, at every node.
+    let client: KafkaClient
+    let broker: BrokerCore
+    private let memory: ApiMemory
+    private let workers: ApiWorkers
+    private var heldBytes: Int = 0
+    /// Whether the call goes on after its endpoint has returned.
+    private(set) var isStream: Bool = false
+
+    /// The listener asks for one piece after the other, so no two threads have the function at a time.
+    private struct Pieces: @unchecked Sendable {
+        let call: ApiCall
+        let next: () -> [UInt8]?
+    }
+
+    init(
+        _ request: RouteRequest, _ parameters: [String], _ client: KafkaClient,
+        _ broker: BrokerCore, _ memory: ApiMemory, _ workers: ApiWorkers
+    ) {
+        (self.request, self.parameters, self.client) = (request, parameters, client)
+        (self.broker, self.memory, self.workers) = (broker, memory, workers)
+    }
+
+    deinit {
+        memory.giveBack(heldBytes)
+        if isStream { workers.endStream(of: request.principal) }
+    }
+
+    var settings: AdminConfiguration { broker.configuration.admin }
+
+    /// Whether nobody waits for the answer any more.
+    var isAbandoned: Bool { workers.isStopping || request.hasLeft() }
+
+    /// Asks for further memory, until the call ends.
+    func hold(_ byteCount: Int) throws {
+        try memory.take(byteCount, beside: heldBytes)
+        heldBytes += byteCount
+    }
+
+    /// An answer whose further pieces come from `next`, which may wait until the call is abandoned; nil ends it.
+    func stream(type: String, _ first: [UInt8], next: @escaping () -> [UInt8]?) throws -> HttpAnswer
+    {
+        try workers.beginStream(of: request.principal)
+        isStream = true
+        let pieces = Pieces(call: self, next: next)
+        var answer = HttpAnswer(200, type: type, first) { pieces.next() }
+        answer.queue = workers.streams
+        // Else nginx keeps the pieces back.
+        answer.headers = [("X-Accel-Buffering", "no")]
+        return answer
+    }
+
+    // MARK: The query and the body
+
+    func text(_ name: String) -> String? { request.query.first { $0.name == name }?.value }
+
+    func integer(_ name: String, in range: ClosedRange<Int64>) throws -> Int64? {
+        guard let text = text(name) else { return nil }
+        if let number = Int64(text), range.contains(number) { return number }
+        throw ApiError(
+            400,
+            "the parameter \(name) must be a whole number from \(range.lowerBound) to \(range.upperBound)"
+        )
+    }
+
+    /// A name without a value is true.
+    func flag(_ name: String) throws -> Bool {
+        switch text(name)?.lowercased() {
+        case nil, "false": false
+        case "", "true": true
+        default: throw ApiError(400, "the parameter \(name) must be true or false")
+        }
+    }
+
+    /// The body, in which numbers keep their digits; an empty object if there is none.
+    func body() throws -> JSON {
+        guard !request.body.isEmpty else { return .object([]) }
+        try holdParsedBody()
+        let hasMark = request.body.starts(with: [0xef, 0xbb, 0xbf])
+        do {
+            return try JSON.read(
+                hasMark ? Array(request.body[3...]) : request.body, numbers: .exact)
+        } catch {
+            throw ApiError(
+                400, "the body is not JSON at line \(error.line), column \(error.column)")
+        }
+    }
+
+    /// Asks for the memory that the body needs as a tree of values.
+    func holdParsedBody() throws {
+        let values = request.body.count {
+            $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: "[") || $0 == UInt8(ascii: "{")
+        }
+        try hold(2 * request.body.count + 80 * values)
+    }
+}

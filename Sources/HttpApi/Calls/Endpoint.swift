@@ -1,0 +1,58 @@
+import ClusterBroker
+
+/// A method and a path of the API, and the function that answers; it runs on a thread that may wait.
+struct Endpoint: Sendable {
+    /// Which threads work for an endpoint, so that long calls keep no short one waiting.
+    enum Lane {
+        case calls, scans
+    }
+
+    let method: String
+    /// All segments of the path; one in braces stands for any.
+    let segments: [String]
+    /// The names that the query may have.
+    let query: [String]
+    let lane: Lane
+    /// Whether `strom.api.read.only` refuses it.
+    let changes: Bool
+    let run: @Sendable (ApiCall) throws -> HttpAnswer
+
+    /// `path` is below `/api/v1`, unless it begins at the listener's `root`.
+    init(
+        _ method: String, _ path: String, query: [String] = [], lane: Lane = .calls,
+        changes: Bool? = nil, root: Bool = false,
+        run: @escaping @Sendable (ApiCall) throws -> HttpAnswer
+    ) {
+        self.method = method
+        segments = (root ? [] : ["api", "v1"]) + path.split(separator: "/").map(String.init)
+        self.query = query
+        self.lane = lane
+        self.changes = changes ?? (method != "GET")
+        self.run = run
+    }
+
+    var name: String { "\(method) /\(segments.joined(separator: "/"))" }
+
+    /// The segments that stand where the path has braces; nil if they are those of another path.
+    func parameters(in asked: [String]) -> [String]? {
+        guard asked.count == segments.count,
+            zip(segments, asked).allSatisfy({ $0.hasPrefix("{") || $0 == $1 })
+        else { return nil }
+        return zip(segments, asked).filter { $0.0.hasPrefix("{") }.map(\.1)
+    }
+
+    /// Refuses a name that is unknown or repeated: a misspelled filter must not select everything.
+    func check(_ given: [(name: String, value: String)]) throws(ApiError) {
+        var seen: Set<String> = []
+        for (name, _) in given where !name.isEmpty {
+            guard query.contains(name) else {
+                throw ApiError(
+                    400, "the parameter \(name.prefix(100)) is not known here",
+                    advice: query.isEmpty ? nil : "These are: \(query.joined(separator: ", ")).")
+            }
+            guard seen.insert(name).inserted else {
+                throw ApiError(400, "the parameter \(name) is given twice")
+            }
+        }
+    }
+}

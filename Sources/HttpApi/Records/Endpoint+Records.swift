@@ -1,0 +1,22 @@
+import ClusterBroker
+
+extension Endpoint {
+    /// Reading and producing records, and the produce calls of Confluent's REST Proxy.
+    static var records: [Endpoint] {
+        let one = "/topics/{topic}/partitions/{partition}/records/{offset}"
+        return [
+            Endpoint("GET", "/topics/{topic}/records", query: RecordQuery.names, lane: .scans) {
+                try RecordPages.answer($0)
+            },
+            Endpoint("GET", one, query: RecordQuery.encodings, lane: .scans) {
+                try OneRecord($0).json()
+            },
+            Endpoint("GET", one + "/{part}", lane: .scans) { try OneRecord($0).attachment() },
+            Endpoint("POST", "/topics/{topic}/records") { try Producing.answer($0) },
+            Endpoint("POST", "/topics/{topic}", root: true) { ProxyV2.answer($0) },
+            Endpoint("POST", "/v3/clusters/{cluster}/topics/{topic}/records", root: true) {
+                ProxyV3.answer($0)
+            },
+        ]
+    }
+}

@@ -1,0 +1,112 @@
+import Bytes
+import ClusterBroker
+import Encoding
+import KafkaClient
+import RecordScanning
+import Syscalls
+
+/// The pages of one call: a single one, or a stream of server-sent events.
+final class RecordPages {
+    private let call: ApiCall
+    private let query: RecordQuery
+    private var cursor: ScanCursor?
+    private var unavailable: [Int32] = []
+    private var isAtEnd: Bool = false
+    private var hasFailed: Bool = false
+
+    private struct Page {
+        let text: [UInt8]
+        /// Whether it tells anything that the one before has not.
+        let isNews: Bool
+    }
+
+    /// How often a stream at the end asks the leaders, and how often it shows that it is alive.
+    private static let pollMs: Int = 200
+    private static let heartbeatMs: Int64 = 5000
+
+    private init(_ call: ApiCall) throws {
+        self.call = call
+        query = try RecordQuery(call)
+        cursor = query.cursor
+    }
+
+    /// A stream begins only after its first page, so that a mistake gets a status.
+    static func answer(_ call: ApiCall) throws -> HttpAnswer {
+        let pages = try RecordPages(call)
+        let first = try pages.next()
+        guard pages.query.follows else {
+            return HttpAnswer(200, type: "application/json", first.text)
+        }
+        return try call.stream(type: "text/event-stream", pages.event(first), next: pages.nextEvent)
+    }
+
+    private func event(_ page: Page) -> [UInt8] {
+        Array("id: \(cursor?.text ?? "")\ndata: ".utf8) + page.text + [0x0a]
+    }
+
+    /// Waits for news, or until a sign of life is due.
+    private func nextEvent() -> [UInt8]? {
+        let due = Instant.now().advanced(byMilliseconds: Self.heartbeatMs)
+        while !hasFailed, !call.isAbandoned {
+            guard Instant.now() < due else { return Array(": heartbeat\n\n".utf8) }
+            if isAtEnd { Thread.sleep(milliseconds: Self.pollMs) }
+            do {
+                let page = try next()
+                if page.isNews { return event(page) }
+            } catch {
+                hasFailed = true
+                return Array("event: failure\ndata: \(ApiError(error).json.text)\n\n".utf8)
+            }
+        }
+        return nil
+    }
+
+    private func next() throws -> Page {
+        let budget = ScanBudget(maxBytes: query.maxBytes, timeoutMs: query.timeoutMs) { [call] in
+            call.isAbandoned
+        }
+        let source = try query.source(by: call.client)
+        let leaders = source.leaders
+        let start =
+            cursor
+            ?? ScanCursor(
+                at: query.from, topic: leaders.id, partitionCount: leaders.partitions.count)
+        guard start.topic == leaders.id else {
+            throw ApiError(
+                409, "the cursor is of another topic, or of a deleted one",
+                advice: "Begin again without it.")
+        }
+        let partitions = query.partitions ?? Array(leaders.partitions)
+        for partition in partitions { try leaders.check(partition) }
+        let scan = TopicScan(
+            from: start, isBackward: query.isBackward, limit: query.limit, source, query.lens,
+            query.writer, budget)
+        let stop = try scan.run(partitions, isFirstPage: cursor == nil)
+        let failed = scan.failures.map(\.partition)
+        defer { (cursor, unavailable, isAtEnd) = (scan.cursor, failed, stop == .end) }
+        return Page(
+            text: Self.text(of: scan, stop, budget),
+            isNews: scan.cursor != cursor || failed != unavailable)
+    }
+
+    private static func text(of scan: TopicScan, _ stop: TopicScan.Stop, _ budget: ScanBudget)
+        -> [UInt8]
+    {
+        let progress = JSON.object([
+            ("records", JSON(budget.records)), ("bytes", JSON(budget.bytes)),
+            ("remaining", JSON(scan.remaining)), ("elapsedMs", JSON(budget.elapsedMs)),
+        ])
+        let unavailable = scan.failures.map {
+            JSON.object([
+                ("partition", JSON($0.partition)), ("message", .string(ApiError($0.error).message)),
+            ])
+        }
+        let rest = JSON.object([
+            ("cursor", .string(scan.cursor.text)), ("start", .string(scan.start.text)),
+            ("stopped", .string(stop.rawValue)), ("progress", progress),
+            ("unavailable", .array(unavailable)),
+        ])
+        let tail = Array("],\(rest.text.dropFirst())\n".utf8)
+        return Array([Array("{\"records\":[".utf8), scan.records, tail].joined())
+    }
+}

@@ -1,0 +1,143 @@
+import Administration
+import ClusterBroker
+import Configuration
+import Filtering
+import KafkaClient
+import KafkaProtocol
+import RecordScanning
+import RecordText
+import Security
+
+/// The parameters of a call that reads records, and the lens and the writer that follow from them.
+struct RecordQuery {
+    let topic: String
+    let follows: Bool
+    let isBackward: Bool
+    let from: Place
+    let cursor: ScanCursor?
+    /// Nil for all.
+    let partitions: [Int32]?
+    let isolation: IsolationLevel
+    let limit: Int
+    let maxBytes: Int64
+    let timeoutMs: Int64
+    let masks: [[String]]
+    let memory: MemoryMarks
+    let lens: RecordLens
+    let writer: RecordWriter
+
+    static let encodings: [String] = ["keyEncoding", "valueEncoding"]
+    static let names: [String] =
+        encodings + [
+            "from", "direction", "cursor", "partitions", "filter", "search", "fields", "limit",
+            "isolation", "previewBytes", "maxBytes", "timeoutMs", "follow",
+        ]
+
+    init(_ call: ApiCall, cuts: Bool = true) throws {
+        let topic = call.parameters[0]
+        self.topic = topic
+        // The leaders check it too, but an empty topic is never fetched.
+        guard call.request.rights.allows(.read, onTopic: topic) else {
+            throw ClientError.refused(
+                .topicAuthorizationFailed, subject: "topic \(topic)", message: nil)
+        }
+        follows = try call.flag("follow")
+        isBackward = try call.word("direction", of: ["forward", "backward"]) == "backward"
+        guard !follows || !isBackward else { throw ApiError(400, "follow reads only forward") }
+        from = try call.place() ?? (follows || isBackward ? .end : .beginning)
+        cursor = try call.cursor(follows: follows)
+        partitions = try call.partitions()
+        let level = try call.word("isolation", of: ["read_uncommitted", "read_committed"])
+        isolation = level == "read_committed" ? .readCommitted : .readUncommitted
+        limit = Int(try call.integer("limit", in: 1...10_000) ?? 100)
+        maxBytes = try call.integer("maxBytes", in: 1...1 << 36) ?? 1 << 30
+        timeoutMs = try call.integer("timeoutMs", in: 1...30_000) ?? 5000
+        masks = call.settings.masks.filter { $0.applies(to: topic) }.map(\.path)
+        memory = MemoryMarks { try call.hold($0) }
+        lens = RecordLens(
+            topic: topic, masks: masks, filter: try call.filter(), OwnRegistry(call).catalog, memory
+        )
+        writer = RecordWriter(lens, try call.style(cuts: cuts))
+    }
+
+    /// Looks up the topic and its leaders anew.
+    func source(by client: KafkaClient) throws -> RecordSource {
+        RecordSource(try TopicLeaders(of: topic, by: client), isolation, memory)
+    }
+}
+
+extension TopicLeaders {
+    /// Throws unless the topic has the partition.
+    func check(_ partition: Int32) throws(ApiError) {
+        guard !partitions.contains(partition) else { return }
+        throw ApiError(
+            404, "topic \(name) has no partition \(partition); it has \(partitions.count)")
+    }
+}
+
+extension ApiCall {
+    fileprivate func word(_ name: String, of words: [String]) throws -> String {
+        let word = text(name) ?? words[0]
+        guard words.contains(word) else {
+            throw ApiError(400, "\(name) must be one of \(words.joined(separator: ", "))")
+        }
+        return word
+    }
+
+    fileprivate func place() throws -> Place? {
+        guard let text = text("from") else { return nil }
+        guard let place = try? Place(text) else {
+            throw ApiError(
+                400, "from must be beginning, end, an offset, or a time such as 2026-12-01T10:00Z")
+        }
+        return place
+    }
+
+    fileprivate func cursor(follows: Bool) throws -> ScanCursor? {
+        guard let text = (follows ? request.header("last-event-id") : nil) ?? text("cursor") else {
+            return nil
+        }
+        guard let cursor = ScanCursor(text) else {
+            throw ApiError(400, "the cursor is not valid", advice: "Send it as a page gave it.")
+        }
+        return cursor
+    }
+
+    fileprivate func partitions() throws -> [Int32]? {
+        guard
+            let texts = text("partitions")?.split(separator: ",", omittingEmptySubsequences: false)
+        else { return nil }
+        let numbers = texts.compactMap { Int32($0) }
+        guard numbers.count == texts.count else {
+            throw ApiError(400, "partitions must be numbers with commas between them")
+        }
+        return Set(numbers).sorted()
+    }
+
+    fileprivate func filter() throws -> Filter? {
+        let (condition, search) = (text("filter") ?? "", text("search") ?? "")
+        guard !condition.isEmpty || !search.isEmpty else { return nil }
+        let filter: Filter
+        do {
+            filter = try Filter(condition, search: search) { try? PointInTime($0).milliseconds }
+        } catch {
+            throw ApiError(400, "the filter has a mistake \(error)", position: error.position)
+        }
+        try hold(filter.byteCount)
+        return filter
+    }
+
+    fileprivate func style(cuts: Bool) throws -> RecordWriter.Style {
+        var style = RecordWriter.Style()
+        let encodings = ["auto", "text", "json", "base64", "schema"]
+        style.keyEncoding = PartEncoding(rawValue: try word("keyEncoding", of: encodings))
+        style.valueEncoding = PartEncoding(rawValue: try word("valueEncoding", of: encodings))
+        if cuts { style.previewBytes = Int(try integer("previewBytes", in: 16...4 << 20) ?? 16384) }
+        guard let fields = text("fields"), !fields.isEmpty else { return style }
+        do { style.fields = try FieldList(fields) } catch {
+            throw ApiError(
+                400, "the list of fields has a mistake \(error)", position: error.position)
+        }
+        return style
+    }
+}

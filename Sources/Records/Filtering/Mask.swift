@@ -1,0 +1,147 @@
+package import Bytes
+
+/// Hides fields of keys, of values or of headers.
+///
+/// In doubt it hides more.
+///
+/// Filters see only what it has left, so they cannot tell what it hides. Names match in any case of ASCII, arrays are
+/// looked into, and a name with dots counts as several levels.
+package final class Mask {
+    /// What has become of a text.
+    package enum Outcome {
+        case untouched
+        /// The buffer has it, with fields hidden.
+        case changed
+        /// Nothing of it may be shown.
+        case hidden
+    }
+
+    /// What stands for something hidden.
+    package static let placeholder: [UInt8] = Array("***".utf8)
+
+    /// The names of all paths; nil ends a path.
+    private var steps: [[UInt8]?] = []
+    /// A stack with the steps that come next on each level; the first steps of the paths are at its bottom.
+    private var states: [Int] = []
+    private let roots: Range<Int>
+    private let names: Unescaper = Unescaper()
+    /// How many bytes of the text are dealt with in the buffer.
+    private var copied: Int = 0
+    private var isDecoded: Bool = false
+
+    private static let unknownFields: [UInt8] = Array("@unknown".utf8)
+    private static let unknownType: [UInt8] = Array("type_url".utf8)
+
+    /// Takes the paths that begin with the root, such as `["value", "card", "*"]`; nil if there is none.
+    package init?(_ paths: [[String]], of root: FieldRoot) {
+        for path in paths where path.first == root.rawValue {
+            states.append(steps.count)
+            for name in path.dropFirst() { steps.append(name.utf8.map(\.lowercased)) }
+            steps.append(nil)
+        }
+        guard !states.isEmpty else { return nil }
+        roots = states.indices
+    }
+
+    /// Whether the value of a header is hidden: a path ends at its name, or leads into it.
+    package func hides(header name: RawSpan) -> Bool {
+        defer { states.removeLast(states.count - roots.count) }
+        return follow(name, from: roots) || states.count > roots.count
+    }
+
+    /// Hides the fields of a key or a value; `isDecoded` says that a schema has made the text.
+    package func apply(to json: RawSpan, isDecoded: Bool, into buffer: inout ByteBuffer) -> Outcome
+    {
+        guard !roots.contains(where: { steps[states[$0]] == nil }),
+            JSONText(json)?.isContainer == true
+        else { return .hidden }
+        (copied, self.isDecoded) = (0, isDecoded)
+        buffer.removeAll()
+        var scanner = JSONScanner(json)
+        walk(&scanner, roots, &buffer)
+        guard copied > 0 else { return .untouched }
+        buffer.append(json.extracting(droppingFirst: copied))
+        return .changed
+    }
+
+    /// Passes a value in which the `active` states go on.
+    private func walk(
+        _ scanner: inout JSONScanner, _ active: Range<Int>, _ buffer: inout ByteBuffer
+    ) {
+        if active.isEmpty {
+            scanner.value()
+        } else if scanner.take("[") {
+            guard !scanner.take("]") else { return }
+            repeat { walk(&scanner, active, &buffer) } while scanner.hasMore(before: "]")
+        } else if scanner.take("{") {
+            if !scanner.take("}") { walkMembers(&scanner, active, &buffer) }
+        } else {
+            // A string may have the object in it.
+            let place = scanner.value()
+            guard names.test(scanner.bytes.extracting(place), { $0.contains("{") }) else { return }
+            hide(place, of: scanner.bytes, &buffer)
+        }
+    }
+
+    private func walkMembers(
+        _ scanner: inout JSONScanner, _ active: Range<Int>, _ buffer: inout ByteBuffer
+    ) {
+        let (json, top) = (scanner.bytes, states.count)
+        // Avro puts an object of one member around the branch of a union.
+        let mayBeUnion = isDecoded && Self.isLastMember(scanner)
+        // Protobuf shows in base64 what its schema does not know.
+        var isOpaque = false
+        repeat {
+            let name = json.extracting(scanner.name())
+            if isOpaque || name.equals(Self.unknownFields)
+                || names.test(name, { follow($0, from: active) })
+            {
+                hide(scanner.value(), of: json, &buffer)
+            } else {
+                for index in active where mayBeUnion { push(states[index], above: top) }
+                walk(&scanner, top..<states.count, &buffer)
+            }
+            states.removeLast(states.count - top)
+            if isDecoded, name.equals(Self.unknownType) { isOpaque = true }
+        } while scanner.hasMore(before: "}")
+    }
+
+    private static func isLastMember(_ scanner: JSONScanner) -> Bool {
+        var ahead = scanner
+        _ = ahead.name()
+        ahead.value()
+        return ahead.take("}")
+    }
+
+    /// Pushes the states that go on inside a member; true if a path ends at it.
+    private func follow(_ name: RawSpan, from active: Range<Int>) -> Bool {
+        let top = states.count
+        for index in active {
+            var (state, start) = (states[index], 0)
+            while start <= name.byteCount, let step = steps[state] {
+                let end = name.index(of: ".", from: start)
+                let isAny = step.count == 1 && step[0] == UInt8(ascii: "*")
+                guard isAny || Self.isNamed(name.extracting(start..<end), step) else { break }
+                (state, start) = (state + 1, end + 1)
+                if isAny || end == name.byteCount { push(state, above: top) }
+            }
+            if steps[state] == nil { return true }
+        }
+        return false
+    }
+
+    private static func isNamed(_ name: RawSpan, _ step: [UInt8]) -> Bool {
+        name.byteCount == step.count
+            && step.indices.allSatisfy { name[at: $0].lowercased == step[$0] }
+    }
+
+    private func push(_ state: Int, above top: Int) {
+        if !states[top...].contains(state) { states.append(state) }
+    }
+
+    private func hide(_ place: Range<Int>, of json: RawSpan, _ buffer: inout ByteBuffer) {
+        buffer.append(json.extracting(copied..<place.lowerBound))
+        for byte in "\"***\"".utf8 { buffer.append(byte) }
+        copied = place.upperBound
+    }
+}

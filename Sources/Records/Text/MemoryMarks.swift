@@ -1,0 +1,21 @@
+/// The most memory that each buffer of a reader has needed, so that only growth is asked for.
+package final class MemoryMarks {
+    /// What the memory is for.
+    package enum Use: Int, CaseIterable {
+        case fetched, expanded, key, value, headers, scratch, record, page
+    }
+
+    private var marks: [Int] = Use.allCases.map { _ in 0 }
+    private let hold: (Int) throws -> Void
+
+    /// `hold` is asked for further bytes, and throws if there is no room.
+    package init(hold: @escaping (Int) throws -> Void) { self.hold = hold }
+
+    /// Is called before a buffer grows to this size.
+    package func need(_ byteCount: Int, for use: Use) throws {
+        guard byteCount > marks[use.rawValue] else { return }
+        let more = byteCount - marks[use.rawValue] + 16384
+        try hold(more)
+        marks[use.rawValue] += more
+    }
+}

@@ -1,0 +1,54 @@
+import Filtering
+import Testing
+
+func withRecord<Result>(_ value: String, _ body: (borrowing RecordView) throws -> Result) rethrows
+    -> Result
+{
+    let bytes = Array(value.utf8)
+    let facts = RecordView.Facts(partition: 3, offset: .max, timestamp: -1)
+    return try body(
+        RecordView(facts, key: nil, value: unsafe bytes.span.bytes, headers: HeaderList()))
+}
+
+struct FilterTests {
+    @Test(arguments: [
+        ("a = 9007199254740993", #"{"a":"9007199254740993"}"#, #"{"a":9007199254740992}"#),
+        ("a = 1.10", #"{"a":0.011e2}"#, #"{"a":1.1000000000000000001}"#),
+        ("a < -2", #"{"a":-1e99999999999999999999}"#, #"{"a":-1.5}"#),
+        ("a = 1", #"{"a":2,"\u0061":1}"#, #"{"a":1,"a":2}"#),
+        ("a = 1", #" {"a" : 1} "#, #"{"a":1,"b":}"#),
+        ("a != 1", "text", #"{"a":1}"#),
+        ("a is null", #"{"a":null}"#, #"{"a":"null"}"#),
+        ("a[*].b in (1, 'x')", #"{"a":[1,{"b":"x"}]}"#, #"{"a":{"b":"x"}}"#),
+        (#"value like '_\%%'"#, "ü%\n", "üx"),
+        ("a = 1 or b = 1 and c = 1", #"{"a":1}"#, #"{"b":1}"#),
+        (
+            "offset = 9223372036854775807 and timestamp = -1 and `offset` = 1", #"{"offset":1}"#,
+            "{}"
+        ),
+    ])
+    func `a filter tells two values apart`(text: String, passing: String, failing: String) throws {
+        let filter = try Filter(text) { _ in nil }
+        let verdicts = try [passing, failing].map { try withRecord($0) { try filter.passes($0) } }
+        #expect(verdicts == [true, false])
+    }
+
+    @Test(arguments: [
+        ("a", 2), ("ü = DE", 5), ("a = 'x", 5), ("(a = 1", 7), ("a = 1 b", 7),
+        ("a = 1 and and", 11),
+        ("a[-1] = 1", 3), ("a matches '('", 11), ("headers = 1", 1), ("timestamp > 'x'", 13),
+        (String(repeating: "(", count: 4000), 34), (String(repeating: " ", count: 5000), 4097),
+        (String(repeating: "a=1 or ", count: 65), 449),
+    ])
+    func `a mistake has its position`(text: String, position: Int) {
+        let error = #expect(throws: FilterError.self) { _ = try Filter(text) { _ in nil } }
+        #expect(error?.position == position)
+    }
+
+    @Test func `a large pattern is not run on a large value`() throws {
+        let filter = try Filter("value matches 'a.{1000}b'") { _ in nil }
+        #expect(throws: Filter.TooCostly.self) {
+            try withRecord(String(repeating: "x", count: 1 << 20)) { try filter.passes($0) }
+        }
+    }
+}

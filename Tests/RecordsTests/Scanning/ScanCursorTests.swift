@@ -1,0 +1,16 @@
+import Bytes
+import KafkaProtocol
+import RecordText
+import Testing
+
+@testable import RecordScanning
+
+struct ScanCursorTests {
+    @Test func `a cursor is read back, and no part of it is one`() {
+        var cursor = ScanCursor(at: .beforeEnd(5), topic: Uuid(high: 1, low: 2), partitionCount: 0)
+        cursor.offsets = [7, -1, .max, 0, 0, 0].map(Offset.init)
+        let text = cursor.text
+        #expect(ScanCursor(text) == cursor)
+        #expect(text.indices.allSatisfy { ScanCursor(String(text[..<$0])) == nil })
+    }
+}

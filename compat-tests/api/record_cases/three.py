@@ -1,0 +1,60 @@
+"""Three brokers with logins and ACLs."""
+
+import signal
+
+from administration_cases import three
+from administration_cases.three import admin, allow
+from lib.api import Api
+from lib.cluster import until
+
+from . import ORDER, column, event, read_all, register, request
+from .proxy import v2, v3
+
+world = three.world
+
+
+def create(cluster, topic, replicas):
+    api, path = admin(cluster), f"/topics/{topic}/records"
+    api.post("/topics", {"topic": topic, "partitions": 3, "replication_factor": replicas}, status=201)
+    until(lambda: read_all(api, path) == [], "the leaders")
+    return path
+
+
+def spread(*values):
+    return {"records": [{"value": value, "partition": n} for n, value in enumerate(values)]}
+
+
+def test_a_call_has_the_rights_of_its_user(cluster):
+    api, bob, carol = admin(cluster), Api(cluster.node(2), "bob:bob"), Api(cluster.node(3), "carol:carol")
+    path = create(cluster, "orders", 3)
+    bob.get(path, status=403)
+    allow(api, "User:bob", "read topic orders")
+    allow(api, "User:carol", "write topic orders")
+    for node in cluster.nodes:
+        until(lambda: Api(node, "carol:carol").post(path, {"records": []}), "the rights")
+    carol.post(path, spread("a", "b", "c"))
+    assert column(read_all(bob, path)) == ["a", "b", "c"]
+    bob.post(path, spread("a", "b", "c"), status=403)
+    assert v2(bob, "orders", "json", {"value": 1})[0] == 403 and v3(bob, "orders", {})[0]["error_code"] == 40301
+    for denied in (path, "/topics/orders/partitions/0/records/0", "/topics/orders/partitions/0/records/0/value"):
+        carol.get(denied, status=403)
+    number, _ = register(api, "secret-value", ORDER)
+    record = {"value": {"id": 1, "to": "x"}, "valueSchema": {"id": number}}
+    carol.post(path, record, status=403)
+    with request(bob, "/api/v1" + path, follow="true") as stream:
+        api.post(path, record)
+        until(lambda: "may not read its schema" in event(stream)["data"], "the record")
+    assert read_all(api, path)[-1]["value"] == record["value"]
+
+
+def test_a_partition_without_leader_is_named_and_caught_up_on(cluster):
+    api, path = admin(cluster), create(cluster, "single", 1)
+    api.post(path, spread("0", "1", "2"))
+    cluster.node(3).end(signal.SIGKILL)
+    page = api.get(path)
+    [lost] = column(page["unavailable"], "partition")
+    assert column(page["records"], "partition") == [n for n in range(3) if n != lost]
+    answer = api.post(path, spread("x", "x", "x"), status=207)
+    assert column(answer["records"], "written") == [n != lost for n in range(3)]
+    cluster.node(3).start()
+    assert column(until(lambda: read_all(api, path, cursor=page["cursor"]), "the leader", 60)) == [str(lost), "x", "x"]

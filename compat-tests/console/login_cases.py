@@ -1,0 +1,100 @@
+"""Three brokers with a login and ACLs."""
+import json
+import signal
+
+from playwright.sync_api import expect
+
+from lib.cluster import until
+from shop import Shop, tour
+
+SITE = {"count": 3, "settings": ["log.retention.ms=-1"]}
+
+
+def a_login_opens_every_page_until_the_logout(site, tab):
+    Shop(site, 24)
+    tab.page.goto(f"{site.url}/console/#/topics/orders")
+    tab.log_in("admin", "wrong")
+    tab.sees("The login was refused")
+    assert not (found := tab.violations()), found
+    tab.log_in("admin")
+    expect(tab.page).to_have_title("orders · Strom")
+    assert tab.page.evaluate("document.cookie") == ""
+    list(tour(tab))
+    tab.click("Log out")
+    tab.sees("Log in to Strom")
+    assert not tab.context.cookies()
+
+
+def a_record_is_found_by_a_field_and_resent_though_the_session_ends(site, tab):
+    site.create("sales", [{"key": f"k{n}", "value": json.dumps({"sale": {"n": n}}), "partition": n % 3} for n in range(300)], 3)
+    tab.open("topics/sales", "admin")
+    tab.search({"Filter": "sale.n = 17"})
+    expect(tab.rows("records")).to_have_count(1)
+    tab.follow("2:5")
+    tab.click("Edit and resend")
+    tab.dialog.get_by_label("Value", exact=True).fill('{"sale": {"n": 17}, "again": true}')
+    tab.context.clear_cookies()
+    # The page may notice first, and cover the button.
+    tab.page.locator("dialog.wide form").evaluate("form => form.requestSubmit()")
+    tab.sees("Your session has ended")
+    tab.log_in("admin")
+    expect(tab.rows("records")).to_have_count(2)
+    assert [found[:2] for found in site.read("sales", 2)[100:]] == [(b"k17", b'{"sale":{"n":17},"again":true}')]
+
+
+def a_group_is_reset_to_a_time_after_a_preview(site, tab):
+    site.create("timed", [{"value": "x", "timestamp": 1700000000000 + n * 60_000} for n in range(10)])
+    site.commit("replay", "timed", [9])
+    tab.open("groups/replay", "admin")
+    tab.click("Reset offsets", "Preview")
+    tab.sees("read 9 records again")
+    tab.fill({"Move to": "time", "Time": "2023-11-14T23:17"})
+    tab.click("Preview")
+    tab.sees("read 5 records again")
+    assert site.committed("replay", "timed") == 9
+    tab.finish("Reset")
+    assert site.committed("replay", "timed") == 4
+
+
+def a_new_user_sees_only_what_the_acls_allow(site, tab):
+    site.create("public", ["for all"])
+    site.create("hidden")
+    tab.open("access", "admin")
+    tab.submit("Add user", {"Name": "gäst", "Password": "gäst-secret"}, "Save")
+    tab.follow("gäst")
+    tab.submit("Add ACLs", {"Principal": "User:gäst", "Name": "public", "READ": True, "WRITE": True}, "Add")
+    tab.rows("ACLs").filter(has_text="WRITE").get_by_role("button").click()
+    tab.sees("loses WRITE on topic public")
+    tab.finish("Delete")
+    tab.click("Log out")
+    tab.log_in("gäst")
+    expect(tab.main.get_by_role("alert")).to_contain_text("ACL")
+    tab.open("overview")
+    tab.follow("your topics")
+    expect(tab.rows("topics").locator("a")).to_have_text(["public"])
+    tab.follow("public")
+    tab.sees("for all")
+    assert tab.button("Produce").count() == tab.button("Delete topic").count() == 0
+
+
+def a_move_is_planned_and_shows_its_progress(site, tab):
+    site.create("moving", ["x" * 500_000] * 12, replicas=1)
+    tab.open("cluster", "admin")
+    values = {"Goal": "replicate", "Topic": "moving", "Replicas": "2", "Limit for each broker, in MiB/s": "0.01"}
+    tab.submit("Move partitions", values, "Preview", "Start moves")
+    expect(tab.rows("moves")).to_contain_text("%")
+    tab.submit("Change limit", {}, "Save")
+    tab.sees("Nothing is moving")
+    until(lambda: len(site.call("GET", "topics/moving")["partitions"][0]["inSync"]) == 2, "two replicas")
+
+
+def the_overview_shows_a_node_fail(site, tab):
+    site.create("replicated", "abc", 3)
+    tab.open("overview", "admin")
+    tab.sees("The cluster is healthy", "3 of 3")
+    site.cluster.nodes[2].end(signal.SIGKILL)
+    tab.sees("2 of 3", "stops the quorum")
+    expect(tab.main.locator(".notice.bad").filter(has_text="node 3").first).to_be_visible()
+    assert not (found := tab.violations()), found
+    tab.open("topics?q=replicated")
+    tab.sees("3 under-replicated")

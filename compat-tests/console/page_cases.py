@@ -1,0 +1,179 @@
+"""The pages of one broker without a login."""
+import json
+import re
+import time
+import urllib.parse
+
+from confluent_kafka import Producer
+from playwright.sync_api import expect
+
+from browser import NARROW, WIDE
+from shop import Shop, record, tour
+
+SITE = {}
+MARKUP = "<img src=x onerror=alert(1)>/?#%"
+
+
+def empty_pages_say_how_to_begin(site, tab):
+    for route, text in ("", "strom produce"), ("topics", "strom topic create"), ("groups", "--group"), \
+            ("schemas", site.url), ("tables", "strom.lake"), ("access/acls", "authorizer.class.name"):
+        tab.open(route)
+        tab.sees(text)
+
+
+def every_page_is_accessible_and_fits_a_narrow_screen(site, tab):
+    Shop(site, 24)
+    faults = []
+    for name in tour(tab):
+        faults += tab.violations()
+        tab.page.set_viewport_size(NARROW)
+        if tab.page.evaluate("document.documentElement.scrollWidth > innerWidth"):
+            faults.append(f"{name} is too wide")
+        tab.page.set_viewport_size(WIDE)
+    assert not faults, faults
+
+
+def a_topic_is_created_changed_and_deleted(site, tab):
+    tab.open("topics")
+    tab.click("Create topic")
+    tab.fill({"Name": "short-lived", "Retention": "1 M"})
+    tab.click("Create")
+    expect(tab.dialog.get_by_role("alert")).to_contain_text("retention.ms")
+    tab.fill({"Retention": "4 weeks"})
+    tab.finish("Create")
+    assert site.call("GET", "topics/short-lived")["configs"] == {"retention.ms": "2419200000"}
+    site.produce("short-lived", "abc")
+    tab.open("topics/short-lived/settings?q=max.message.bytes")
+    tab.submit("Edit", {"Value": "1.5 MiB"}, "Save")
+    tab.sees("1.5 MiB · 1572864")
+    tab.submit("Reset", {}, "Reset")
+    expect(tab.rows("settings")).to_contain_text("default")
+    tab.follow("Partitions")
+    confirm = "Type short-lived to confirm"
+    tab.submit("Delete records", {"Records": "offset", "Offset": "1", confirm: "short-lived"}, "Delete")
+    assert [value for _, value, *_ in site.read("short-lived")] == [b"b", b"c"]
+    tab.submit("Add partitions", {}, "Add")
+    expect(tab.rows("partitions")).to_have_count(2)
+    tab.click("Delete topic")
+    tab.fill({confirm: "short"})
+    tab.click("Delete")
+    tab.sees("short-lived and 2 records", "Nothing was changed")
+    tab.fill({confirm: "short-lived"})
+    tab.finish("Delete")
+    tab.open("topics/short-lived")
+    tab.sees("does not exist")
+
+
+def a_long_list_keeps_its_place_in_the_url_and_obeys_the_keyboard(site, tab):
+    for number in range(103):
+        site.create(f"many-{number:03}")
+    keys = tab.page.keyboard
+    tab.open("topics")
+    keys.type("/many-")
+    tab.sees("103 found")
+    tab.click("Topic", "Topic", "Next")
+    tab.page.reload()
+    expect(tab.rows("topics").locator("a")).to_have_text(["many-002", "many-001", "many-000"])
+    keys.type("jjjk\n")
+    expect(tab.page).to_have_title("many-001 · Strom")
+    keys.press("Control+k")
+    tab.dialog.get_by_role("combobox").fill("y-077")
+    tab.sees("many-077")
+    keys.press("Enter")
+    expect(tab.page).to_have_title("many-077 · Strom")
+
+
+def a_group_shows_its_lag_and_trend_and_is_deleted(site, tab):
+    site.create("slow", [{"value": "x", "timestamp": int(time.time() - 2 * 86400) * 1000}] * 5)
+    site.commit("late", "slow", [2])
+    tab.open("groups/late")
+    tab.sees(re.compile(r"Lag in records\s+3\s+Lag in time\s+2 d"))
+    site.produce("slow", "x" * 100)
+    tab.sees("rising")
+    tab.page.reload()
+    tab.sees("rising")
+    tab.submit("Delete", {}, "Delete")
+    assert site.committed("late", "slow") < 0
+
+
+def a_schema_gets_a_version_and_shows_the_difference(site, tab):
+    tab.open("schemas")
+    first = json.dumps(record("R", a="int", b="string"))
+    tab.submit("Add schema", {"Subject": "evolving", "Schema": first}, "Preview", "Register")
+    tab.click("Add version")
+    tab.fill({"Schema": first.replace("int", "boolean")})
+    tab.click("Preview")
+    tab.sees("not compatible")
+    tab.fill({"Schema": first.replace("int", "long")})
+    tab.click("Preview")
+    tab.finish("Register")
+    expect(tab.main.locator("del, ins")).to_contain_text(['"a", "type": "int"', '"a", "type": "long"'])
+    expect(tab.main.locator("del, ins")).to_have_count(2)
+    tab.submit("Change compatibility", {"Level": "FULL"}, "Save")
+    tab.sees("FULL")
+    tab.submit("Delete version", {}, "Delete")
+    assert site.registry("/subjects/evolving/versions") == [1]
+
+
+def a_transaction_is_aborted_and_its_records_do_not_count(site, tab):
+    site.create("ledger", "ab")
+    producer = Producer(site.client | {"transactional.id": "stuck", "transaction.timeout.ms": 900_000})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    producer.produce("ledger", "c")
+    producer.flush(60)
+    tab.open("transactions/all/stuck")
+    tab.submit("Abort", {}, "Abort")
+    expect(tab.main).not_to_contain_text("Ongoing")
+    tab.open("topics/ledger")
+    tab.click("Count")
+    tab.sees("4 2 counted")
+
+
+def a_table_is_committed_and_a_quota_is_set(site, tab):
+    site.create("rows", "abc", configs={"strom.lake": "iceberg", "strom.lake.commit.interval.ms": "3600000"})
+    tab.open("tables/rows")
+    tab.click("Commit now")
+    tab.sees(re.compile(r"Rows\s+3"))
+    tab.open("access/quotas?q=greedy")
+    tab.submit("Add quotas", {"Client ID": "greedy", "Consumed a second": "2 MiB"}, "Save")
+    assert {"entity": {"client-id": "greedy"}, "quotas": {"consumer_byte_rate": 2 << 20}} in site.call("GET", "quotas")
+    tab.submit("Edit", {"Consumed a second": ""}, "Save")
+    tab.sees("Nothing matches")
+
+
+def markup_in_records_names_and_schemas_stays_text(site, tab):
+    site.create("markup", [{"key": MARKUP, "value": json.dumps({MARKUP: MARKUP}), "headers": {MARKUP: MARKUP}}])
+    site.register(urllib.parse.quote(MARKUP, safe=""), record("R") | {"doc": MARKUP})
+    for group in MARKUP, "..":
+        site.commit(group, "markup", [0])
+    for route, link, text in ("groups", MARKUP, "Lag in time"), ("groups", "..", "Lag in time"), \
+            ("schemas", MARKUP, f'"doc": "{MARKUP}"'), ("topics/markup", "0:0", f'"{MARKUP}": "{MARKUP}"'):
+        tab.open(route)
+        tab.follow(link)
+        tab.sees(text, link)
+        assert tab.main.locator("img").count() == 0
+    assert "TrustedHTML" in tab.page.evaluate("() => { try { document.body.innerHTML = '' } catch (e) { return e.message } }")
+
+
+def a_page_survives_a_lost_connection(site, tab):
+    tab.open("overview")
+    tab.context.set_offline(True)
+    tab.sees("The broker does not answer", "out of date", "Nodes up")
+    tab.context.set_offline(False)
+    expect(tab.page.get_by_role("alert")).to_have_count(0)
+
+
+def it_works_behind_a_prefix(site, tab):
+    site.register("prefixed", '"int"')
+    asked = []
+
+    def forward(route):
+        asked.append(route.request.url)
+        route.fallback(url=route.request.url.replace("/kafka/", "/", 1))
+
+    tab.page.route("**", forward)
+    tab.url += "/kafka"
+    tab.open("schemas")
+    tab.sees("prefixed")
+    assert all(url.startswith(tab.url) for url in asked), asked

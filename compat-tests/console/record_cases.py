@@ -1,0 +1,135 @@
+"""Reading and writing records. A Kafka client judges what the page has written."""
+import csv
+import http.server
+import json
+import threading
+
+from playwright.sync_api import expect
+
+from lib.timing import at_most
+from shop import record
+
+SITE = {"settings": ["log.retention.ms=-1"]}
+EXACT = b'{"id":9007199254740993,"2":1.10,"1":1e400,"state":"new"}'
+
+
+def records_are_paged_searched_and_found_by_time(site, tab):
+    site.create("paged", [{"value": json.dumps({"n": n}), "headers": {"h": f"Tag{n}x"}, "timestamp": 1700000000123 + n * 1000}
+                          for n in range(70)])
+    places = tab.rows("records").locator("a")
+    tab.open("topics/paged")
+    tab.click("Load more")
+    expect(places).to_have_text([f"0:{n}" for n in reversed(range(70))])
+    tab.sees("2023-11-14 23:13:20.123")
+    tab.search({"Text": "tag7X"})
+    expect(places).to_have_text(["0:7"])
+    tab.click("Options")
+    tab.search({"Text": "", "From offset or time": "2023-11-14 23:14:28"})
+    expect(places).to_have_text(["0:68", "0:69"])
+    tab.page.go_back()
+    expect(places).to_have_text(["0:7"])
+    tab.search({"Filter": "n = '😀' and ) = 1"})
+    expect(tab.page.get_by_role("alert").locator("mark")).to_have_text(")")
+
+
+def the_live_view_adds_what_matches(site, tab):
+    site.create("live", ["hit"])
+    tab.open("topics/live/records?search=hit")
+    tab.click("Live")
+    tab.sees("following")
+    tab.fill({"Filter": "half typed"})
+    site.produce("live", ["miss", "hit", "hit"])
+    expect(tab.rows("records").locator("a")).to_have_text(["0:3", "0:2", "0:0"])
+    expect(tab.page.locator(":focus")).to_have_value("half typed")
+    tab.click("Live")
+    tab.sees("paused")
+
+
+def numbers_keep_their_digits_through_an_edit(site, tab):
+    site.create("exact", [EXACT])
+    tab.open("topics/exact/records?record=0:0")
+    tab.sees(EXACT.decode(), '"id": 9007199254740993')
+    tab.click("Edit and resend")
+    tab.fill({"Value": tab.dialog.get_by_label("Value", exact=True).input_value().replace("new", "old")})
+    tab.finish("Send")
+    assert site.read("exact")[1][:2] == (None, EXACT.replace(b"new", b"old"))
+
+
+def a_record_is_produced_by_a_schema(site, tab):
+    site.create("typed")
+    prefix = site.register("typed-value", record("R", n="long"))
+    tab.open("topics/typed")
+    tab.submit("Produce", {"Key": "k", "Value": '{"n": 9223372036854775807}', "Value as": "schema", "Headers": "a=b=c"}, "Send")
+    tab.sees('{"n":9223372036854775807}')
+    assert site.read("typed")[0][:3] == (b"k", prefix + b"\xfe" + b"\xff" * 8 + b"\1", [("a", b"b=c")])
+
+
+def export_import_and_resend_lose_nothing(site, tab):
+    prefix = site.register("odd-value", record("R", n="long"))
+    values = [EXACT, b'{ "a": 1,\n"a": "\\u00fc\\\\" }', b"a\r\nb\0", bytes(range(256)), b"", None, b"null", prefix + b"\2"]
+    headers = [("a", b"1"), ("a", b"\xff"), ("none", None), ("x=y", b"two\nlines"), ("empty", b"")]
+    site.create("odd", [{"key": v, "value": v, "headers": headers, "partition": 1} for v in values], 2)
+    site.produce("odd", [{"value": value, "partition": 0} for value in ["x" * 300_000, *map(str, range(1100))]])
+    site.create("copy", [], 2)
+    tab.open("topics/odd")
+    file = tab.export("json")
+    tab.open("topics/copy")
+    tab.submit("Import", {"A JSON export": file}, "Import")
+    for partition in 0, 1:
+        assert site.read("copy", partition) == site.read("odd", partition)
+    for offset in range(len(values)):
+        tab.open(f"topics/odd/records?partitions=1&record=1:{offset}")
+        tab.submit("Edit and resend", {}, "Send")
+    assert [found[:3] for found in site.read("odd", 1)] == [(v, v, headers) for v in values] * 2
+
+
+def cells_of_csv_are_no_formulas(site, tab):
+    formulas, harmless = ["=1+1", "+1", "-1+1", "@SUM(A1)", "\t=1", " =1"], 'a","=1\n=2'
+    site.create("cells", [{"key": text, "value": text} for text in [*formulas, harmless]])
+    tab.open("topics/cells")
+    with open(tab.export("csv"), encoding="utf-8-sig", newline="") as file:
+        cells = [(row["key"], row["value"]) for row in csv.DictReader(file)]
+    assert cells == [(text, text) for text in [*(f"'{formula}" for formula in formulas), harmless]], cells
+
+
+def a_record_of_50_mb_does_not_freeze_the_page(site, tab):
+    value = b'{"text":"' + b"x" * 50_000_000 + b'"}'
+    site.create("large", [value], configs={"max.message.bytes": "60000000"})
+    tab.page.add_init_script("""window.longest = 0;
+        new PerformanceObserver(list => longest = Math.max(longest, ...list.getEntries().map(task => task.duration)))
+            .observe({type: 'longtask'})""")
+    tab.open("topics/large")
+    tab.follow("0:0")
+    tab.sees("47.7 MiB", "Only the first 64 KiB")
+    assert len(tab.page.content()) < 200_000
+    assert tab.page.evaluate("longest") / 1000 < at_most(0.3)
+    with tab.page.expect_download() as download:
+        tab.follow("Download value")
+    assert download.value.path().read_bytes() == value
+
+
+class OtherPage(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Type: text/html\r\n\r\n<p>Another site")
+
+
+def a_page_of_another_origin_neither_reads_nor_changes(site, tab):
+    site.create("private", ["secret"])
+    attempts = """async url => {
+        const post = {method: 'POST', body: '{"value":"forged"}'}, headers = {'Content-Type': 'application/json'};
+        const all = [{}, {...post, headers}, {...post, mode: 'no-cors'}, {...post, mode: 'no-cors', body: new Blob([post.body])}];
+        return (await Promise.all(all.map(options => fetch(url, options).then(answer => answer.text(), () => '')))).join('');
+    }"""
+    url = f"{site.url}/api/v1/topics/private/records"
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), OtherPage) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        other = tab.context.new_page()
+        other.goto(f"http://127.0.0.1:{server.server_port}/")
+        server.shutdown()
+    assert other.evaluate(attempts, url) == ""
+    assert len(site.read("private")) == 1
+    with other.expect_console_message(lambda line: "frame-ancestors" in line.text):
+        other.set_content(f'<iframe src="{site.url}/console/"></iframe>')
+    # The same requests work from the console's own origin.
+    tab.open("topics")
+    assert "secret" in tab.page.evaluate(attempts, url) and len(site.read("private")) > 1

@@ -1,0 +1,50 @@
+// Filters, lists of fields and masks behind one function for libFuzzer. `compat-tests/fuzz/parsers` compiles this file.
+// An input is a line with a filter or a list, and then a value.
+
+/// Is called by libFuzzer for each input.
+@_cdecl("LLVMFuzzerTestOneInput")
+public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
+    let input = Array(UnsafeBufferPointer(start: start, count: count))
+    let line = input.prefix { $0 != 0x0a }
+    let value = Array(input.dropFirst(line.count + 1))
+    check(String(decoding: line, as: UTF8.self), on: value.span.bytes)
+    let tree = try? JSON.read(value, numbers: .exact)
+    if let json = JSONText(value.span.bytes) {
+        guard let tree else { preconditionFailure("only the scanner takes it") }
+        precondition(!json.isCompact || Array(tree.text(escaping: .minimal).utf8) == value)
+    } else {
+        precondition(tree == nil || value.count > 2 * JSONText.deepest, "only the reader takes it")
+    }
+    checkMask(on: value)
+    return 0
+}
+
+private func check(_ text: String, on bytes: RawSpan) {
+    let headers = HeaderList()
+    headers.append(name: bytes.extracting(first: 1), value: bytes)
+    let facts = RecordView.Facts(partition: 0, offset: .max, timestamp: .min)
+    let record = RecordView(facts, key: bytes, value: bytes, headers: headers)
+    _ = try? Filter(text, search: "k", time: { Int64($0) }).passes(record)
+    guard let fields = try? FieldList(text) else { return }
+    let shown = fields.object(of: record, limit: 40).json.text
+    precondition(JSON(reading: Array(shown.utf8)) != nil, "the fields are no JSON")
+}
+
+private func checkMask(on value: [UInt8]) {
+    var buffer = ByteBuffer()
+    var shown: [UInt8] = []
+    let mask = Mask([["value", "a", "b"], ["value", "*", "c"]], of: .value)
+    switch mask?.apply(to: value.span.bytes, isDecoded: value.count % 2 == 0, into: &buffer) {
+    case .untouched: shown = value
+    case .changed: shown.add(buffer.bytes)
+    default: return
+    }
+    precondition(
+        JSON(reading: shown).map { isHidden(["a", "b"], in: $0) } == true, "a field shows")
+}
+
+private func isHidden(_ path: ArraySlice<String>, in json: JSON) -> Bool {
+    guard let name = path.first else { return json == "***" }
+    return (json.items ?? []).allSatisfy { isHidden(path, in: $0) }
+        && (json.members ?? []).allSatisfy { $0 != name || isHidden(path.dropFirst(), in: $1) }
+}
