@@ -36,7 +36,7 @@ import Testing
     @Test func `an arrow only ever points up the list`() throws {
         var below: Set = [
             "CShims", "CZlib", "CSnappy", "CLZ4", "CZstd", "CRE2", "CHttp", "COpenSSL",
-            "CCurl", "Logging",
+            "CCurl", "CAssets", "Logging",
         ]
         for layer in try Repository.layers() {
             #expect(layer.imports.isSubset(of: below), "\(layer.target) reaches above itself")
@@ -49,6 +49,11 @@ import Testing
         #expect(
             files.filter { $0.text.contains("Thread.start(") }.map(\.path)
                 == ["Sources/Scheduling/ThreadGroup.swift"])
+    }
+
+    @Test func `no code asks for the name of a Unicode character, which the release build lacks`() throws {
+        let files = try Repository.swiftFiles(under: "Sources")
+        #expect(files.filter { $0.text.contains(".properties.name") }.map(\.path) == [])
     }
 
     @Test func `every test file stands where its source stands`() throws {

@@ -84,6 +84,7 @@ PROCESSES = [
     Part("validation", f"{PYTHON} compat-tests/registry/validation"),
     Part("http", "compat-tests/http/run"),
     Part("api-administration", f"{PYTHON} compat-tests/api/administration"),
+    Part("api-doors", f"{PYTHON} compat-tests/api/doors"),
     Part("api-schema", f"{PYTHON} compat-tests/api/schema {SEED}"),
     Part("lake", f"{PYTHON} compat-tests/lake/run {SEED}"),
     Part("lake-catalog", f"{PYTHON} compat-tests/lake/catalog"),

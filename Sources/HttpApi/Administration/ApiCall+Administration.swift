@@ -46,7 +46,7 @@ extension ApiCall {
         -> Thing?
     {
         guard let word = text(parameter) else { return nil }
-        if let found = things.first(where: { name($0) == word }) { return found }
+        if let found = things.first(where: { name($0).lowercased() == word.lowercased() }) { return found }
         throw ApiError(
             400,
             "the parameter \(parameter) must be one of " + things.map(name).joined(separator: ", "))

@@ -86,9 +86,9 @@ struct BodyValue {
         return name
     }
 
-    /// The one of some things that the value names.
+    /// The one of some things that the value names, in any case.
     func choice<Thing>(of things: [Thing], _ name: (Thing) -> String) throws -> Thing {
-        guard let found = things.first(where: { name($0) == json?.string }) else {
+        guard let found = things.first(where: { name($0).lowercased() == json?.string?.lowercased() }) else {
             throw mustBe("one of " + things.map(name).joined(separator: ", "))
         }
         return found

@@ -2,6 +2,7 @@ import ClusterBroker
 import Configuration
 import Encoding
 import KafkaClient
+import Syscalls
 
 /// A request at its endpoint, with the memory that it holds; one thread at a time works for it.
 final class ApiCall {
@@ -14,6 +15,8 @@ final class ApiCall {
     private let memory: ApiMemory
     private let workers: ApiWorkers
     private var heldBytes: Int = 0
+    private var wasAbandoned: Bool = false
+    private var nextLook: Instant = .now()
     /// Whether the call goes on after its endpoint has returned.
     private(set) var isStream: Bool = false
 
@@ -39,7 +42,14 @@ final class ApiCall {
     var settings: AdminConfiguration { broker.configuration.admin }
 
     /// Whether nobody waits for the answer any more.
-    var isAbandoned: Bool { workers.isStopping || request.hasLeft() }
+    var isAbandoned: Bool {
+        let now = Instant.now()
+        guard !wasAbandoned, nextLook <= now else { return wasAbandoned }
+        // Scans ask often, and a look costs a system call.
+        nextLook = now.advanced(byMilliseconds: 10)
+        wasAbandoned = workers.isStopping || request.hasLeft()
+        return wasAbandoned
+    }
 
     /// Asks for further memory, until the call ends.
     func hold(_ byteCount: Int) throws {

@@ -170,7 +170,7 @@ def test_a_mistake_in_a_body_names_its_member(api):
 
 def test_the_oldest_timestamp_does_not_stop_the_broker(api):
     create(api, "old", configs={"retention.ms": "-1"})
-    write_batch(api, "old", -2**63 + 10**12)
+    write_batch(api, "old", -2**63 + 10**13)
     reset(api, "historian", "old")
     assert api.get("/groups/historian")["lag"] == command(api, "group", "describe", "historian")[0]["lag"] == 1
 

@@ -15,7 +15,7 @@ world = three.world
 
 def create(cluster, topic, replicas):
     api, path = admin(cluster), f"/topics/{topic}/records"
-    api.post("/topics", {"topic": topic, "partitions": 3, "replication_factor": replicas}, status=201)
+    api.post("/topics", {"topic": topic, "partitions": 3, "replicas": replicas}, status=201)
     until(lambda: read_all(api, path) == [], "the leaders")
     return path
 
