@@ -30,4 +30,13 @@ package enum Admission: Sendable {
     ///
     /// If it is a refusal, the client gets it after `connection.failed.authentication.delay.ms`.
     case pending(@Sendable () -> Admission)
+
+    /// Decides at once, on the calling thread.
+    var refusal: (status: Int, reason: String)? {
+        switch self {
+        case .refused(let status, let reason): (status, reason)
+        case .pending(let decide): decide().refusal
+        case .granted, .traded, .afterBody: nil
+        }
+    }
 }

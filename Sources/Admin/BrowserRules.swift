@@ -34,7 +34,11 @@ package struct BrowserRules: Sendable {
         if let origin = origin?.lowercased(),
             !["http", "https"].contains(where: { origin == "\($0)://\(host ?? "")" })
         {
-            return .refused(status: 403, reason: "requests of other web pages (Origin) are refused")
+            return .refused(
+                status: 403,
+                reason:
+                    "requests of other web pages (Origin) are refused; a proxy must pass on Host, with its port"
+            )
         }
         // Images and scripts are asked for without Origin, and the time of an answer can tell what a filter has found.
         if ["cross-site", "same-site"].contains(request.header("sec-fetch-site")),

@@ -20,6 +20,7 @@ package final class HttpCapacity: Sendable {
     let catalog: RouteLane
     /// Fewer than the other half, for the same reason.
     let api: RouteLane
+    package let apiPlaces: Int
     /// Is told why a request got 503 for lack of memory or places.
     let report: @Sendable (_ shortage: String) -> Void
 
@@ -44,7 +45,8 @@ package final class HttpCapacity: Sendable {
             places: connections / 8, delayMs: failedLoginDelayMs, execution: execution)
         services = RouteLane(places: connections / 2, nil)
         catalog = RouteLane(places: connections / 4, nil, within: services)
-        api = RouteLane(places: connections / 5, nil, within: services)
+        apiPlaces = connections / 5
+        api = RouteLane(places: apiPlaces, nil, within: services)
     }
 
     /// Where the requests of a route wait.

@@ -21,6 +21,7 @@ package final class HttpExchange: Sendable {
         var course = Course.admitting
         var request: RouteRequest
         var stream: AnswerStream?
+        var answerHold: HttpMemory.Hold?
         /// A stream that waits on a queue of its own keeps the place of its request.
         var place: RouteLane.Place?
         /// Decides on the request once its body has come.
@@ -32,7 +33,8 @@ package final class HttpExchange: Sendable {
     private let wake: @Sendable () -> Void
     private let state: Lock<State>
     private let bodyHold: HttpMemory.Hold
-    private let answerHold: HttpMemory.Hold
+    /// Whether the request may change something, and must not simply be repeated.
+    private let isChange: Bool
     /// What the copy of the headers counts in the ledger, beside the library's own.
     private let headerBytes: Int
     private let address: IPAddress
@@ -59,8 +61,7 @@ package final class HttpExchange: Sendable {
         isOfScript = request.header("x-requested-with") != nil
         awaitsPermission = request.header("expect")?.lowercased() == "100-continue"
         bodyHold = HttpMemory.Hold(in: capacity.memory, for: .body)
-        answerHold = HttpMemory.Hold(
-            in: capacity.memory, for: route.service == .metrics ? .page : .answer)
+        isChange = route.service == .api && request.method != "GET"
         headerBytes = request.headers.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count }
         capacity.memory.enter(headerBytes)
         follow(admission)
@@ -150,6 +151,9 @@ package final class HttpExchange: Sendable {
 
     /// Waits no more, because the listener stops.
     package func giveUp() {
+        if isChange, state.withLock({ if case .working = $0.course { true } else { false } }) {
+            refuse(504, "the broker is stopping, and cannot tell what has become of the call")
+        }
         refuse(503, "the broker is stopping")
         stream?.giveUp()
     }
@@ -220,10 +224,16 @@ package final class HttpExchange: Sendable {
         }
     }
 
-    /// Enters the answer in the place of the body; without room, a refusal is sent instead.
+    /// Enters the answer in the place of the body; without room, a refusal is sent instead, unless a change was made.
     private func accounted(_ answer: HttpAnswer) -> HttpAnswer {
         _ = bodyHold.resize(to: 0)
-        guard answerHold.resize(to: answer.body.count) else { return shortage(HttpMemory.shortage) }
+        let size = answer.body.count
+        let answerHold = HttpMemory.Hold(
+            in: capacity.memory, for: .init(answerOf: route.service, size))
+        guard answerHold.resize(to: size, inAnyCase: isChange) else {
+            return shortage(HttpMemory.shortage)
+        }
+        state.withLock { $0.answerHold = answerHold }
         guard let rest = answer.rest else { return answer }
         let lane = answer.queue.map { RouteLane(places: .max, $0) } ?? capacity.pages
         let stream = AnswerStream(answer.body, rest: rest, answerHold, lane, wake: wake)

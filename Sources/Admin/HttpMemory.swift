@@ -1,3 +1,4 @@
+import Configuration
 package import Telemetry
 import Syscalls
 
@@ -9,6 +10,16 @@ package final class HttpMemory: Sendable {
     /// Each use has a limit of its own, so that slow senders keep no answer back, and no client of a service the metrics.
     enum Use: Int, CaseIterable {
         case body, answer, page
+        /// The answers of the API, and those of them that are larger than a page of records.
+        case call, download
+
+        init(answerOf service: AdminService, _ byteCount: Int) {
+            switch service {
+            case .metrics: self = .page
+            case .api: self = byteCount > 6 << 20 ? .download : .call
+            case .registry, .catalog, .console: self = .answer
+            }
+        }
     }
 
     private let account: ServiceAccount
@@ -22,10 +33,10 @@ package final class HttpMemory: Sendable {
     static let shortage =
         "the memory for HTTP bodies and answers is used up; try again, or raise strom.memory.bytes"
 
-    /// Opens the account `http`; bodies and answers may take a quarter of the ledger's ceiling.
+    /// Opens the account `http`; each use may take a twelfth of the ledger's ceiling.
     package init(_ ledger: MemoryLedger) {
         account = ledger.openAccount("http")
-        limit = ledger.ceiling / 4 / Use.allCases.count
+        limit = ledger.ceiling / 12
     }
 
     /// Enters what connections and the heads of requests take, or takes them out if the number is negative.
@@ -48,17 +59,21 @@ package final class HttpMemory: Sendable {
         ///
         /// - Returns: false if it would grow while the others have reached the limit. So one answer passes, however
         ///   large it is.
-        func resize(to byteCount: Int) -> Bool {
-            guard memory.exchange(held.withLock { $0 }, for: byteCount, use) else { return false }
+        func resize(to byteCount: Int, inAnyCase: Bool = false) -> Bool {
+            guard memory.exchange(held.withLock { $0 }, for: byteCount, use, inAnyCase) else {
+                return false
+            }
             held.withLock { $0 = byteCount }
             return true
         }
     }
 
-    private func exchange(_ old: Int, for new: Int, _ use: Use) -> Bool {
+    private func exchange(_ old: Int, for new: Int, _ use: Use, _ inAnyCase: Bool) -> Bool {
         let (before, after) = (old > Self.smallBytes ? old : 0, new > Self.smallBytes ? new : 0)
         let isAdmitted = large.withLock { large in
-            guard after <= before || large[use.rawValue] - before < limit else { return false }
+            guard inAnyCase || after <= before || large[use.rawValue] - before < limit else {
+                return false
+            }
             large[use.rawValue] += after - before
             return true
         }

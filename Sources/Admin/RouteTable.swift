@@ -70,6 +70,7 @@ package struct RouteTable: Sendable {
         {
             request.segments.removeFirst(row.segments.count)
             let admission = door(request, client, row.route)
+            request.recheck = { [door, request] in door(request, client, row.route).refusal }
             return HttpExchange(
                 row.route, request, admission, capacity, wake: wake)
         }

@@ -1,6 +1,7 @@
 package import ClusterBroker
 import Configuration
 import KafkaClient
+import KafkaProtocol
 import Syscalls
 import Text
 
@@ -14,18 +15,19 @@ package final class ApiRouter: Sendable {
     private let version: String
     private let endpoints: [Endpoint]
     private let memory: ApiMemory
-    private let workers: ApiWorkers = ApiWorkers()
+    private let workers: ApiWorkers
     private let clients: ClientPool = ClientPool()
     private let pauses: QuotaPauses = QuotaPauses()
 
     private static let largestBody: Int = 16 << 20
 
-    /// Nil unless the node is a broker that has `api` in `strom.admin.services`.
-    package init?(_ broker: BrokerCore, _ access: ClusterAccess, version: String) {
+    /// Nil unless the node is a broker that has `api` in `strom.admin.services`; so many `places` its requests have.
+    package init?(_ broker: BrokerCore, _ access: ClusterAccess, places: Int, version: String) {
         let settings = broker.configuration
         guard settings.roles.isBroker, settings.admin.services.contains(.api) else { return nil }
         (self.broker, self.access, self.version) = (broker, access, version)
         endpoints = Endpoint.all(version: version)
+        workers = ApiWorkers(places: places)
         memory = ApiMemory(broker.memory)
     }
 
@@ -37,7 +39,7 @@ package final class ApiRouter: Sendable {
         ]
     }
 
-    /// Ends the calls; the listener has answered them.
+    /// Ends the calls, while the listener can still send their answers.
     package func stop() { workers.stop() }
 
     private func route(below prefix: String, login: HttpRoute.Login = .usual) -> HttpRoute {
@@ -55,7 +57,7 @@ package final class ApiRouter: Sendable {
         ) { [self] request, reply in
             do throws(ApiError) {
                 let (endpoint, parameters) = try endpoint(for: request)
-                workers.start(in: endpoint.lane) { [self] in
+                try workers.start(in: endpoint.lane) { [self] in
                     do { reply.send(try run(endpoint, request, parameters).guarded) } catch {
                         reply.send(refusal(ApiError(error)))
                     }
@@ -97,6 +99,7 @@ package final class ApiRouter: Sendable {
         let caller = Caller(principal: request.principal, address: request.address)
         let delayMs = try pauses.delayMs(of: caller.principal, at: endpoint.name, now: .now())
         if delayMs > 0 { Thread.sleep(milliseconds: delayMs) }
+        guard !workers.isStopping else { throw ApiError.stopping }
         guard !request.hasLeft() else { throw ApiError(400, "the client has closed its side") }
         let lent = clients.lend(to: caller, now: .now()) {
             CallerDialer(caller: caller, broker: broker, access: access, version: version).client()
@@ -110,14 +113,18 @@ package final class ApiRouter: Sendable {
                 clients.takeBack(lent)
             }
         }
-        return try endpoint.run(call)
+        do {
+            return try endpoint.run(call)
+        } catch ClientError.refused(.throttlingQuotaExceeded, _, _) {
+            throw ApiError(quotaOf: caller.principal, endsInMs: lent.client.quotaRemainingMs)
+        }
     }
 }
 
 extension Endpoint {
     static func all(version: String) -> [Endpoint] {
         let description = Endpoint("GET", "/openapi.json") { _ in
-            .json(try OpenApi.document(version: version))
+            .json(try ApiDescription.document(version: version))
         }
         return records + administration + SessionCalls.endpoints(version: version) + [description]
     }

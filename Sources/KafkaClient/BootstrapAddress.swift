@@ -3,6 +3,9 @@ package struct BootstrapAddress: Hashable, Sendable, CustomStringConvertible {
     package let host: String
     package let port: UInt16
 
+    /// Stands for the broker in which a client runs; see ``BrokerDialer``.
+    package static let inside: BootstrapAddress = BootstrapAddress(host: "this broker", port: 0)
+
     package init(host: String, port: UInt16) {
         self.host = host
         self.port = port
@@ -40,6 +43,6 @@ package struct BootstrapAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     package var description: String {
-        host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+        self == .inside ? host : host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
     }
 }

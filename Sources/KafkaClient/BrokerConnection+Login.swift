@@ -28,6 +28,9 @@ extension BrokerConnection {
                     address: address.description,
                     reason: answer.errorMessage ?? "\(ErrorCode(rawValue: answer.errorCode))")
             }
+            if 1..<1 << 40 ~= answer.sessionLifetimeMs {
+                renewal = Instant.now().advanced(byMilliseconds: answer.sessionLifetimeMs / 5 * 4)
+            }
             do throws(ScramClient.Mistrust) {
                 next = try client.answer(answer.authBytes)
             } catch {

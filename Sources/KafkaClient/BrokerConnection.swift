@@ -24,6 +24,8 @@ package final class BrokerConnection {
     private var isAdmitted = false
     /// Is asked whether there is memory for an answer of this size.
     var admits: ((Int) -> Bool)?
+    /// When a new connection should take its place, because its login ends soon (KIP-368).
+    var renewal: Instant = .distantFuture
     private var lastCorrelationID: Int32 = 0
     /// Until when the broker reads nothing, because this client has exceeded a quota (KIP-219).
     private var quotaEnd = Instant.now()

@@ -8,6 +8,13 @@ extension KafkaClient {
         return connection.map(NodeProbe.init)
     }
 
+    /// Whether anything accepts a connection at an address within half a second.
+    package static func isListening(at address: BootstrapAddress) -> Bool {
+        do { _ = try BrokerConnection.connect(to: address, Silence(timeoutMs: 500) { nil }) } catch
+        { return false }
+        return true
+    }
+
     /// The alerts of the nodes at the addresses that this client was given.
     package func alertsOfBootstrapNodes() -> [DescribeNodeResponse] {
         bootstrap.compactMap { probe($0)?.alerts() }

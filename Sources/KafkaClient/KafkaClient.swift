@@ -9,7 +9,7 @@ package final class KafkaClient {
     let bootstrap: [BootstrapAddress]
     let identity: ClientIdentity
     let security: ClientSecurity
-    /// Nil unless the client runs inside a broker, whose address is then the only one of ``bootstrap``.
+    /// Nil unless the client runs inside a broker.
     private let dialer: (any BrokerDialer)?
     /// How long an operation is repeated while it fails in a way that can pass.
     let timeoutMs: Int32
@@ -227,6 +227,8 @@ package final class KafkaClient {
         switch error {
         case .notReachable(let address, _), .noSuchAddress(let address, _):
             reached.contains(address) || (!reached.isEmpty && brokers.count > 1)
+        // Inside a broker, other calls need the thread.
+        case .refused(.throttlingQuotaExceeded, _, _) where dialer != nil: false
         default: error.isPassing
         }
     }
@@ -235,7 +237,7 @@ package final class KafkaClient {
     ///
     /// A node may take connections and serve no clients, so one whose connection has failed comes later.
     private func anyConnection() throws(ClientError) -> BrokerConnection {
-        guard dialer == nil else { return try connection(at: bootstrap[0]) }
+        guard dialer == nil else { return try connection(at: .inside) }
         if let known = connections.values.first { return known }
         let others = brokers.sorted { $0.key < $1.key }.map(\.value)
         var failure: ClientError?
@@ -262,8 +264,8 @@ package final class KafkaClient {
     }
 
     private func connection(at address: BootstrapAddress) throws(ClientError) -> BrokerConnection {
-        let address = dialer?.isOwn(address) == true ? bootstrap[0] : address
-        if let known = connections[address] { return known }
+        let address = dialer?.isOwn(address) == true ? .inside : address
+        if let known = connections[address], Instant.now() < known.renewal { return known }
         let made = try connect(to: address, timeoutMs: answerTimeoutMs) { [weak self] in
             self?.operation?.wait
         }

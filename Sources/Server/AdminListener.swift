@@ -106,7 +106,8 @@ struct AdminListener {
                 about: reason, now: .now(), "the admin listener refuses requests",
                 ["reason": reason])
         }
-        api = ApiRouter(logins.broker.core, access, version: Version.number)
+        api = ApiRouter(
+            logins.broker.core, access, places: capacity.apiPlaces, version: Version.number)
         sampler = try starting { () throws(Errno) in try pages.sampleHistory() }
         let routes = (pages.routes + (api?.routes ?? [])).filter {
             settings.services.contains($0.service)
@@ -163,8 +164,8 @@ struct AdminListener {
 
     /// Answers the requests that wait with 503, and then nobody any more.
     func stop() {
-        for server in servers { server.stop() }
         api?.stop()
+        for server in servers { server.stop() }
         sampler.stop()
         capacity.stop()
     }

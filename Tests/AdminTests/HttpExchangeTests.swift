@@ -1,7 +1,5 @@
-import Configuration
 import Admin
 import ClusterBroker
-import Configuration
 import Configuration
 import Security
 import Syscalls
@@ -54,6 +52,20 @@ import Testing
             let statuses = withExtendedLifetime(slow) { begin.map { $0().answer()?.status } }
             #expect(statuses == begin.indices.map { $0 == full ? 503 : 200 })
         }
+    }
+
+    @Test func `a change of the API never gets a refusal after it has begun`() {
+        let route = HttpRoute(of: .api, below: "/", largestBody: 0, refusal: { HttpAnswer($0, $1) })
+        { [waiting] request, reply in
+            if request.segments == ["wait"] { return waiting.withLock { $0.append(reply) } }
+            reply.send(HttpAnswer(200, Self.large))
+        }
+        let table = RouteTable([route], .small(), door: { _, _, _ in .granted(.anonymous, .all) })
+        let all = [("GET", "/"), ("GET", "/"), ("POST", "/"), ("GET", "/wait"), ("POST", "/wait")]
+            .map { table.send($0, $1) }
+        #expect(all.map { $0.answer()?.status } == [200, 503, 200, nil, nil])
+        for exchange in all { exchange.giveUp() }
+        #expect(all[3...].map { $0.answer()?.status } == [503, 504])
     }
 
     @Test(arguments: [(Int64(0), 200, true), (61, 408, true), (91, 408, false)])

@@ -43,6 +43,18 @@ extension ClusterOverview {
             + moreReplicas(options) + moreCopies(options) + upgrade(options)
     }
 
+    /// For a survey from inside a broker, which has not needed that broker's address.
+    package func deadAddress(of broker: Int32) -> [ClusterProblem] {
+        guard let address = nodes.first(where: { $0.id == broker })?.address,
+            !KafkaClient.isListening(at: address)
+        else { return [] }
+        return [
+            ClusterProblem(
+                node: broker, sentence: "node \(broker) cannot reach its own address \(address)",
+                advice: "If Kafka's clients cannot either, correct its advertised.listeners.")
+        ]
+    }
+
     private func moreCopies(_ options: String) -> [ClusterProblem] {
         guard let first = writes.singleCopyTopics.first else { return [] }
         let count = writes.singleCopyTopics.count

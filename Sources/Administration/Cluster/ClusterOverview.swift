@@ -110,7 +110,8 @@ package struct ClusterOverview {
                 }
             }
         }
-        topics = metadata.topics.map(TopicSummary.init)
+        let down = quorum == nil ? nodes.values.filter { $0.state != .up }.map(\.id) : []
+        topics = metadata.topics.map { TopicSummary($0, down: down) }
         id = cluster.clusterId
         leader = quorum.map(\.quorum.leaderId).flatMap { $0 < 0 ? nil : $0 }
         epoch = quorum.map(\.quorum.leaderEpoch)

@@ -26,11 +26,13 @@ package struct ClusterSurvey {
         self.tell = tell
     }
 
-    /// The cluster as it is now.
-    package func overview() throws -> ClusterOverview {
+    /// The cluster as it is now; it asks only for the settings of topics for which `showsSettings` holds.
+    package func overview(showsSettings: (String) -> Bool = { _ in true }) throws -> ClusterOverview
+    {
         let cluster = try client.cluster()
         let metadata = try metadata()
-        let minimums = try client.minInSyncReplicas(of: metadata.topics.compactMap(\.name))
+        let minimums = try client.minInSyncReplicas(
+            of: metadata.topics.compactMap(\.name).filter(showsSettings))
         let (reached, alerts) = visitBrokers(of: cluster)
         let quorum = try quorum()
         var overview = ClusterOverview(

@@ -30,6 +30,17 @@ package struct LakeClient {
         try name.isEmpty ? nil : ask(.status, about: name)?.tables.first
     }
 
+    /// The topics that fill a table; none if the broker does not tell.
+    package func filling() -> Set<String> {
+        Set(((try? list()) ?? []).filter { !$0.formats.isEmpty }.map(\.topic))
+    }
+
+    /// Commits the last records of such a topic before it is deleted, and returns what its user should know.
+    package func finishTable(of topic: String) -> String {
+        let lack = (try? ask(.flush, about: topic)) == nil ? ", but may lack the last records" : ""
+        return "the table of \(topic) stays\(lack); `strom lake drop` deletes it"
+    }
+
     /// The answer; nil if there is no such table.
     package func ask(_ question: LakeQuestion, about name: String) throws -> AskLakeResponse? {
         let time = question == .status ? min(timeoutMs, Self.statusMs) : timeoutMs

@@ -16,12 +16,15 @@ package struct TopicSummary {
     /// Partitions with a replica that is not in sync.
     package let underReplicated: Int
 
-    package init(_ topic: MetadataResponse.Topics) {
+    /// Without a quorum the metadata still names nodes that are `down`.
+    package init(_ topic: MetadataResponse.Topics, down: [Int32] = []) {
         (name, id, isInternal) = (topic.name ?? "", topic.topicId, topic.isInternal)
         partitionCount = topic.partitions.count
         replicas = topic.partitions.map { $0.replicaNodes.count }.min() ?? 0
-        offline = topic.partitions.count { $0.leaderId < 0 }
-        underReplicated = topic.partitions.count { $0.isrNodes.count < $0.replicaNodes.count }
+        offline = topic.partitions.count { $0.leaderId < 0 || down.contains($0.leaderId) }
+        underReplicated = topic.partitions.count {
+            $0.isrNodes.count < $0.replicaNodes.count || $0.isrNodes.contains(where: down.contains)
+        }
     }
 
     package var partitions: [PartitionName] {

@@ -18,10 +18,11 @@ package struct FieldMask: Sendable, Equatable {
         else { return nil }
     }
 
-    /// Spaces and semicolons are more often a wrong separator than part of a name.
+    /// Spaces, colons and semicolons are more often a wrong separator than part of a name, and a number is an index.
     private static func isName(_ step: String) -> Bool {
         step == "*"
-            || !step.isEmpty && !step.contains { $0.isWhitespace || "*[];'\"`".contains($0) }
+            || !step.allSatisfy(\.isNumber)
+                && !step.contains { $0.isWhitespace || "*[];:'\"`".contains($0) }
     }
 
     /// Whether the records of a topic are masked.

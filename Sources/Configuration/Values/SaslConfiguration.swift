@@ -146,6 +146,14 @@ extension SaslConfiguration {
         var candidates = mechanisms
         if let name = values.text(key, of: listener.name) {
             guard let chosen = mechanisms.first(where: { $0.rawValue == name.uppercased() }) else {
+                // No node logs in at a listener that is only for clients.
+                let isNamed = values.text("inter.broker.listener.name").map {
+                    $0.uppercased() == listener.name
+                }
+                let hasProtocol = values.own("security.inter.broker.protocol").map {
+                    trimmed($0) == listener.security.rawValue
+                }
+                guard isForControllers || isNamed ?? hasProtocol ?? true else { return }
                 throw .conflict(
                     [place, "sasl.enabled.mechanisms"],
                     "\(place) is \(name), which is not in sasl.enabled.mechanisms")

@@ -299,8 +299,7 @@ package struct SecurityReview {
         // A variable of Strom that names no setting gets this prefix.
         let own = "strom."
         let bare = text.hasPrefix(own) ? String(text.dropFirst(own.count)) : text
-        if ["api.mask", "api.read", "console.mask", "console.read"].contains(where: bare.hasPrefix)
-        {
+        if bare != text, ["mask", "read.only", "readonly"].contains(where: { bare.contains($0) }) {
             return .lost(
                 "it is not a setting; the API has strom.api.read.only and strom.api.masked.fields")
         }

@@ -3,6 +3,7 @@ import ClusterBroker
 import Encoding
 import KafkaClient
 import KafkaProtocol
+import Security
 import Text
 
 extension Endpoint {
@@ -46,10 +47,20 @@ extension ApiCall {
         -> Thing?
     {
         guard let word = text(parameter) else { return nil }
-        if let found = things.first(where: { name($0).lowercased() == word.lowercased() }) { return found }
+        if let found = things.first(where: { name($0).lowercased() == word.lowercased() }) {
+            return found
+        }
         throw ApiError(
             400,
             "the parameter \(parameter) must be one of " + things.map(name).joined(separator: ", "))
+    }
+
+    /// Whether the caller may know the sizes of logs; to ask in vain would fill the audit log.
+    var showsSizes: Bool { request.rights.showsOnCluster(.describe) }
+
+    /// The same for the settings of a topic.
+    func showsSettings(_ topic: String) -> Bool {
+        request.rights.shows(.describeConfigs, onTopic: topic)
     }
 
     /// Counts the memory for a list of topics, partitions or groups, with the brokers' answers about them.

@@ -88,7 +88,9 @@ struct BodyValue {
 
     /// The one of some things that the value names, in any case.
     func choice<Thing>(of things: [Thing], _ name: (Thing) -> String) throws -> Thing {
-        guard let found = things.first(where: { name($0).lowercased() == json?.string?.lowercased() }) else {
+        guard
+            let found = things.first(where: { name($0).lowercased() == json?.string?.lowercased() })
+        else {
             throw mustBe("one of " + things.map(name).joined(separator: ", "))
         }
         return found
@@ -106,6 +108,13 @@ struct BodyValue {
             throw mustBe("a whole number from \(least) to \(most)")
         }
         return number
+    }
+
+    /// Milliseconds since 1970; a number of ten digits is more likely seconds.
+    func time() throws -> Int64 {
+        let time = try integer(from: 0)
+        guard 1_000_000_000..<10_000_000_000 ~= time else { return time }
+        throw mistake("must be milliseconds since 1970, not seconds")
     }
 
     func number() throws -> Double {

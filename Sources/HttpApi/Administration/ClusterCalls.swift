@@ -4,6 +4,7 @@ import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Security
 
 /// The cluster, its quorum and its brokers.
 enum ClusterCalls {
@@ -19,10 +20,12 @@ enum ClusterCalls {
     }
 
     private static func status(_ call: ApiCall) throws -> JSON {
-        let overview = try ClusterSurvey(by: call.client).overview()
-        var suggestions = overview.suggestions()
+        let overview = try ClusterSurvey(by: call.client).overview(
+            showsSettings: call.showsSettings)
+        var suggestions = overview.deadAddress(of: call.broker.nodeID) + overview.suggestions()
         // The survey has waited for a silent node already.
         if overview.moving.isEmpty, overview.leader != nil,
+            call.request.rights.showsOnCluster(.describeConfigs),
             !overview.nodes.contains(where: { $0.state == .unreachable }),
             let throttles = ThrottleReport(by: try BrokerPoll(call.client, topics: [])),
             let leftover = throttles.leftover(advice: MoveCalls.throttleAdvice)
@@ -43,7 +46,9 @@ enum ClusterCalls {
     }
 
     private static func quorum(_ call: ApiCall) throws -> JSON {
-        let (quorum, nodes) = try call.client.quorumWithNodes()
+        let (quorum, nodes) = try call.client.retrying(atMostMs: ClusterSurvey.longestElectionMs) {
+            () throws(ClientError) in try call.client.quorumWithNodes()
+        }
         return QuorumReport(quorum, nodes).json
     }
 
@@ -61,7 +66,7 @@ enum ClusterCalls {
         let poll = try BrokerPoll(call.client, topics: nil)
         let partitions = poll.topics.flatMap(\.partitions)
         try call.hold(rows: partitions.count)
-        let directories = poll.directories(holding: nil)
+        let directories = call.showsSizes ? poll.directories(holding: nil) : []
         let brokers = try call.client.cluster().brokers.sorted { $0.brokerId < $1.brokerId }
         return .array(
             brokers.map { broker in
@@ -70,7 +75,10 @@ enum ClusterCalls {
                 func sum(_ counts: [Int64?]) -> JSON {
                     JSON(known: own.isEmpty ? nil : counts.total)
                 }
-                let held = partitions.count { $0.replicaNodes.contains(id) }
+                // The directories also have the topics that the caller may not see.
+                let held = max(
+                    partitions.count { $0.replicaNodes.contains(id) },
+                    Set(own.flatMap(\.replicas).map(\.partition)).count)
                 let led = partitions.count { $0.leaderId == id }
                 return .object([
                     ("broker", JSON(id)), ("host", .string(broker.host)),

@@ -72,7 +72,7 @@ enum GroupCalls {
 
     private static func target(of body: BodyValue) throws -> ResetTarget {
         switch try body["to"].word(["earliest", "latest", "time", "offset", "shift"]) {
-        case "time": return .time(try body["value"].integer(from: 0))
+        case "time": return .time(try body["value"].time())
         case "offset": return .offset(try body["value"].integer(from: 0))
         case "shift": return .shift(try body["value"].integer(from: .min))
         case let word:

@@ -1,7 +1,9 @@
 import Administration
+import ClusterBroker
 import ClusterMetadata
 import KafkaClient
 import KafkaMessages
+import Security
 
 /// Reads where a call wants partitions to be, and checks that against the cluster.
 struct MoveRequest {
@@ -14,6 +16,14 @@ struct MoveRequest {
     func plan() throws -> MovePlan {
         let body = try call.object("goal", "brokers", "topics", "replicas")
         let goal = try body["goal"].word(["rebalance", "drain", "replicate", "place"])
+        let seesAll = call.broker.image.topics.all.allSatisfy {
+            call.request.rights.shows(.describe, onTopic: $0.name)
+        }
+        guard seesAll || goal == "replicate" || goal == "place" else {
+            throw ApiError(
+                403, "this plan needs DESCRIBE on all topics",
+                advice: "It would leave out the others.")
+        }
         var layout = try ClusterLayout.present(by: call.client)
         try call.hold(rows: layout.partitions.count)
         switch goal {

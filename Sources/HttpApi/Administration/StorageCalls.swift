@@ -52,7 +52,7 @@ enum StorageCalls {
         return report.json
     }
 
-    private static func withLake<Result>(_ call: ApiCall, _ body: (LakeClient) throws -> Result)
+    static func withLake<Result>(_ call: ApiCall, _ body: (LakeClient) throws -> Result)
         throws -> Result
     {
         let lake = LakeClient(

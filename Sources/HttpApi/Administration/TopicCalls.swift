@@ -14,7 +14,7 @@ enum TopicCalls {
             Endpoint(
                 "GET", "/topics",
                 query: ["search", "internal", "sort", "descending", "offset", "limit"]
-            ) { .json(try TopicPage($0).json()) },
+            ) { .json(try TopicPage($0).json($0)) },
             Endpoint("POST", "/topics") { .json(try create($0), status: 201) },
             Endpoint("GET", "/topics/{topic}") { .json(try describe($0)) },
             Endpoint("DELETE", "/topics/{topic}") { .json(try delete($0)) },
@@ -47,7 +47,7 @@ enum TopicCalls {
             operations.contains(.describeConfigs) ? try client.configs(of: .topic(name)) : nil
         let poll = try BrokerPoll(client, topics: [name])
         let description = try TopicDescription(topic, settings: settings, offsets: poll)
-        let sizes = poll.directories(holding: summary.partitions).sizes
+        let sizes = call.showsSizes ? poll.directories(holding: summary.partitions).sizes : [:]
         let writes = poll.offsets(.newest, of: summary.partitions).mapValues(\.timestamp).filter {
             $0.value >= 0
         }
@@ -65,8 +65,11 @@ enum TopicCalls {
 
     private static func delete(_ call: ApiCall) throws -> JSON {
         let name = try call.subject()
+        let warning = try StorageCalls.withLake(call) {
+            $0.filling().contains(name) ? $0.finishTable(of: name) : nil
+        }
         try call.client.deleteTopic(name)
-        return .object([("topic", .string(name))])
+        return .object([("topic", .string(name)), ("warning", JSON(warning))])
     }
 
     private static func addPartitions(_ call: ApiCall) throws -> JSON {
@@ -81,7 +84,9 @@ enum TopicCalls {
         let body = try call.object("before", "value", "partitions")
         let before = try body["before"].word(["offset", "time", "end"])
         if before == "end" { _ = try body.object(["before", "partitions"]) }
-        let value = before == "end" ? 0 : try body["value"].integer(from: 0)
+        let value =
+            try before == "end"
+            ? 0 : before == "time" ? body["value"].time() : body["value"].integer(from: 0)
         let chosen = try TopicSelection(
             topic: call.subject(), partitions: body["partitions"].given?.ids())
         let steps = try call.partitions([chosen]).map { partition -> (PartitionName, Offset) in

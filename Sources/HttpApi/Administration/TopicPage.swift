@@ -30,7 +30,7 @@ struct TopicPage {
         let (withInternal, isDescending) = try (call.flag("internal"), call.flag("descending"))
         let search = call.text("search")?.lowercased() ?? ""
         poll = try BrokerPoll(call.client, topics: nil)
-        topics = poll.topics.map(TopicSummary.init).filter { topic in
+        topics = poll.topics.map { TopicSummary($0) }.filter { topic in
             (withInternal || !topic.isInternal)
                 && (search.isEmpty || topic.name.lowercased().contains(search))
         }
@@ -46,7 +46,7 @@ struct TopicPage {
         let partitions = topics.flatMap(\.partitions)
         try call.hold(rows: partitions.count)
         if records { ranges = try poll.ranges(of: partitions) }
-        if bytes {
+        if bytes, call.showsSizes {
             sizes = poll.directories(holding: partitions.count > 1000 ? nil : partitions).sizes
         }
     }
@@ -68,8 +68,9 @@ struct TopicPage {
         }
     }
 
-    func json() throws -> JSON {
-        let settings = try poll.client.configs(Self.settings, ofTopics: topics.map(\.name))
+    func json(_ call: ApiCall) throws -> JSON {
+        let settings = try poll.client.configs(
+            Self.settings, ofTopics: topics.map(\.name).filter(call.showsSettings))
         let rows = topics.map { topic in
             let configs = settings[topic.name]?.map { ($0.name, JSON($0.value)) }
             return topic.json.with([

@@ -44,6 +44,7 @@ enum TransactionCalls {
     private static func hanging(_ call: ApiCall) throws -> JSON {
         let timeoutMs = try call.integer("maxTimeoutMs", in: 0...Int64(Int32.max)) ?? 900_000
         let late = Timestamp.now().rawValue - timeoutMs
+        if let topic = try call.name("topic") { try call.requireRead(of: topic) }
         let (poll, partitions) = try call.pollOfTopics()
         var open: [ActiveProducer] = []
         poll.visitLeaders(of: partitions) { leader, batch in

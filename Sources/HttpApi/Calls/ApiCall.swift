@@ -2,6 +2,8 @@ import ClusterBroker
 import Configuration
 import Encoding
 import KafkaClient
+import KafkaProtocol
+import Security
 import Syscalls
 
 /// A request at its endpoint, with the memory that it holds; one thread at a time works for it.
@@ -51,9 +53,20 @@ final class ApiCall {
         return wasAbandoned
     }
 
-    /// Asks for further memory, until the call ends.
+    /// Throws unless the caller may read a topic.
+    func requireRead(of topic: String) throws {
+        guard !request.rights.allows(.read, onTopic: topic) else { return }
+        throw ClientError.refused(
+            .topicAuthorizationFailed, subject: "topic \(topic)", message: nil)
+    }
+
+    /// Asks for further memory, until the call ends or gives it back with a negative number.
     func hold(_ byteCount: Int) throws {
-        try memory.take(byteCount, beside: heldBytes)
+        if byteCount > 0 {
+            try memory.take(byteCount, beside: heldBytes)
+        } else {
+            memory.giveBack(-byteCount)
+        }
         heldBytes += byteCount
     }
 
@@ -95,22 +108,23 @@ final class ApiCall {
     /// The body, in which numbers keep their digits; an empty object if there is none.
     func body() throws -> JSON {
         guard !request.body.isEmpty else { return .object([]) }
-        try holdParsedBody()
-        let hasMark = request.body.starts(with: [0xef, 0xbb, 0xbf])
+        let text = try bodyText()
         do {
-            return try JSON.read(
-                hasMark ? Array(request.body[3...]) : request.body, numbers: .exact)
+            return try JSON.read(text, numbers: .exact)
         } catch {
             throw ApiError(
-                400, "the body is not JSON at line \(error.line), column \(error.column)")
+                400, "the body is not JSON at line \(error.line), column \(error.column)",
+                advice: "Send it in UTF-8, without compression.")
         }
     }
 
-    /// Asks for the memory that the body needs as a tree of values.
-    func holdParsedBody() throws {
+    /// The body without a byte order mark; it asks for the memory that a tree of its values needs.
+    func bodyText() throws -> [UInt8] {
         let values = request.body.count {
             $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: "[") || $0 == UInt8(ascii: "{")
         }
         try hold(2 * request.body.count + 80 * values)
+        return request.body.starts(with: [0xef, 0xbb, 0xbf])
+            ? Array(request.body[3...]) : request.body
     }
 }

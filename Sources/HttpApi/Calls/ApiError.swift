@@ -35,6 +35,9 @@ struct ApiError: Error {
         }
     }
 
+    static let stopping: ApiError = ApiError(
+        503, "the broker is stopping", advice: "Ask another one.")
+
     private static let retry: String =
         "Try again. The overview (GET /api/v1/cluster) shows what is wrong."
 
@@ -57,7 +60,8 @@ struct ApiError: Error {
             (404, nil)
         case .nonEmptyGroup, .groupSubscribedToTopic, .unknownMemberId:
             (409, "Stop the group's consumers first.")
-        case .topicAlreadyExists, .reassignmentInProgress, .invalidTxnState, .topicDeletionDisabled:
+        case .topicAlreadyExists: (409, "Choose another name.")
+        case .reassignmentInProgress, .invalidTxnState, .topicDeletionDisabled:
             (409, nil)
         case .securityDisabled: (409, "Set authorizer.class.name on all nodes.")
         case .messageTooLarge, .recordListTooLarge:

@@ -4,30 +4,58 @@ import Syscalls
 
 /// The threads of the API; they start when there is work, and make way for the event loops.
 final class ApiWorkers: Sendable {
-    private let calls: WorkQueue = queue("strom-api", threads: 16)
-    private let scans: WorkQueue = queue("strom-scan", threads: 4)
+    private struct State {
+        /// How many calls of each lane run or wait.
+        var calls: [Int] = Endpoint.Lane.allCases.map { _ in 0 }
+        var isStopping: Bool = false
+    }
+
+    /// By lane.
+    private let queues: [WorkQueue] = [
+        queue("strom-api", threads: 16), queue("strom-scan", threads: 4),
+        queue("strom-produce", threads: 16),
+    ]
     /// Has a thread for each stream.
-    let streams: WorkQueue = queue("strom-follow", threads: mostStreams)
+    let streams: WorkQueue
+    private let mostStreams: Int
+    private let mostInLane: Int
     /// The principal of each stream.
     private let followers: Lock<[Principal]> = Lock([])
-    private let stopping: Lock<Bool> = Lock(false)
+    private let state: Monitor<State> = Monitor(State())
 
-    private static let mostStreams: Int = 64
+    /// The streams and one lane together cannot take all the `places` that the listener has for the API.
+    init(places: Int) {
+        (mostStreams, mostInLane) = (min(64, places / 3), places / 2)
+        streams = Self.queue("strom-follow", threads: mostStreams)
+    }
 
     private static func queue(_ name: String, threads: Int) -> WorkQueue {
         WorkQueue(name: name, .background(threads: threads), execution: .threads)
     }
 
-    var isStopping: Bool { stopping.withLock { $0 } }
+    var isStopping: Bool { state.withLock { $0.isStopping } }
 
-    func start(in lane: Endpoint.Lane, _ work: @escaping @Sendable () -> Void) {
-        (lane == .scans ? scans : calls).add(work)
+    func start(in lane: Endpoint.Lane, _ work: @escaping @Sendable () -> Void) throws(ApiError) {
+        let hasPlace = state.withLock { state in
+            guard state.calls[lane.rawValue] < mostInLane, !state.isStopping else { return false }
+            state.calls[lane.rawValue] += 1
+            return true
+        }
+        guard hasPlace else {
+            throw isStopping
+                ? .stopping : ApiError(503, "too many such calls wait", advice: "Try again.")
+        }
+        queues[lane.rawValue].add { [self] in
+            work()
+            state.withLock { $0.calls[lane.rawValue] -= 1 }
+            state.wakeAll()
+        }
     }
 
     /// A principal gets no more streams than stay free, so that it cannot keep the others out.
     func beginStream(of principal: Principal) throws(ApiError) {
         let hasPlace = followers.withLock { all in
-            guard all.count(where: { $0 == principal }) < Self.mostStreams - all.count else {
+            guard all.count(where: { $0 == principal }) < mostStreams - all.count else {
                 return false
             }
             all.append(principal)
@@ -45,9 +73,10 @@ final class ApiWorkers: Sendable {
         }
     }
 
-    /// Does not wait for a call that waits for another node.
+    /// Gives the calls two seconds to tell how far they have come.
     func stop() {
-        stopping.withLock { $0 = true }
-        for queue in [calls, scans, streams] { queue.stop(waitingMs: 300) }
+        state.withLock { $0.isStopping = true }
+        let _: Void? = state.wait(milliseconds: 2000) { $0.calls.max() == 0 ? () : nil }
+        for queue in queues + [streams] { queue.stop(waitingMs: 250) }
     }
 }

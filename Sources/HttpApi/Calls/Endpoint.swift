@@ -3,8 +3,8 @@ import ClusterBroker
 /// A method and a path of the API, and the function that answers; it runs on a thread that may wait.
 struct Endpoint: Sendable {
     /// Which threads work for an endpoint, so that long calls keep no short one waiting.
-    enum Lane {
-        case calls, scans
+    enum Lane: Int, CaseIterable {
+        case calls, scans, writes
     }
 
     let method: String

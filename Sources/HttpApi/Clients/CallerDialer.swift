@@ -23,15 +23,12 @@ struct CallerDialer: BrokerDialer {
     let version: String
 
     private static let timeoutMs: Int32 = 15_000
-    private static let longestQuotaWaitMs: Int64 = 5000
-
-    /// Stands for the own broker, which the cluster may not know at the moment.
-    private var home: BootstrapAddress { BootstrapAddress(host: "this broker", port: 0) }
+    private static let longestQuotaWaitMs: Int64 = 1500
 
     /// A client that has no connection yet.
     func client() -> KafkaClient {
         let client = KafkaClient(
-            bootstrap: [home], identity: identity(nil), timeoutMs: Self.timeoutMs, dialer: self)
+            bootstrap: [.inside], identity: identity(nil), timeoutMs: Self.timeoutMs, dialer: self)
         client.longestWaitMs = Int64(Self.timeoutMs)
         client.longestQuotaWaitMs = Self.longestQuotaWaitMs
         return client
@@ -54,7 +51,7 @@ struct CallerDialer: BrokerDialer {
     }
 
     func isOwn(_ address: BootstrapAddress) -> Bool {
-        address == home || node(at: address) == broker.nodeID
+        address == .inside || node(at: address) == broker.nodeID
     }
 
     func connectToOwn() throws(Errno) -> Socket {

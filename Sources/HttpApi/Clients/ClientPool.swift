@@ -14,7 +14,7 @@ final class ClientPool: Sendable {
     private let idle: Lock<[Lent]> = Lock([])
 
     private static let mostIdle: Int = 16
-    /// The client does not renew its logins at other nodes (KIP-368), so it is not used for long.
+    /// An old connection may be dead without a sign, so a client is not used for long.
     private static let lifeMs: Int64 = 20_000
 
     func lend(to caller: Caller, now: Instant, orMake make: () -> KafkaClient) -> Lent {

@@ -24,10 +24,14 @@ final class QuotaPauses: Sendable {
         let end = ends.withLock { $0["\(endpoint) \(principal)"] } ?? now
         let leftMs = max(end.milliseconds(since: now), 0)
         guard leftMs > Self.longestDelayMs else { return Int(leftMs) }
-        let seconds = (leftMs + 999) / 1000
-        var error = ApiError(
-            429, "\(principal) has used up a quota", advice: "Try again in \(seconds) s.")
-        error.headers = [("Retry-After", "\(seconds)")]
-        throw error
+        throw ApiError(quotaOf: principal, endsInMs: leftMs)
+    }
+}
+
+extension ApiError {
+    init(quotaOf principal: Principal, endsInMs milliseconds: Int64) {
+        let seconds = milliseconds / 1000 + 1
+        self.init(429, "\(principal) has used up a quota", advice: "Try again in \(seconds) s.")
+        headers = [("Retry-After", "\(seconds)")]
     }
 }

@@ -12,9 +12,11 @@ extension Endpoint {
                 try OneRecord($0).json()
             },
             Endpoint("GET", one + "/{part}", lane: .scans) { try OneRecord($0).attachment() },
-            Endpoint("POST", "/topics/{topic}/records") { try Producing.answer($0) },
-            Endpoint("POST", "/topics/{topic}", root: true) { ProxyV2.answer($0) },
-            Endpoint("POST", "/v3/clusters/{cluster}/topics/{topic}/records", root: true) {
+            Endpoint("POST", "/topics/{topic}/records", lane: .writes) { try Producing.answer($0) },
+            Endpoint("POST", "/topics/{topic}", lane: .writes, root: true) { ProxyV2.answer($0) },
+            Endpoint(
+                "POST", "/v3/clusters/{cluster}/topics/{topic}/records", lane: .writes, root: true
+            ) {
                 ProxyV3.answer($0)
             },
         ]

@@ -65,6 +65,7 @@ final class FieldFinder {
     private func pass(over part: RawSpan, _ root: FieldRoot) {
         forget(root)
         var scanner = JSONScanner(part)
+        scanner.skipByteOrderMark()
         if scanner.take("{") {
             repeat {
                 let name = scanner.name()

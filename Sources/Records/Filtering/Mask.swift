@@ -4,7 +4,8 @@ package import Bytes
 ///
 /// In doubt it hides more.
 ///
-/// Filters see only what it has left, so they cannot tell what it hides. Names match in any case of ASCII, arrays are
+/// Filters see only what it has left, so they cannot tell what it hides. Names match in any case of ASCII and with or without
+/// underscores, arrays are
 /// looked into, and a name with dots counts as several levels.
 package final class Mask {
     /// What has become of a text.
@@ -30,13 +31,16 @@ package final class Mask {
     private var isDecoded: Bool = false
 
     private static let unknownFields: [UInt8] = Array("@unknown".utf8)
+    private static let anyType: [UInt8] = Array("@type".utf8)
     private static let unknownType: [UInt8] = Array("type_url".utf8)
 
     /// Takes the paths that begin with the root, such as `["value", "card", "*"]`; nil if there is none.
     package init?(_ paths: [[String]], of root: FieldRoot) {
         for path in paths where path.first == root.rawValue {
             states.append(steps.count)
-            for name in path.dropFirst() { steps.append(name.utf8.map(\.lowercased)) }
+            for name in path.dropFirst() {
+                steps.append(name.utf8.filter(Self.counts).map(\.lowercased))
+            }
             steps.append(nil)
         }
         guard !states.isEmpty else { return nil }
@@ -76,9 +80,12 @@ package final class Mask {
         } else if scanner.take("{") {
             if !scanner.take("}") { walkMembers(&scanner, active, &buffer) }
         } else {
-            // A string may have the object in it.
+            // A string may have the object in it, and that of a schema even in base64.
             let place = scanner.value()
-            guard names.test(scanner.bytes.extracting(place), { $0.contains("{") }) else { return }
+            guard
+                isDecoded && Self.isBase64JSON(scanner.bytes.extracting(place))
+                    || names.test(scanner.bytes.extracting(place), { $0.contains("{") })
+            else { return }
             hide(place, of: scanner.bytes, &buffer)
         }
     }
@@ -87,8 +94,8 @@ package final class Mask {
         _ scanner: inout JSONScanner, _ active: Range<Int>, _ buffer: inout ByteBuffer
     ) {
         let (json, top) = (scanner.bytes, states.count)
-        // Avro puts an object of one member around the branch of a union.
-        let mayBeUnion = isDecoded && Self.isLastMember(scanner)
+        // Avro puts an object of one member around the branch of a union, and Protobuf one with `@type` around an Any.
+        var mayWrap = isDecoded && Self.isLastMember(scanner)
         // Protobuf shows in base64 what its schema does not know.
         var isOpaque = false
         repeat {
@@ -98,12 +105,19 @@ package final class Mask {
             {
                 hide(scanner.value(), of: json, &buffer)
             } else {
-                for index in active where mayBeUnion { push(states[index], above: top) }
+                for index in active where mayWrap { push(states[index], above: top) }
                 walk(&scanner, top..<states.count, &buffer)
             }
             states.removeLast(states.count - top)
+            if name.equals(Self.anyType) { mayWrap = true }
             if isDecoded, name.equals(Self.unknownType) { isOpaque = true }
         } while scanner.hasMore(before: "}")
+    }
+
+    /// In base64, `{` and a quotation mark or a blank begin with `ey` or `ew`, and `[{` with `W3`.
+    private static func isBase64JSON(_ quoted: RawSpan) -> Bool {
+        quoted.has("e", at: 1) && (quoted.has("y", at: 2) || quoted.has("w", at: 2))
+            || quoted.has("W", at: 1) && quoted.has("3", at: 2)
     }
 
     private static func isLastMember(_ scanner: JSONScanner) -> Bool {
@@ -116,8 +130,10 @@ package final class Mask {
     /// Pushes the states that go on inside a member; true if a path ends at it.
     private func follow(_ name: RawSpan, from active: Range<Int>) -> Bool {
         let top = states.count
+        let isExtension = isDecoded && name.has("[", at: 0) && name.has("]", at: name.byteCount - 1)
+        let lastDot = isExtension ? (0..<name.byteCount).last { name.has(".", at: $0) } : nil
         for index in active {
-            var (state, start) = (states[index], 0)
+            var (state, start) = (states[index], lastDot.map { $0 + 1 } ?? 0)
             while start <= name.byteCount, let step = steps[state] {
                 let end = name.index(of: ".", from: start)
                 let isAny = step.count == 1 && step[0] == UInt8(ascii: "*")
@@ -131,8 +147,17 @@ package final class Mask {
     }
 
     private static func isNamed(_ name: RawSpan, _ step: [UInt8]) -> Bool {
-        name.byteCount == step.count
-            && step.indices.allSatisfy { name[at: $0].lowercased == step[$0] }
+        var next = 0
+        for index in 0..<name.byteCount where counts(name[at: index]) {
+            guard next < step.count, name[at: index].lowercased == step[next] else { return false }
+            next += 1
+        }
+        return next == step.count
+    }
+
+    /// Protobuf has `card_number` for `cardNumber`, and `[shop.pan]` for an extension.
+    private static func counts(_ byte: UInt8) -> Bool {
+        byte != UInt8(ascii: "_") && byte != UInt8(ascii: "[") && byte != UInt8(ascii: "]")
     }
 
     private func push(_ state: Int, above top: Int) {

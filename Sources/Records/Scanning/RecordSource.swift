@@ -56,7 +56,8 @@ package struct RecordSource {
         }
         guard !isDone else { return }
         throw ClientError.refused(
-            .offsetNotAvailable, subject: "partition \(partition) of \(leaders.name)",
+            leaders.client.quotaRemainingMs > 0 ? .throttlingQuotaExceeded : .offsetNotAvailable,
+            subject: "partition \(partition) of \(leaders.name)",
             message: "the leader does not give the record at offset \(offset) now")
     }
 

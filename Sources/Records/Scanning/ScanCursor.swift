@@ -23,11 +23,16 @@ package struct ScanCursor: Equatable, Sendable {
         offsets = Array(repeating: Offset.none, count: partitionCount)
     }
 
-    /// Where a partition without an offset begins.
+    /// Where a partition without an offset begins: at a place, or so many offsets before it.
     ///
     /// A late one must not miss what it got since the first page.
-    func origin(isLate: Bool) -> Place {
-        isLate && origin == .end ? .time(PointInTime(milliseconds: beganMs)) : origin
+    func origin(isLate: Bool) -> (place: Place, back: Int) {
+        let began = Place.time(PointInTime(milliseconds: beganMs))
+        return switch origin {
+        case .end where isLate: (began, 0)
+        case .beforeEnd(let count) where isLate: (began, Int(count))
+        default: (origin, 0)
+        }
     }
 
     /// Letters for a URL: two to four for a partition, since neighbours have similar offsets.

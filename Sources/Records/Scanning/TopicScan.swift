@@ -22,6 +22,7 @@ package final class TopicScan {
     private var queue: [PartitionScan] = []
     private var wanted: Int
     private var waitingBytes: Int = 0
+    private var isThrottled: Bool = false
     private var hasMoved: Bool = false
 
     /// A page ends with the record that takes it over this size; as much again may wait to be merged.
@@ -53,7 +54,7 @@ package final class TopicScan {
     ///
     /// A spent budget stops it only when the cursor has moved.
     package func run(_ partitions: [Int32], isFirstPage: Bool) throws -> Stop {
-        open(partitions, from: start.origin(isLate: !isFirstPage && !tools.isBackward))
+        open(partitions, isLate: !isFirstPage && !tools.isBackward)
         let budget = tools.budget
         var stop = Stop.end
         while let scan = queue.popLast() {
@@ -65,8 +66,8 @@ package final class TopicScan {
                 (wanted, waitingBytes) = (wanted - 1, waitingBytes - text.count)
             } else if failures.contains(where: { $0.partition == scan.partition }) {
                 continue
-            } else if hasMoved ? budget.isSpent : budget.isOverdue {
-                stop = budget.isLate || !hasMoved ? .time : .bytes
+            } else if isThrottled || (hasMoved ? budget.isSpent : budget.isOverdue) {
+                stop = isThrottled || budget.isLate || !hasMoved ? .time : .bytes
                 continue
             } else {
                 try advance(scan)
@@ -76,7 +77,8 @@ package final class TopicScan {
         return stop
     }
 
-    private func open(_ partitions: [Int32], from origin: Place) {
+    private func open(_ partitions: [Int32], isLate: Bool) {
+        let (origin, back) = start.origin(isLate: isLate)
         let (leaders, isolation) = (tools.source.leaders, tools.source.isolation)
         let ranges = leaders.ranges(of: partitions, isolation)
         var timed: [Int32: Result<Offset, ClientError>] = [:]
@@ -93,6 +95,12 @@ package final class TopicScan {
                 var offset = start.offsets[Int(partition)]
                 if offset < .zero {
                     offset = try timed[partition]?.get() ?? origin.offset(in: range)
+                    if back > 0 { offset = max(range.lowerBound, offset.advanced(by: -back)) }
+                } else if isLate, offset > range.upperBound, origin != .offset(offset.rawValue) {
+                    throw ClientError.refused(
+                        .offsetOutOfRange, subject: "partition \(partition) of \(leaders.name)",
+                        message:
+                            "the cursor is at \(offset), but the log ends at \(range.upperBound)")
                 }
                 start.offsets[Int(partition)] = offset
                 scans.append(PartitionScan(partition, at: offset, in: range, quota: quota, tools))
@@ -118,6 +126,8 @@ package final class TopicScan {
         let before = scan.position
         do {
             try advanceOrRetry(scan)
+        } catch ClientError.refused(.throttlingQuotaExceeded, _, _) {
+            isThrottled = true
         } catch {
             if case ClientError.refused(.topicAuthorizationFailed, _, _) = error { throw error }
             failures.append((scan.partition, error))

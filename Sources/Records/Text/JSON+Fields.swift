@@ -21,11 +21,19 @@ extension JSON {
         return value
     }
 
-    /// Throws unless it is an object without other members.
+    /// Throws unless it is an object without other members, and without one that is repeated.
     package func refuseFields(but known: [String]) throws(InputError) {
         guard members != nil else { throw InputError("expected a JSON object") }
         if let name = names.first(where: { !known.contains($0) }) {
             throw InputError("the field \(name) is not one of \(known.joined(separator: ", "))")
+        }
+        try refuseRepeatedFields()
+    }
+
+    func refuseRepeatedFields() throws(InputError) {
+        var seen: Set<String> = []
+        for name in names where !seen.insert(name).inserted {
+            throw InputError("the field \(name) is given twice")
         }
     }
 

@@ -8,8 +8,16 @@ package final class MemoryMarks {
     private var marks: [Int] = Use.allCases.map { _ in 0 }
     private let hold: (Int) throws -> Void
 
-    /// `hold` is asked for further bytes, and throws if there is no room.
+    /// `hold` is asked for further bytes, and throws if there is no room; a negative number gives some back.
     package init(hold: @escaping (Int) throws -> Void) { self.hold = hold }
+
+    /// Gives back the memory of the buffers that end with a page.
+    package func endPage() {
+        for use in [Use.fetched, .expanded, .page] {
+            try? hold(-marks[use.rawValue])
+            marks[use.rawValue] = 0
+        }
+    }
 
     /// Is called before a buffer grows to this size.
     package func need(_ byteCount: Int, for use: Use) throws {

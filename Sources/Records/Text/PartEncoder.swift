@@ -39,7 +39,8 @@ package final class PartEncoder {
     /// `printed` is what its line says of its schema, which holds unless the options name one.
     /// A header that names a schema is replaced or removed, because readers would believe it.
     package func encode(
-        _ value: JSON, printed: SchemaFrame?, headers: inout [(name: String, value: [UInt8]?)]
+        _ value: JSON, isStandard: Bool = false, printed: SchemaFrame?,
+        headers: inout [(name: String, value: [UInt8]?)]
     ) throws -> [UInt8] {
         let own = choice?.namesSchema == true ? nil : printed?.identifier
         let schema = try own.map { try catalog.schema($0, near: subject) } ?? chosenSchema()
@@ -48,7 +49,7 @@ package final class PartEncoder {
         let frame = try frame(of: schema, printed: printed, inHeader: inHeader)
         var bytes = inHeader ? [] : frame.bytes
         do throws(DataError) {
-            try schema.encode(value, message: frame.message, into: &bytes)
+            try schema.encode(value, isStandard: isStandard, message: frame.message, into: &bytes)
         } catch {
             throw Failure(
                 "the \(part.rawValue) does not fit the schema with \(frame.identifier): \(error)")

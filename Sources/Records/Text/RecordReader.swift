@@ -31,6 +31,10 @@ package final class RecordReader {
             .map { RecordPart(rawValue: $0.0) == nil ? $0 : ($0.0, JSON.null) }
         var record = try ProducedRecord(edited: .object(rest))
         if let name = record.unknownField { throw InputError("a record has no field \(name)") }
+        try json.refuseRepeatedFields()
+        for header in json["headers"]?.items ?? [] {
+            try header.refuseFields(but: ["name", "value", "value64"])
+        }
         guard record.timestamp ?? 0 >= -1 else {
             throw InputError("the field timestamp is negative")
         }

@@ -5,12 +5,14 @@ import SchemaCore
 struct AvroEncoder {
     private let types: [AvroType]
     private let unions: [UnionChoice?]
+    /// Whether a string for `bytes` or `fixed` has one character for each byte, whatever their logical type.
+    private let isStandard: Bool
     /// Pays for what is not in the value itself: defaults, and branches that are tried in vain.
     private var budget: StepBudget = StepBudget()
     private(set) var payload: [UInt8] = []
 
-    init(types: [AvroType], unions: [UnionChoice?]) {
-        (self.types, self.unions) = (types, unions)
+    init(types: [AvroType], unions: [UnionChoice?], isStandard: Bool) {
+        (self.types, self.unions, self.isStandard) = (types, unions, isStandard)
     }
 
     /// Appends a value that lies inside `depth` arrays and objects.
@@ -152,6 +154,12 @@ struct AvroEncoder {
 
     /// Appends a value; false, with nothing appended, if it does not fit.
     private mutating func write(scalar value: JSON, as type: AvroType) throws(DataError) -> Bool {
+        if isStandard, type.kind == .bytes || type.kind == .fixed,
+            let text = value.string?.unicodeScalars
+        {
+            let bytes = text.compactMap { UInt8(exactly: $0.value) }
+            return bytes.count == text.count && payload.append(bytes, as: type)
+        }
         let bytes: [UInt8]?
         switch type.logical {
         case .time(let format)?:

@@ -78,7 +78,17 @@ private struct AvroCodec: Codec {
     }
 
     func encode(_ value: JSON, into payload: inout [UInt8]) throws(DataError) {
-        var encoder = AvroEncoder(types: types, unions: unions)
+        try encode(value, isStandard: false, into: &payload)
+    }
+
+    func encode(standard value: JSON, into payload: inout [UInt8]) throws(DataError) {
+        try encode(value, isStandard: true, into: &payload)
+    }
+
+    private func encode(_ value: JSON, isStandard: Bool, into payload: inout [UInt8])
+        throws(DataError)
+    {
+        var encoder = AvroEncoder(types: types, unions: unions, isStandard: isStandard)
         try encoder.write(value, as: root, depth: 0)
         payload += encoder.payload
     }

@@ -40,10 +40,13 @@ package final class CompiledSchema {
         try codec(message).decode(payload, into: &writer)
     }
 
-    /// Appends the payload of a value.
-    package func encode(_ value: JSON, message: [Int], into payload: inout [UInt8])
+    /// Appends the payload of a value; see ``Codec/encode(standard:into:)``.
+    package func encode(
+        _ value: JSON, isStandard: Bool = false, message: [Int], into payload: inout [UInt8]
+    )
         throws(DataError)
     {
+        guard !isStandard else { return try codec(message).encode(standard: value, into: &payload) }
         try codec(message).encode(value, into: &payload)
     }
 

@@ -53,6 +53,15 @@ package protocol Codec: Sendable {
 
     /// Appends the payload of a value that was read with `JSON.Numbers.exact`.
     func encode(_ value: JSON, into payload: inout [UInt8]) throws(DataError)
+
+    /// The same for the JSON of the format's specification: that of Avro has one character for each byte.
+    func encode(standard value: JSON, into payload: inout [UInt8]) throws(DataError)
+}
+
+extension Codec {
+    package func encode(standard value: JSON, into payload: inout [UInt8]) throws(DataError) {
+        try encode(value, into: &payload)
+    }
 }
 
 /// The text of a schema, under the name by which another schema refers to it.

@@ -23,6 +23,16 @@ package struct BareBytesCodec: Codec {
     package func encode(_ value: JSON, into payload: inout [UInt8]) throws(DataError) {
         var bytes: [UInt8] = []
         try avro.encode(value, into: &bytes)
-        payload += bytes.drop { $0 >= 0x80 }.dropFirst()
+        payload += Self.withoutLength(bytes)
+    }
+
+    package func encode(standard value: JSON, into payload: inout [UInt8]) throws(DataError) {
+        var bytes: [UInt8] = []
+        try avro.encode(standard: value, into: &bytes)
+        payload += Self.withoutLength(bytes)
+    }
+
+    private static func withoutLength(_ bytes: [UInt8]) -> ArraySlice<UInt8> {
+        bytes.drop { $0 >= 0x80 }.dropFirst()
     }
 }

@@ -12,6 +12,7 @@ import Testing
 
     @Test(arguments: [
         "", "card", ":key", "*pay:key", "value.", "value.a*", "value.items[*].a", "key.a;key.b",
+        "value.items.0.a", "t:key.a:key.b",
     ])
     func `an entry that would not mask what it seems to is refused`(text: String) {
         #expect(FieldMask(text) == nil)

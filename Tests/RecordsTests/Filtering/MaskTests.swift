@@ -7,6 +7,8 @@ struct MaskTests {
         ("a.b", #"{"A":[{"\u0062":@,"c":1,"b":@}],"b":2}"#), ("a.b", #"{"a.b":@,"a.c":1}"#),
         ("*.b", #"{"x.y":{"b":@},"b":1}"#), ("a.*", #"{"a":{"x":@,"":@},"b":1}"#),
         ("a.b", #"{"a":{"shop.Card":{"b":@,"c":1}},"@unknown":@}"#),
+        ("aB", #"{"a_b":@,"[p.ab]":@,"a":1}"#),
+        ("a.b", #"{"a":{"@type":"t","value":{"b":@,"c":1}}}"#),
         ("a.b", #"{"a":{"type_url":"t","value":@},"c":{"a":{"b":1}}}"#),
     ])
     func `only the marked places are hidden`(path: String, marked: String) throws {

@@ -6,6 +6,12 @@ import Testing
 @testable import RecordScanning
 
 struct ScanCursorTests {
+    @Test func `a late partition counts back from the time of the first page`() {
+        let cursor = ScanCursor(at: .beforeEnd(5), topic: Uuid(high: 1, low: 2), partitionCount: 1)
+        #expect(cursor.origin(isLate: false) == (.beforeEnd(5), 0))
+        #expect(cursor.origin(isLate: true).back == 5)
+    }
+
     @Test func `a cursor is read back, and no part of it is one`() {
         var cursor = ScanCursor(at: .beforeEnd(5), topic: Uuid(high: 1, low: 2), partitionCount: 0)
         cursor.offsets = [7, -1, .max, 0, 0, 0].map(Offset.init)

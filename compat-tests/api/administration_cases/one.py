@@ -215,7 +215,8 @@ def test_a_table_is_flushed_and_dropped(api):
     api.post("/tables/rows/flush")
     assert api.get("/tables/rows")["rows"] == 4 and api.get("/tables") == command(api, "lake", "status", "--quick")
     api.delete("/tables/rows", status=409)
-    api.delete("/topics/rows")
+    fill(api, "rows", 2)
+    assert "stays;" in api.delete("/topics/rows")["warning"] and api.get("/tables/rows")["rows"] == 6
     api.delete("/tables/rows")
     api.get("/tables/rows", status=404)
     api.post("/tables/rows/flush", status=404)

@@ -58,9 +58,12 @@ def test_a_mistake_names_record_and_field_and_nothing_is_written(api):
         ({"headers": [{}]}, 400, "name"), ({"valueSchema": {"id": 999}}, 422, "999"),
         ({"valueSchema": {"subject": "none"}}, 422, "none"), ({"valueSchema": {"guid": 1}}, 400, "guid"),
         ({"value": {"id": 1, "to": 2}, "valueSchema": {}}, 400, "field to"),
+        ({"headers": [{"name": "a", "vaule": "b"}]}, 400, "vaule"),
     ):
         message = api.post(path, {"records": [{"value": "good"}, {"value": "?"} | change]}, status=status)["message"]
         assert message.startswith("records[1]: ") and words in message, message
+    api.post(path, {"key": "k", "records": [{"value": 1}]}, status=400)
+    api.post(path, b'{"value": 1, "value": 2}', status=400)
     assert stored(api, "refusing") == []
     api.post("/topics/absent/records", {"value": 1}, status=404)
 

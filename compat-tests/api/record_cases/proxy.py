@@ -38,6 +38,13 @@ def test_version_2(api):
     assert [each[2:4] for each in stored(api, "two")] == [(b'"k"', b'{"a":1}'), (None, b"\xff"), avro, avro]
 
 
+def test_avro_has_a_character_for_each_byte(api):
+    price = {"type": "bytes", "logicalType": "decimal", "precision": 6, "scale": 2}
+    schema = {"type": "record", "name": "R", "fields": [{"name": "a", "type": price}, {"name": "b", "type": "bytes"}]}
+    v2(api, "bytes", "avro", {"value": {"a": "09", "b": "t\xff"}, "partition": "0"}, value_schema=json.dumps(schema))
+    assert stored(api, "bytes")[0][3][5:] == b"\x0409\x04t\xff"
+
+
 def test_version_3(api):
     create(api, "three")
     first = {"key": {"type": "STRING", "data": "k"}, "value": {"type": "JSON", "data": [1]},

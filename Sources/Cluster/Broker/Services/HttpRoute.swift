@@ -98,6 +98,8 @@ package struct RouteRequest: Sendable {
     package var address: IPAddress = .any4
     /// Whether the client has closed its connection; for any thread, and it costs a system call.
     package var hasLeft: @Sendable () -> Bool = { false }
+    /// Checks the login again, which may take some milliseconds; nil while it holds.
+    package var recheck: @Sendable () -> (status: Int, reason: String)? = { nil }
     /// What the principal may do.
     package var rights = RouteRights.all
     /// What the login was traded for; nil on other rows, and where clients send no passwords.

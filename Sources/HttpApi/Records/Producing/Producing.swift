@@ -13,7 +13,12 @@ import Text
 enum Producing {
     static func answer(_ call: ApiCall) throws -> HttpAnswer {
         let (topic, body) = (call.parameters[0], try call.body())
-        guard let records = (body["records"] ?? .array([body])).items,
+        if body["records"] != nil {
+            try body.refuseFields(but: [
+                "records", "cursor", "start", "stopped", "progress", "unavailable",
+            ])
+        }
+        guard let records = body.items ?? (body["records"] ?? .array([body])).items,
             records.count <= Delivery.mostRecords
         else {
             throw ApiError(400, "records must be a list of at most \(Delivery.mostRecords)")

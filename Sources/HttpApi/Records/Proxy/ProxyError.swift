@@ -14,6 +14,8 @@ struct ProxyError: Error {
         switch error {
         case let own as ProxyError: self = own
         case ClientError.noSuchTopic(let name): self.init(40401, "topic \(name) does not exist")
+        case let error as ClientError where error.answeredCode == .invalidTopicException:
+            self.init(40002, error.message)
         case let error as ClientError:
             let isDenied = error.answeredCode == .topicAuthorizationFailed
             self.init(

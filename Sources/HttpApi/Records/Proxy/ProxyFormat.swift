@@ -29,7 +29,7 @@ enum ProxyFormat: String {
     {
         guard let data = try object.field(name, "JSON", { $0 }) else { return nil }
         switch self {
-        case .binary: return try object.field(name, "base64", \.base64)
+        case .binary: return try object.field(name, "base64", \.looseBase64)
         case .string: return try object.field(name, "text", \.string).map { Array($0.utf8) }
         case .json: return Array(data.text(escaping: .minimal).utf8)
         case .avro, .jsonschema, .protobuf:
@@ -39,8 +39,17 @@ enum ProxyFormat: String {
                     "the request has a \(part.rawValue), but no schema for it")
             }
             var headers: [(name: String, value: [UInt8]?)] = []
-            return try encoder.encode(data, printed: nil, headers: &headers)
+            return try encoder.encode(data, isStandard: true, printed: nil, headers: &headers)
         }
+    }
+}
+
+// The REST Proxy also takes numbers in quotes, and base64 without its padding.
+extension JSON {
+    var looseInt32: Int32? { int32 ?? string.flatMap { Int32($0) } }
+
+    var looseBase64: [UInt8]? {
+        string.flatMap { JSON.string($0 + "===".prefix(-$0.utf8.count & 3)).base64 }
     }
 }
 

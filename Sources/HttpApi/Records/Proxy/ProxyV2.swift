@@ -22,6 +22,9 @@ enum ProxyV2 {
         guard let records = body["records"]?.items, 1...Delivery.mostRecords ~= records.count else {
             throw ProxyError(422, "records must be a list of 1 to \(Delivery.mostRecords)")
         }
+        try body.refuseFields(but: [
+            "records", "key_schema", "key_schema_id", "value_schema", "value_schema_id",
+        ])
         let topic = try ProxyTopic(call.parameters[0], call)
         let (key, value) = (
             try encoder(of: .key, body, format, topic), try encoder(of: .value, body, format, topic)
@@ -35,7 +38,7 @@ enum ProxyV2 {
                 var record = ProducedRecord(
                     key: try format.bytes(of: "key", in: json, as: .key, key),
                     value: try format.bytes(of: "value", in: json, as: .value, value), headers: [])
-                record.partition = try json.field("partition", "a whole number", \.int32)
+                record.partition = try json.field("partition", "a whole number", \.looseInt32)
                 try topic.delivery.add(record)
             } catch {
                 throw ProxyError(
@@ -71,7 +74,7 @@ enum ProxyV2 {
         of part: RecordPart, _ body: JSON, _ format: ProxyFormat, _ topic: ProxyTopic
     ) throws -> PartEncoder? {
         guard let type = format.schemaType else { return nil }
-        if let id = try body.field(part.rawValue + "_schema_id", "a whole number", \.int32) {
+        if let id = try body.field(part.rawValue + "_schema_id", "a whole number", \.looseInt32) {
             return topic.encoder(of: part, SchemaChoice(id: id))
         }
         guard let text = try body.field(part.rawValue + "_schema", "text", \.string) else {

@@ -33,12 +33,11 @@ final class ProxyV3 {
     }
 
     private static func results(of call: ApiCall) throws -> [JSON] {
-        let body = call.request.body
+        let body = try call.bodyText()
         let places = JSONText.values(in: unsafe body.span.bytes, limit: Delivery.mostRecords + 1)
         guard 1...Delivery.mostRecords ~= places.count else {
             throw ProxyError(42206, "the body must have 1 to \(Delivery.mostRecords) requests")
         }
-        try call.holdParsedBody()
         let proxy: ProxyV3
         do { proxy = ProxyV3(try ProxyTopic(call.parameters[1], call)) } catch {
             return Array(repeating: refusal(error), count: places.count)
@@ -77,18 +76,21 @@ final class ProxyV3 {
 
     /// Adds a request's record to the delivery.
     private func add(_ text: [UInt8]) throws -> (index: Int, parts: [(String, JSON)]) {
-        let json = (try? JSON.read(text, numbers: .exact)) ?? .null
+        guard let json = try? JSON.read(text, numbers: .exact) else {
+            throw InputError("the request is not JSON; those without an answer were not read")
+        }
         try json.refuseFields(but: ["partition_id", "headers", "key", "value", "timestamp"])
         var record = ProducedRecord(key: nil, value: nil, headers: [])
-        record.partition = try json.field("partition_id", "a whole number", \.int32)
+        record.partition = try json.field("partition_id", "a whole number", \.looseInt32)
         record.timestamp = try json.field("timestamp", "a time") {
             try? PointInTime($0.string ?? $0.text).milliseconds
         }
         for header in try json.field("headers", "a list", \.items) ?? [] {
+            try header.refuseFields(but: ["name", "value"])
             guard let name = header["name"]?.string else {
                 throw InputError("a header has no field name")
             }
-            record.headers.append((name, try header.field("value", "base64", \.base64)))
+            record.headers.append((name, try header.field("value", "base64", \.looseBase64)))
         }
         var parts: [(String, JSON)] = []
         for part in RecordPart.allCases {
@@ -144,7 +146,7 @@ final class ProxyV3 {
     private func choice(of part: RecordPart, _ json: JSON, _ type: SchemaType?) throws
         -> SchemaChoice
     {
-        let id = try json.field("schema_id", "a whole number", \.int32)
+        let id = try json.field("schema_id", "a whole number", \.looseInt32)
         var subject = try json.field("subject", "text", \.string) ?? part.subject(of: topic.name)
         var schema = try id.map { try topic.catalog.schema(.id($0), near: subject) }
         if let type, let text = try json.field("schema", "text", \.string) {
@@ -159,7 +161,7 @@ final class ProxyV3 {
                 "the subject_name_strategy is not known, or needs a schema with a name")
         }
         if let schema, id == nil { return try topic.register(schema, under: subject) }
-        let version = try json.field("schema_version", "a whole number", \.int32)
+        let version = try json.field("schema_version", "a whole number", \.looseInt32)
         return SchemaChoice(subject: subject, version: version.map { .number(Int($0)) }, id: id)
     }
 }

@@ -3,6 +3,7 @@ import ClusterBroker
 import Encoding
 import KafkaClient
 import RecordScanning
+import RecordText
 import Syscalls
 
 /// The pages of one call: a single one, or a stream of server-sent events.
@@ -34,7 +35,7 @@ final class RecordPages {
     static func answer(_ call: ApiCall) throws -> HttpAnswer {
         let pages = try RecordPages(call)
         let first = try pages.next()
-        guard pages.query.follows else {
+        guard pages.query.follows, !call.request.isHead else {
             return HttpAnswer(200, type: "application/json", first.text)
         }
         return try call.stream(type: "text/event-stream", pages.event(first), next: pages.nextEvent)
@@ -49,9 +50,13 @@ final class RecordPages {
         let due = Instant.now().advanced(byMilliseconds: Self.heartbeatMs)
         while !hasFailed, !call.isAbandoned {
             guard Instant.now() < due else { return Array(": heartbeat\n\n".utf8) }
-            if isAtEnd { Thread.sleep(milliseconds: Self.pollMs) }
+            query.memory.endPage()
+            let isThrottled = call.client.quotaRemainingMs > 0
+            if isAtEnd || isThrottled { Thread.sleep(milliseconds: Self.pollMs) }
+            guard !isThrottled else { continue }
             do {
                 let page = try next()
+                if let (status, reason) = call.request.recheck() { throw ApiError(status, reason) }
                 if page.isNews { return event(page) }
             } catch {
                 hasFailed = true

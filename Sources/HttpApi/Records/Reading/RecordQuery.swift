@@ -6,7 +6,6 @@ import KafkaClient
 import KafkaProtocol
 import RecordScanning
 import RecordText
-import Security
 
 /// The parameters of a call that reads records, and the lens and the writer that follow from them.
 struct RecordQuery {
@@ -37,10 +36,7 @@ struct RecordQuery {
         let topic = call.parameters[0]
         self.topic = topic
         // The leaders check it too, but an empty topic is never fetched.
-        guard call.request.rights.allows(.read, onTopic: topic) else {
-            throw ClientError.refused(
-                .topicAuthorizationFailed, subject: "topic \(topic)", message: nil)
-        }
+        try call.requireRead(of: topic)
         follows = try call.flag("follow")
         isBackward = try call.word("direction", of: ["forward", "backward"]) == "backward"
         guard !follows || !isBackward else { throw ApiError(400, "follow reads only forward") }
@@ -94,7 +90,8 @@ extension ApiCall {
     }
 
     fileprivate func cursor(follows: Bool) throws -> ScanCursor? {
-        guard let text = (follows ? request.header("last-event-id") : nil) ?? text("cursor") else {
+        let given = [follows ? request.header("last-event-id") : nil, text("cursor")]
+        guard let text = given.compactMap({ $0 }).first(where: { !$0.isEmpty }) else {
             return nil
         }
         guard let cursor = ScanCursor(text) else {

@@ -13,6 +13,11 @@ struct JSONScanner: ~Escapable {
     @_lifetime(copy bytes)
     init(_ bytes: RawSpan) { self.bytes = bytes }
 
+    /// Producers in .NET write one.
+    mutating func skipByteOrderMark() {
+        if bytes.word(at: 0) & 0xff_ffff == 0xbf_bbef { position = 3 }
+    }
+
     /// The next byte that is no blank; 0 at the end.
     @inline(__always) mutating func peek() -> UInt8 {
         while true {

@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 import KafkaClient
 import Text
@@ -42,9 +43,13 @@ struct TopicDelete: ParsableCommand {
         let client = try options.client()
         let names = try matching.map { try TopicPattern.names(matching: $0, by: client) } ?? names
         if let matching, names.isEmpty, !ifExists { throw Failure.noMatch(matching) }
+        let lake = LakeClient(client, timeoutMs: client.answerTimeoutMs, lateAdvice: "")
+        let filling = try client.isAtControllers() ? [] : lake.filling()
         try Each.delete(names, asJSON: options.json) { name in
             do {
+                let notice = filling.contains(name) ? lake.finishTable(of: name) : nil
                 try client.deleteTopic(name)
+                if let notice { Notice.print(notice) }
                 return true
             } catch ClientError.noSuchTopic where ifExists {
                 return false

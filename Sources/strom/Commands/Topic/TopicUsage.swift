@@ -26,7 +26,7 @@ struct TopicUsage: Equatable {
     static func all(
         of topics: [MetadataResponse.Topics], by client: KafkaClient
     ) throws(ClientError) -> [String: TopicUsage] {
-        let topics = topics.map(TopicSummary.init).filter { $0.partitionCount > 0 }
+        let topics = topics.map { TopicSummary($0) }.filter { $0.partitionCount > 0 }
         let ranges = try client.ranges(of: topics.flatMap(\.partitions))
         let sizes = try sizes(by: client)
         var usages: [String: TopicUsage] = [:]

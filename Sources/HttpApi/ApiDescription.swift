@@ -1,10 +1,10 @@
 import Administration
 import Encoding
 
-/// The description of the API: the files of `Sources/CAssets/openapi`, and what all their operations share.
-enum OpenApi {
+/// The API in OpenAPI: the files of `Sources/CAssets/openapi`, and what all their operations share.
+enum ApiDescription {
     private static let head: String = """
-        {"openapi": "3.1.0", "servers": [{"url": "/"}], "security": [{}, {"basic": []}, {"bearer": []}]}
+        {"openapi": "3.1.0", "servers": [{"url": "../.."}], "security": [{}, {"basic": []}, {"bearer": []}]}
         """
     private static let schemes: String = """
         {"basic": {"type": "http", "scheme": "basic"}, "bearer": {"type": "http", "scheme": "bearer"}}
@@ -29,23 +29,26 @@ enum OpenApi {
         }
         return try read(head).with([
             ("info", .object([("title", "Strom"), ("version", .string(version))])),
-            ("paths", adding(read(failure), to: .object(paths))),
-            ("components", .object(components)),
+            ("paths", completed(.object(paths), read(failure))),
+            ("components", completed(.object(components), read(failure))),
         ])
     }
 
     private static func read(_ text: String) throws -> JSON { try JSON.read(Array(text.utf8)) }
 
-    /// Gives the usual errors to each operation that has none of its own.
-    private static func adding(_ failure: JSON, to json: JSON) -> JSON {
+    /// Gives each operation the usual errors, and each integer 64 bits, unless it says otherwise.
+    private static func completed(_ json: JSON, _ failure: JSON) -> JSON {
+        if let items = json.items { return .array(items.map { completed($0, failure) }) }
         guard let members = json.members else { return json }
-        return .object(
-            members.map { name, value in
-                guard name == "responses" else { return (name, adding(failure, to: value)) }
-                return (
-                    name,
-                    value.with(["4XX", "5XX"].filter { value[$0] == nil }.map { ($0, failure) })
-                )
-            })
+        let isInteger = json["type"].map { ($0.items ?? [$0]).contains("integer") } ?? false
+        let inner: [(String, JSON)] = members.map { name, value in
+            let errors = name == "responses" ? ["4XX", "5XX"].filter { value[$0] == nil } : []
+            return (
+                name,
+                completed(
+                    errors.isEmpty ? value : value.with(errors.map { ($0, failure) }), failure)
+            )
+        }
+        return .object(inner + (isInteger && json["format"] == nil ? [("format", "int64")] : []))
     }
 }
