@@ -9,9 +9,11 @@ from playwright.sync_api import expect, sync_playwright
 from lib.strom import ROOT
 
 POLICY = "default-src 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'"
+#: The name of another site that has come to point at the broker.
+REBOUND = "rebound.test"
 FLAGS = [
     "--disable-background-networking", "--disable-component-update", "--no-proxy-server", "--disable-gpu",
-    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
+    f"--host-resolver-rules=MAP {REBOUND} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
 ]
 PATIENCE_MS = 60_000
 WIDE, NARROW = {"width": 1360, "height": 860}, {"width": 390, "height": 800}
@@ -42,7 +44,7 @@ class Tab:
         self.page = self.context.new_page()
         self.page.on("pageerror", lambda error: self.faults.append(error.stack))
         self.page.on("console", lambda line: "Content Security" in line.text and self.faults.append(line.text))
-        self.main, self.dialog = self.page.locator("main"), self.page.locator("dialog").last
+        self.main, self.dialog = self.page.locator("main"), self.page.locator("dialog[open]").last
         self.detail = self.page.get_by_role("region", name="Record")
 
     def __enter__(self):

@@ -9,7 +9,7 @@ SITE = {"settings": ["strom.api.read.only=true", "strom.api.masked.fields=cards:
 def a_read_only_console_offers_no_change(site, tab):
     site.produce("seen", ["x"])
     site.commit("watched", "seen", [0])
-    changes = re.compile("^(Create|Add|Delete|Edit|Reset|Import|Produce|Move|Elect|Change)")
+    changes = re.compile(r"^(Create|Add|Delete|Edit|Reset|Import|Produce|Move|Elect|Change)\b")
     for route in "topics", "topics/seen", "topics/seen/settings", "groups/watched", "schemas", "cluster", "access":
         tab.open(route)
         tab.sees("Read-only")

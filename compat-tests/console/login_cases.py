@@ -4,7 +4,10 @@ import signal
 
 from playwright.sync_api import expect
 
+from lib.api import Api
 from lib.cluster import until
+from other_origin import check_other_origin
+from queries import check_queries
 from shop import Shop, tour
 
 SITE = {"count": 3, "settings": ["log.retention.ms=-1"]}
@@ -77,24 +80,58 @@ def a_new_user_sees_only_what_the_acls_allow(site, tab):
     assert tab.button("Produce").count() == tab.button("Delete topic").count() == 0
 
 
+def a_password_is_changed_and_its_user_deleted(site, tab):
+    site.call("POST", "users", {"name": "leaver", "password": "old-secret"})
+    leaver = Api(site.cluster.nodes[0], "leaver:new-secret")
+    tab.open("access?q=leaver", "admin")
+    tab.submit("Change password", {"Password": "new-secret"}, "Save")
+    until(lambda: leaver.get("/session"), "the new password", 120, pause=0.5)
+    tab.submit("Delete", {}, "Delete")
+    tab.sees("Nothing matches")
+    until(lambda: leaver.get("/session", status=401), "a refusal", 120, pause=0.5)
+
+
+def a_page_of_another_origin_cannot_use_the_session(site, tab):
+    check_other_origin(site, tab)
+
+
+def the_copied_queries_log_in(site, tab):
+    check_queries(site, tab)
+
+
+def a_setting_of_another_node_is_changed(site, tab):
+    tab.open("cluster/nodes/2?q=log.cleaner.delete.retention.ms", "admin")
+    tab.submit("Edit", {"Value": "3 days"}, "Save")
+    tab.sees("3 days · 259200000")
+    tab.open("cluster/nodes/1?q=log.cleaner.delete.retention.ms")
+    tab.sees("1 day · 86400000")
+
+
 def a_move_is_planned_and_shows_its_progress(site, tab):
     site.create("moving", ["x" * 500_000] * 12, replicas=1)
     tab.open("cluster", "admin")
     values = {"Goal": "replicate", "Topic": "moving", "Replicas": "2", "Limit for each broker, in MiB/s": "0.01"}
     tab.submit("Move partitions", values, "Preview", "Start moves")
     expect(tab.rows("moves")).to_contain_text("%")
+    tab.submit("Stop moves", {}, "Stop moves")
+    tab.sees("Nothing is moving")
+    until(lambda: len(site.call("GET", "topics/moving")["partitions"][0]["replicas"]) == 1, "one replica")
+    tab.submit("Move partitions", values, "Preview", "Start moves")
     tab.submit("Change limit", {}, "Save")
     tab.sees("Nothing is moving")
     until(lambda: len(site.call("GET", "topics/moving")["partitions"][0]["inSync"]) == 2, "two replicas")
 
 
-def the_overview_shows_a_node_fail(site, tab):
+def the_overview_shows_a_node_fail_and_then_the_quorum(site, tab):
     site.create("replicated", "abc", 3)
     tab.open("overview", "admin")
     tab.sees("The cluster is healthy", "3 of 3")
     site.cluster.nodes[2].end(signal.SIGKILL)
-    tab.sees("2 of 3", "stops the quorum")
+    tab.sees("2 of 3", "stops the quorum", "The charts lack node 3")
     expect(tab.main.locator(".notice.bad").filter(has_text="node 3").first).to_be_visible()
     assert not (found := tab.violations()), found
     tab.open("topics?q=replicated")
     tab.sees("3 under-replicated")
+    site.cluster.nodes[1].end(signal.SIGKILL)
+    tab.open("overview")
+    tab.sees("1 of 3", "The charts lack node 2, 3")

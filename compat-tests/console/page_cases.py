@@ -8,6 +8,8 @@ from confluent_kafka import Producer
 from playwright.sync_api import expect
 
 from browser import NARROW, WIDE
+from lib.cluster import until
+from queries import check_queries
 from shop import Shop, record, tour
 
 SITE = {}
@@ -31,6 +33,27 @@ def every_page_is_accessible_and_fits_a_narrow_screen(site, tab):
             faults.append(f"{name} is too wide")
         tab.page.set_viewport_size(WIDE)
     assert not faults, faults
+
+
+def the_charts_show_what_was_written(site, tab):
+    site.create("charted")
+    tab.open("overview")
+    legends = re.compile(r"In [1-9].*Records in (?!0/s)\d.*p99 \d.*Used \d", re.S)
+
+    def is_shown():
+        site.produce("charted", ["x" * 1000] * 10)
+        return legends.search(tab.main.inner_text())
+
+    until(is_shown, "figures in all four charts", 120, pause=0.5)
+    expect(tab.main.locator("g .dot[d^=M]")).to_have_count(8)
+    expect(tab.main).not_to_contain_text("The charts lack")
+
+
+def the_chosen_theme_stays(site, tab):
+    tab.open("topics")
+    tab.click("Theme: auto", "Theme: light")
+    tab.page.reload()
+    expect(tab.page.locator("body")).to_have_css("background-color", "rgb(15, 19, 24)")
 
 
 def a_topic_is_created_changed_and_deleted(site, tab):
@@ -140,6 +163,22 @@ def a_table_is_committed_and_a_quota_is_set(site, tab):
     assert {"entity": {"client-id": "greedy"}, "quotas": {"consumer_byte_rate": 2 << 20}} in site.call("GET", "quotas")
     tab.submit("Edit", {"Consumed a second": ""}, "Save")
     tab.sees("Nothing matches")
+
+
+def the_copied_queries_read_a_table_until_it_is_dropped(site, tab):
+    check_queries(site, tab)
+    site.call("DELETE", "topics/queried")
+    tab.page.reload()
+    tab.submit("Drop table", {"Type queried to confirm": "queried"}, "Drop")
+    until(lambda: all(t["state"] == "dropped" for t in site.call("GET", "tables") if t["table"] == "queried"), "the drop")
+
+
+def the_tier_shows_what_is_copied(site, tab):
+    site.create("cold", configs={"remote.storage.enable": "true", "segment.bytes": "1048576"})
+    for _ in range(3):
+        site.produce("cold", ["x" * 700_000])
+    tab.open("cluster/tier?q=cold")
+    expect(tab.rows("partitions").locator("td")).to_have_text(["cold", "0", "0 to 1", "0 to 2", "1"])
 
 
 def markup_in_records_names_and_schemas_stays_text(site, tab):

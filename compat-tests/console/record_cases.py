@@ -1,12 +1,12 @@
 """Reading and writing records. A Kafka client judges what the page has written."""
 import csv
-import http.server
 import json
-import threading
 
 from playwright.sync_api import expect
 
+from browser import REBOUND
 from lib.timing import at_most
+from other_origin import check_other_origin
 from shop import record
 
 SITE = {"settings": ["log.retention.ms=-1"]}
@@ -108,28 +108,56 @@ def a_record_of_50_mb_does_not_freeze_the_page(site, tab):
     assert download.value.path().read_bytes() == value
 
 
-class OtherPage(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Type: text/html\r\n\r\n<p>Another site")
+def a_header_of_50_mb_is_cut_and_not_edited(site, tab):
+    site.create("heavy", [{"value": "x", "headers": {"h": b"x" * 50_000_000}}], configs={"max.message.bytes": "60000000"})
+    tab.open("topics/heavy/records?record=0:0")
+    tab.sees("The headers are cut")
+    expect(tab.button("Edit and resend")).to_be_disabled()
+    assert len(tab.page.content()) < 200_000
+
+
+def a_search_goes_on_past_the_limits_of_a_scan_and_then_asks(site, tab):
+    site.create("haystack", ["needle"])
+    for _ in range(17):
+        site.produce("haystack", ["hay"])
+    tab.page.route("**/records?*", lambda route: route.fallback(url=route.request.url + "&maxBytes=1"))
+    tab.open("topics/haystack/records?search=needle")
+    tab.sees("Nothing found so far", "6 left to read")
+    tab.click("Load more")
+    expect(tab.rows("records").locator("a")).to_have_text(["0:0"])
+
+
+def leaving_the_page_ends_its_scan(site, tab):
+    site.create("left")
+    tab.open("topics/left/records?live=1")
+    tab.sees("following")
+    with tab.page.expect_event("requestfailed", lambda request: "follow=true" in request.url):
+        tab.follow("Partitions")
+
+
+def a_wrong_file_imports_nothing(site, tab):
+    site.create("untouched")
+    tab.open("topics/untouched")
+    tab.click("Import")
+    for text, error in (b"a,b", "is not JSON"), (b"{}", "not an array"), (b'[{"value":"a"},{}]', "Record 2"):
+        tab.dialog.get_by_label("A JSON export").set_input_files({"name": "a.json", "mimeType": "text/plain", "buffer": text})
+        tab.click("Import")
+        expect(tab.dialog.get_by_role("alert")).to_contain_text(error)
+    assert site.read("untouched") == []
+
+
+def a_record_of_html_is_only_downloaded(site, tab):
+    site.create("html", ["<!doctype html><h1>A page</h1>"])
+    tab.open("topics/html/records?record=0:0")
+    with tab.page.expect_download():
+        tab.detail.get_by_role("link").evaluate("link => { location.href = link.href }")
+    expect(tab.page.locator("h1")).to_have_text("html")
 
 
 def a_page_of_another_origin_neither_reads_nor_changes(site, tab):
-    site.create("private", ["secret"])
-    attempts = """async url => {
-        const post = {method: 'POST', body: '{"value":"forged"}'}, headers = {'Content-Type': 'application/json'};
-        const all = [{}, {...post, headers}, {...post, mode: 'no-cors'}, {...post, mode: 'no-cors', body: new Blob([post.body])}];
-        return (await Promise.all(all.map(options => fetch(url, options).then(answer => answer.text(), () => '')))).join('');
-    }"""
-    url = f"{site.url}/api/v1/topics/private/records"
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), OtherPage) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        other = tab.context.new_page()
-        other.goto(f"http://127.0.0.1:{server.server_port}/")
-        server.shutdown()
-    assert other.evaluate(attempts, url) == ""
-    assert len(site.read("private")) == 1
-    with other.expect_console_message(lambda line: "frame-ancestors" in line.text):
-        other.set_content(f'<iframe src="{site.url}/console/"></iframe>')
-    # The same requests work from the console's own origin.
-    tab.open("topics")
-    assert "secret" in tab.page.evaluate(attempts, url) and len(site.read("private")) > 1
+    check_other_origin(site, tab)
+
+
+def a_foreign_name_for_the_broker_is_refused(site, tab):
+    answer = tab.page.goto(site.url.replace("127.0.0.1", REBOUND) + "/api/v1/topics")
+    assert not answer.ok and "strom.admin.hosts" in answer.text(), answer.text()

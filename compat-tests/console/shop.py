@@ -24,7 +24,7 @@ TOUR = [
     ("topics", "topics", "inventory.levels"),
     ("create-topic", "topics", "Retention", "Create topic"),
     ("records", "topics/orders", '"currency":"EUR"'),
-    ("record", "topics/orders/records?filter=amount > 10 and customer.country = 'DE'&from=0&options=0&record=0:0",
+    ("record", "topics/orders/records?filter=amount > 100 and customer.country = 'DE'&from=0&options=0&record=0:0",
      "Download value"),
     ("resend", "topics/orders/records?record=0:0", "Subject or id", "Edit and resend"),
     ("fields", "topics/shipments/records?fields=key, parcel", "PX-00007"),

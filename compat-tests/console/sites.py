@@ -9,7 +9,7 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, To
 from lib.api import SERVED, Api
 from lib.cluster import Cluster, until
 
-COMMON = [*SERVED, "group.initial.rebalance.delay.ms=0",
+COMMON = [*SERVED, "group.initial.rebalance.delay.ms=0", "remote.log.manager.task.interval.ms=1000",
           "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3"]
 LOGINS = [
     "listeners=SASL_PLAINTEXT://127.0.0.1:0", "sasl.enabled.mechanisms=SCRAM-SHA-512", "super.users=User:admin",

@@ -3,7 +3,7 @@
 import { h } from "../lib/dom.js";
 import { bytes, duration, rounded, sum } from "../lib/format.js";
 import { chart } from "../ui/chart.js";
-import { failure } from "../ui/parts.js";
+import { failure, prose } from "../ui/parts.js";
 
 /** @typedef {Api.Answers["history"]["nodes"][0]["samples"][0]} Sample */
 
@@ -51,7 +51,7 @@ export class History {
         /** @param {"diskUsed" | "logBytes"} name */
         const share = (name) => worst((s) => s.diskTotal ? 100 * (s[name] ?? 0) / s.diskTotal : null);
         const of = this.#moments.some(([, samples]) => samples.length > 1) ? ", worst node" : "";
-        return h("div.charts", {}, [
+        const charts = h("div.charts", {}, [
             chart("Throughput", { In: total("bytesIn"), Out: total("bytesOut") }, (rate) => `${bytes(rate)}/s`, {
                 base: 1024,
             }),
@@ -72,5 +72,15 @@ export class History {
                 { full: 100 },
             ),
         ]);
+        return h("div.stack.tight", {}, charts, this.#caption());
+    }
+
+    #caption() {
+        const missing = this.#missing.join(", ");
+        const gap = `The charts lack node ${missing}: no answer, or no \`strom.admin.listener\`.`;
+        const note = this.#moments.length
+            ? "Up to an hour, since each node's start. Out and Requests include replication."
+            : !missing && "The first sample comes within 11 seconds of the start.";
+        return h("div.row", {}, missing && h("small.warn", {}, prose(gap)), h("small", {}, note));
     }
 }

@@ -45,6 +45,6 @@ export function nodesTable(view, status, brokers) {
         { title: "Leaders", value: (n) => n.leaders, format: count, classes: "minor" },
         { title: "Stored", value: (n) => n.bytes, format: bytes, classes: "minor" },
         { title: "Disk", cell: diskUse },
-        { title: "Restart", value: restart },
+        { title: "Restart", value: (n) => rows.length > 1 ? restart(n) : "stops the cluster" },
     ], { title: "Nodes" });
 }

@@ -17,7 +17,7 @@ export async function groupsTable(view, topic) {
     /** @param {Api.GroupSummary} summary */
     function trend({ group }) {
         const samples = samplesOf(group, topic), { text, tone } = trendOf(samples);
-        return [samples.length > 0 && sparkline(samples, tone), h(`span.${tone}`, {}, text)];
+        return [samples.length > 1 && sparkline(samples, tone), h(`span.${tone}`, {}, text)];
     }
     const command = `strom consume ${topic ?? "orders"} --group billing`;
     return () => [

@@ -21,7 +21,7 @@ async function nodes(view) {
         table(view, "features", features, [
             { title: "Feature", value: (f) => f.feature },
             { title: "Level", value: (f) => f.level, format: String },
-            { title: "Highest", value: (f) => f.max, format: String },
+            { title: "Highest", value: (f) => f.max, format: String, classes: "minor" },
             { title: "Release", value: (f) => f.release },
         ], { title: "Features" }),
     ];
@@ -35,7 +35,7 @@ async function quorum(view) {
         table(view, "members", members, [
             { title: "Node", value: (m) => m.node },
             { title: "Role", cell: (m) => m.node === leader ? badge("leader", "info") : badge(m.role) },
-            { title: "Addresses", value: (m) => m.endpoints.join(", ") },
+            { title: "Addresses", value: (m) => m.endpoints.join(", "), classes: "minor" },
             { title: "End of its log", value: (m) => m.end, format: count },
             { title: "Lag", value: (m) => m.lag, format: count },
         ], { title: "Members" }),
@@ -59,8 +59,8 @@ async function tier(view) {
             { title: "Topic", value: (p) => p.topic, cell: (p) => link("topics", p.topic) },
             { title: "Partition", value: (p) => p.partition, format: String },
             { title: "In the object store", cell: (p) => range(p.startOffset, p.pendingOffset) },
-            { title: "On the disk", cell: (p) => range(p.localStartOffset, p.endOffset) },
-            { title: "Not yet copied", value: (p) => p.waitingRecords, format: count },
+            { title: "On the disk", cell: (p) => range(p.localStartOffset, p.endOffset), classes: "minor" },
+            { title: "Not yet copied", value: (p) => p.waitingRecords, format: count, classes: "minor" },
         ], {
             none: empty(
                 "No topic is tiered",

@@ -11,14 +11,15 @@ import { card, code, dim, empty, facts, heading, notice, prose, stack } from "..
 /** @param {Api.ClusterProblem} problem */
 const remedy = ({ advice, commands, purposes }) => [
     advice && prose(sentence(advice)),
-    commands.map((command, at) => [purposes[at] && dim(sentence(purposes[at])), code(command)]),
+    commands.map((command, at) => [purposes[at] && dim(sentence(purposes[at]), ":"), code(command)]),
 ];
 
 /** @param {Api.ClusterStatus} status */
-function verdict({ problems, topics }) {
+function verdict({ problems, suggestions, topics }) {
     if (problems.length) return problems.map((p) => notice("bad", sentence(p.problem), remedy(p)));
+    const more = suggestions.length > 0 && ` See ${plural(suggestions.length, "suggestion")} below.`;
     return [
-        notice("good", "The cluster is healthy", "All nodes are up, and all replicas are in sync."),
+        notice("good", ["The cluster is healthy. ", dim("All nodes are up, and all replicas are in sync.", more)]),
         !topics &&
         h(
             "div.card",
@@ -36,7 +37,7 @@ function verdict({ problems, topics }) {
 function figures(status, brokers) {
     const up = status.nodes.filter((node) => node.state === "up").length, all = status.nodes.length;
     /** @param {number} value @param {string} tone */
-    const alarming = (value, tone) => h(`span.${value ? tone : ""}`, {}, count(value));
+    const alarming = (value, tone) => value && [h(`span.${tone}`, {}, count(value)), h("small", {}, " with internal")];
     return facts({
         "Nodes up": h(`span.${up < all ? "bad" : ""}`, {}, `${up} of ${all}`),
         Topics: count(status.topics),
@@ -55,7 +56,7 @@ export function show(view) {
         Promise.all([optional(view.get("cluster")), view.get("brokers").catch(() => []), history.load()]);
     return view.show(load, ([status, brokers]) => {
         const head = heading("Overview", {
-            actions: h("small", {}, `${session.bootstrap} · cluster ${session.cluster}`),
+            actions: h("small.minor", {}, `${session.bootstrap} · cluster ${session.cluster}`),
         });
         if (!status) {
             const more = h(
@@ -68,12 +69,12 @@ export function show(view) {
             return [head, notice("info", "You may not see the health of the cluster", more)];
         }
         const hints = status.suggestions.map((p) => h("div.stack.tight", {}, sentence(p.problem), remedy(p)));
+        const details = [history.charts(), nodesTable(view, status, brokers)];
         return [
             head,
             stack(verdict(status)),
             figures(status, brokers),
-            history.charts(),
-            nodesTable(view, status, brokers),
+            status.problems.length ? details.reverse() : details,
             hints.length > 0 && card(plural(hints.length, "suggestion"), null, stack(hints)),
         ];
     });

@@ -91,9 +91,8 @@ export function show(view, name = "") {
         table(view, "tables", tables, [
             { title: "Table", value: (t) => t.table, cell: (t) => link("tables", t.table) },
             { title: "State", value: (t) => t.state, cell: stateOf },
-            { title: "Topic", value: (t) => t.topic, classes: "minor" },
+            { title: "Topic", value: (t) => t.topic, cell: (t) => link("topics", t.topic), classes: "minor" },
             { title: "Formats", value: (t) => t.formats.join(", ") },
-            { title: "Last commit", value: (t) => t.commitTimeMs, format: since },
         ], {
             none: empty(
                 "No tables yet",

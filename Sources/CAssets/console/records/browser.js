@@ -32,6 +32,12 @@ function excerpt(record, part, word = "") {
     ];
 }
 
+/** The day gives way to an open record. @param {number} ms */
+function time(ms) {
+    const [day, clock] = moment(ms).split(" ");
+    return h("time", { title: ago(ms) }, h("span.dim.spare", {}, day, " "), clock);
+}
+
 /** @param {View} view @param {Exact} first @returns {Column<Exact>[]} */
 function columns(view, first) {
     /** @type {Column<Exact>[]} */
@@ -55,7 +61,7 @@ function columns(view, first) {
         },
         {
             title: "Time",
-            cell: (r) => r.timestamp < 0 ? UNKNOWN : h("time", { title: ago(r.timestamp) }, moment(r.timestamp)),
+            cell: (r) => r.timestamp < 0 ? UNKNOWN : time(r.timestamp),
             classes: "minor",
         },
         ...contents,
@@ -69,6 +75,9 @@ function nothing({ query }, topic, scan) {
         return empty("Waiting for records", "New records appear here as they are written.");
     }
     if (scan.isBusy || scan.error) return null;
+    if (scan.page?.stopped !== "end" || scan.page.unavailable.length) {
+        return empty("Nothing found so far", "Not all records have been read.");
+    }
     if (scan.examined || query.from || query.partitions) {
         return empty("No record matches", "Change the search, or look at its options.");
     }
@@ -80,8 +89,8 @@ function footer(scan) {
     if (scan.hasFollowed) return null;
     if (scan.isBusy) return row(button("Stop", () => scan.stop()), dim("Searching…"));
     const { page } = scan;
-    return page && page.stopped !== "end" &&
-        row(button("Load more", () => scan.run()), dim(`${count(page.progress.remaining)} left to read`));
+    return (page ? page.stopped !== "end" : !scan.error) &&
+        row(button("Load more", () => scan.run()), page && dim(`${count(page.progress.remaining)} left to read`));
 }
 
 /**
@@ -133,7 +142,7 @@ export function browse(view, topic, mayWrite) {
         const tools = row(
             h("h2", {}, plural(records.length, "record")),
             scan.hasFollowed && (scan.isBusy ? badge("following", "good") : badge("paused")),
-            h("small", {}, `${count(scan.examined)} examined, ${bytes(scan.bytes)}`),
+            h("small.minor", {}, scan.examined > 0 && `${count(scan.examined)} examined, ${bytes(scan.bytes)}`),
             h("div.row.end", {}, [
                 button("Export", () => exportRecords(topic, queryOf(view))),
                 mayWrite() && action("Import", () => importRecords(written, topic)),

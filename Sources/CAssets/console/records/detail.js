@@ -11,7 +11,10 @@ import { action, badge, button, code, dim, failure, notice, pairs, row, stack } 
 import { produce } from "./produce.js";
 import { isJson, placeOf, readPage, routeOf, textOf, uncut } from "./record.js";
 
-const SHOWN_BYTES = 65536, EDITED_BYTES = 2 ** 20;
+const SHOWN_BYTES = 65536, EDITED_BYTES = 2 ** 20, SHOWN_HEADERS = 1000;
+
+/** @param {Exact} record */
+const hasCutHeaders = ({ truncated, headers = [] }) => truncated?.includes("headers") || headers.length > SHOWN_HEADERS;
 
 /** @param {string} base64 */
 const hex = (base64) => Array.from(fromBase64(base64), (byte) => byte.toString(16).padStart(2, "0")).join(" ");
@@ -83,7 +86,7 @@ export class Detail {
 
     /** @param {Exact} record */
     #resendButton(record) {
-        const isLarge = (record.keySize ?? 0) + (record.valueSize ?? 0) > EDITED_BYTES;
+        const isLarge = (record.keySize ?? 0) + (record.valueSize ?? 0) > EDITED_BYTES || hasCutHeaders(record);
         const title = record.masked
             ? "A masked record cannot be resent."
             : isLarge && "It is too large to edit. Export and import it.";
@@ -95,7 +98,7 @@ export class Detail {
     #contents(record) {
         const { timestamp, headers = [] } = record, word = this.#view.query.search;
         const list = pairs(
-            headers.slice(0, 1000).map((header) => [
+            headers.slice(0, SHOWN_HEADERS).map((header) => [
                 header.name,
                 h("code", {}, header.value64 ? hex(header.value64) : header.value ?? dim("null")),
             ]),
@@ -103,6 +106,7 @@ export class Detail {
         return [
             timestamp >= 0 && h("p", { title: record.json.timestamp }, moment(timestamp), dim(` · ${ago(timestamp)}`)),
             section(this.#topic, record, "key", word),
+            hasCutHeaders(record) && notice("info", "The headers are cut. An export has all of them."),
             headers.length > 0 && h("div.stack.tight", {}, row(h("h3", {}, "Headers"), badge(headers.length)), list),
             section(this.#topic, record, "value", word),
         ];

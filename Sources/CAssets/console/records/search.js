@@ -31,6 +31,7 @@ export function mistake({ query }, error) {
     return failure(
         error,
         h("pre", {}, letters.slice(0, at).join(""), h("mark", {}, letters[at]), letters.slice(at + 1).join("")),
+        h("small", {}, prose(HELP)),
     );
 }
 

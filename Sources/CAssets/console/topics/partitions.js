@@ -37,10 +37,10 @@ export const partitionsTable = (view, topic) =>
             title: "Replicas",
             cell: (p) => p.replicas.map((id) => p.inSync.includes(id) ? badge(id) : badge(`${id} behind`, "warn")),
         },
-        { title: "First offset", value: (p) => p.first, format: count },
+        { title: "First offset", value: (p) => p.first, format: count, classes: "minor" },
         { title: "End offset", value: (p) => p.end, format: count },
-        { title: "Size", value: (p) => p.bytes, format: bytes },
-        { title: "Last write", value: (p) => p.lastWriteMs, format: since },
+        { title: "Size", value: (p) => p.bytes, format: bytes, classes: "minor" },
+        { title: "Last write", value: (p) => p.lastWriteMs, format: since, classes: "minor" },
     ], {
         tools: [
             topic.operations.includes("DELETE") && action("Delete records", () => deleteRecords(view, topic), "bad"),

@@ -57,6 +57,7 @@ export function ask(view, { title, verb, body, preview, act, done, destroys, wid
     const form = h("form.stack", {}, h("h2", {}, title), fields, outcome, buttons);
     form.onsubmit = async (event) => {
         event.preventDefault();
+        find("[role=alert]", outcome)?.remove();
         submit.toggleAttribute("disabled", true);
         await proceed().catch((error) => dialog.open ? say(failure(error)) : toast(error.message));
         submit.toggleAttribute("disabled", false);

@@ -100,6 +100,7 @@ export const since = (ms) => ms == null || ms < 0 ? UNKNOWN : h("time", { title:
 /** @param {string} text */
 export function toast(text) {
     const line = h("p", {}, text);
+    find(".toasts > :nth-last-child(3)")?.remove();
     find(".toasts")?.append(line);
     setTimeout(() => line.remove(), 6000);
 }

@@ -48,25 +48,32 @@ function reset(view, route, { key, default: after }) {
 function valueOf({ key, value, secret }) {
     if (!value) return dim(secret ? "secret" : "empty");
     const words = readable(key, value);
-    return [words, words !== value && h("small.minor", {}, ` · ${value}`)];
+    return [words, words !== value && value.length < 19 && h("small.minor", {}, ` · ${value}`)];
 }
 
 /** @param {View} view @param {string} route @param {Api.Setting[]} settings @param {string} own the source that `route` changes */
 export function settingsTable(view, route, settings, own) {
-    const rows = settings.toSorted((a, b) => +(a.source === "default") - +(b.source === "default"));
+    /** @param {Api.Setting} setting */
+    const rank = ({ source }) => source === own ? 0 : source === "default" ? 2 : 1;
+    const rows = settings.toSorted((a, b) => rank(a) - rank(b));
     return table(view, "settings", rows, [
         {
             title: "Setting",
             value: (s) => s.key,
-            cell: (s) => h("code", { title: s.documentation }, s.key),
-            classes: "wrap",
+            cell: (s) => h("code", {}, s.key.split(/(?<=\.)/).map((word) => h("span.word", {}, word))),
+            classes: "folds",
         },
-        { title: "Value", value: (s) => s.value, cell: valueOf },
+        { title: "Value", value: (s) => s.value, cell: valueOf, classes: "wrap" },
         {
             title: "Source",
             value: (s) => s.source,
             cell: (s) => s.source === own ? badge(own, "info") : dim(s.source),
             classes: "minor",
+        },
+        {
+            title: "Meaning",
+            cell: ({ documentation: title }) => h("span.dim", { title }, title?.replaceAll("`", "")),
+            classes: "minor.fill",
         },
         {
             title: "",

@@ -77,6 +77,5 @@ export function surround(main) {
 export function markSection(section) {
     for (const link of document.querySelectorAll(".side nav a")) {
         link.ariaCurrent = link.getAttribute("href") === `#/${section}` ? "page" : null;
-        if (link.ariaCurrent) link.scrollIntoView({ block: "nearest", inline: "center" });
     }
 }

@@ -6,7 +6,8 @@ import { count, UNKNOWN } from "../lib/format.js";
 import { button, dim, empty, row } from "./parts.js";
 
 /**
- * `value` sorts and filters. `classes` can be `minor` (not on narrow screens), `wrap`, `short` and `fill`.
+ * `value` sorts and filters. `classes` can be `minor` (not on narrow screens), `folds` (wraps only there),
+ * `wrap`, `short` and `fill`.
  * @template T
  * @typedef {object} Column
  * @property {string} title
