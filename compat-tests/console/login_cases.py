@@ -132,6 +132,8 @@ def the_overview_shows_a_node_fail_and_then_the_quorum(site, tab):
     assert not (found := tab.violations()), found
     tab.open("topics?q=replicated")
     tab.sees("3 under-replicated")
+    tab.open("cluster/nodes/3")
+    tab.sees("The overview shows whether a node is down")
     site.cluster.nodes[1].end(signal.SIGKILL)
     tab.open("overview")
-    tab.sees("1 of 3", "The charts lack node 2, 3")
+    tab.sees("1 of 3", "No node leads", "The charts lack node 2, 3")

@@ -117,14 +117,12 @@ def a_header_of_50_mb_is_cut_and_not_edited(site, tab):
 
 
 def a_search_goes_on_past_the_limits_of_a_scan_and_then_asks(site, tab):
-    site.create("haystack", ["needle"])
-    for _ in range(17):
-        site.produce("haystack", ["hay"])
+    site.create("haystack", ["hay"] * 17 + ["needle"])
     tab.page.route("**/records?*", lambda route: route.fallback(url=route.request.url + "&maxBytes=1"))
-    tab.open("topics/haystack/records?search=needle")
+    tab.open("topics/haystack/records?search=needle&direction=forward")
     tab.sees("Nothing found so far", "6 left to read")
     tab.click("Load more")
-    expect(tab.rows("records").locator("a")).to_have_text(["0:0"])
+    expect(tab.rows("records").locator("a")).to_have_text(["0:17"])
 
 
 def leaving_the_page_ends_its_scan(site, tab):

@@ -111,7 +111,11 @@ export function movesTable(view, { moves, throttles, warning }) {
     const rates = [...new Set(throttles?.map((t) => `${bytes(t.bytesPerSecond)}/s`))].join(", ");
     return [
         warning &&
-        notice("warn", sentence(warning), row(action("Remove the throttle", () => unthrottle().then(view.refresh)))),
+        notice(
+            "warn",
+            sentence(warning.split(" DELETE /")[0]),
+            row(action("Remove the throttle", () => unthrottle().then(view.refresh))),
+        ),
         table(view, "moves", moves, [
             { title: "Topic", value: (m) => m.topic, cell: (m) => link("topics", m.topic) },
             { title: "Partition", value: (m) => m.partition, format: String },

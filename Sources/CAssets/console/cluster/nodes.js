@@ -40,7 +40,11 @@ export function nodesTable(view, status, brokers) {
             value: (n) => n.host && `${n.host}:${n.port}${n.rack ? ` (${n.rack})` : ""}`,
             classes: "minor",
         },
-        { title: "Role", value: (n) => n.leader ? "controller" : n.voter ? "voter" : "broker", classes: "minor" },
+        {
+            title: "Role",
+            value: (n) => n.leader ? "controller" : n.voter === null ? null : n.voter ? "voter" : "broker",
+            classes: "minor",
+        },
         { title: "Replicas", value: (n) => n.partitions, format: count, classes: "minor" },
         { title: "Leaders", value: (n) => n.leaders, format: count, classes: "minor" },
         { title: "Stored", value: (n) => n.bytes, format: bytes, classes: "minor" },

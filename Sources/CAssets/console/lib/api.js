@@ -17,7 +17,8 @@ export class Failure extends Error {
     constructor(status, message, advice, { position, code } = {}) {
         super(message);
         this.status = status;
-        this.advice = advice ?? ADVICE[status];
+        // Advice that names a route is for callers of the API.
+        this.advice = advice && !advice.includes("/api/v1/") ? advice : ADVICE[status];
         this.position = position;
         this.code = code;
     }

@@ -37,7 +37,7 @@ function verdict({ problems, suggestions, topics }) {
 function figures(status, brokers) {
     const up = status.nodes.filter((node) => node.state === "up").length, all = status.nodes.length;
     /** @param {number} value @param {string} tone */
-    const alarming = (value, tone) => value && [h(`span.${tone}`, {}, count(value)), h("small", {}, " with internal")];
+    const alarming = (value, tone) => value && [h(`span.${tone}`, {}, count(value)), h("small", {}, " incl. internal")];
     return facts({
         "Nodes up": h(`span.${up < all ? "bad" : ""}`, {}, `${up} of ${all}`),
         Topics: count(status.topics),
