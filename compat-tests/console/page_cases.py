@@ -195,6 +195,38 @@ def markup_in_records_names_and_schemas_stays_text(site, tab):
     assert "TrustedHTML" in tab.page.evaluate("() => { try { document.body.innerHTML = '' } catch (e) { return e.message } }")
 
 
+def a_proxy_that_decodes_slashes_cannot_change_what_is_named(site, tab):
+    site.create("bystander", "a")
+    site.commit("../topics/bystander", "bystander", [0])
+    tab.page.route("**/api/**", lambda route: route.fallback(url=route.request.url.replace("%2F", "/")))
+    tab.open("groups/..%2Ftopics%2Fbystander")
+    tab.submit("Delete", {}, "Delete")
+    assert site.committed("../topics/bystander", "bystander") < 0 and len(site.read("bystander")) == 1
+    tab.open("schemas/..%2Fconfig")
+    tab.sees("A URL cannot hold")
+
+
+def the_topic_of_the_registry_is_not_offered_for_changes(site, tab):
+    site.register("kept", '"int"')
+    for part in "records", "partitions":
+        tab.open(f"topics/_schemas/{part}")
+        expect(tab.rows(part).first).to_be_visible()
+        expect(tab.main.get_by_role("button", name=re.compile("^(Produce|Import|Delete|Add)"))).to_have_count(0)
+
+
+def the_warning_of_a_deletion_stays_until_it_is_closed(site, tab):
+    site.create("warned")
+    tab.open("topics/warned")
+    tab.page.route("**/topics/warned", lambda route: route.fulfill(json={"warning": "Rows are missing"})
+                   if route.request.method == "DELETE" else route.fallback())
+    tab.click("Delete topic")
+    tab.fill({"Type warned to confirm": "warned"})
+    tab.click("Delete")
+    expect(tab.page).to_have_title("Topics · Strom")
+    expect(tab.dialog).to_contain_text("Rows are missing")
+    tab.finish("Close")
+
+
 def a_page_survives_a_lost_connection(site, tab):
     tab.open("overview")
     tab.context.set_offline(True)

@@ -32,6 +32,23 @@ def records_are_paged_searched_and_found_by_time(site, tab):
     expect(tab.page.get_by_role("alert").locator("mark")).to_have_text(")")
 
 
+def typed_times_are_local_or_say_that_they_are_not(site, tab):
+    site.create("hours", [{"value": "x", "timestamp": 1699916400000 + hour * 3600_000} for hour in range(12)])
+    for query in "from=2023-11-14 9:00", "from=2023/11/14 09:00%20", "filter=timestamp >= '2023-11-14T09:00%2B01:00'":
+        tab.open(f"topics/hours/records?{query}")
+        expect(tab.rows("records")).to_have_count(3)
+        expect(tab.main).not_to_contain_text("UTC")
+    tab.search({"Filter": "timestamp >= '2023-11-14 09:00'"})
+    tab.sees("2 records", "The time in this filter is UTC")
+
+
+def a_search_waits_for_a_quota(site, tab):
+    site.create("rationed", ["at last"])
+    tab.page.route("**/records?*", lambda route: route.fulfill(status=429, headers={"Retry-After": "1"}), times=1)
+    tab.open("topics/rationed")
+    tab.sees("at last")
+
+
 def the_live_view_adds_what_matches(site, tab):
     site.create("live", ["hit"])
     tab.open("topics/live/records?search=hit")
@@ -137,7 +154,8 @@ def a_wrong_file_imports_nothing(site, tab):
     site.create("untouched")
     tab.open("topics/untouched")
     tab.click("Import")
-    for text, error in (b"a,b", "is not JSON"), (b"{}", "not an array"), (b'[{"value":"a"},{}]', "Record 2"):
+    for text, error in (b"a,b", "is not JSON"), (b"{}", "not an array"), (b'[{"value":"a"},{}]', "Record 2"), \
+            ('[{"value":"Müller"}]'.encode("cp1252"), "Save it as UTF-8"), ("[{}]".encode("utf-16"), "Record 1"):
         tab.dialog.get_by_label("A JSON export").set_input_files({"name": "a.json", "mimeType": "text/plain", "buffer": text})
         tab.click("Import")
         expect(tab.dialog.get_by_role("alert")).to_contain_text(error)

@@ -17,8 +17,10 @@ export class Failure extends Error {
     constructor(status, message, advice, { position, code } = {}) {
         super(message);
         this.status = status;
+        // Without a code of Kafka, a refusal need not come from an ACL.
+        const usual = status === 403 && !code ? undefined : ADVICE[status];
         // Advice that names a route is for callers of the API.
-        this.advice = advice && !advice.includes("/api/v1/") ? advice : ADVICE[status];
+        this.advice = advice && !advice.includes("/api/v1/") ? advice : usual;
         this.position = position;
         this.code = code;
     }
@@ -26,6 +28,9 @@ export class Failure extends Error {
 
 /** `logIn` is awaited when a call needs a login; the call is then repeated. */
 export const hooks = { logIn: () => Promise.resolve() };
+
+/** @param {number} ms */
+export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** A template whose values are escaped as parts of a path. @param {TemplateStringsArray} raw @param {(string | number)[]} values */
 export const path = (raw, ...values) => String.raw({ raw }, ...values.map(encodeURIComponent));
@@ -38,10 +43,10 @@ export function search(query) {
 
 /** `topics` is under /api/v1, and `/subjects` at the listener's root. @param {string} route @param {Query} query */
 export function url(route, query = {}) {
-    // The browser would resolve dots, and so name something else. Some routes take such a name in the query.
-    const [, noun, name, rest = ""] = route.match(/^(groups|users|transactions)\/(\.\.?)(\/.*)?$/) ?? [];
-    if (name) [route, query] = [`${noun}/-${rest}`, { ...query, name }];
-    if (/\/\.{0,2}(\/|$)/.test(route)) {
+    // Browsers resolve dots and proxies decode slashes, which names something else. Some routes take it in the query.
+    const [, noun, name, rest = ""] = route.match(/^(groups|users|transactions)\/(\.\.?|[^/]*%2F[^/]*)(\/.*)?$/) ?? [];
+    if (name) [route, query] = [`${noun}/-${rest}`, { ...query, name: decodeURIComponent(name) }];
+    if (/\/(\/|$)|(\/|%2F)\.\.?(\/|%2F|$)/.test(route)) {
         throw new Failure(400, 'A URL cannot hold an empty name, "." or ".."', "Use the command line for it.");
     }
     return new URL((route[0] === "/" ? ".." : "../api/v1/") + route + search(query), location.href).href;
@@ -59,6 +64,11 @@ export async function request(method, route, options = {}) {
     if (answer.ok) return answer;
     if (answer.status === 401 && route !== "login") {
         await hooks.logIn();
+        return request(method, route, options);
+    }
+    const seconds = Number(answer.headers.get("Retry-After"));
+    if (answer.status === 429 && method === "GET" && seconds > 0 && seconds <= 60) {
+        await pause(1000 * seconds);
         return request(method, route, options);
     }
     const text = await answer.text();

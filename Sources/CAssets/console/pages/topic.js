@@ -59,6 +59,8 @@ export function show(view, name, tab = "records") {
     }
     async function load() {
         topic = await view.get("topics/{topic}", [name]);
+        // Kafka's protocol lists the registry's topic as an ordinary one.
+        topic.internal ||= name === "_schemas";
         return head;
     }
     return showTabs(view, path`#/topics/${name}`, tab, load, {

@@ -1,14 +1,11 @@
 /** @import {Query} from "../lib/api.js" */
 /** @import {Exact, Page} from "./record.js" */
-import { Failure, path, request } from "../lib/api.js";
+import { Failure, path, pause, request } from "../lib/api.js";
 import { pageOf, readPage } from "./record.js";
 
 const PAGE_RECORDS = 50, MOST_SHOWN = 500, MOST_LIVE = 100;
 /** A search goes on for this many of the broker's limits before it asks the user. */
 const MOST_ROUNDS = 12;
-
-/** @param {number} ms */
-const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** All pages of a query; a gap is an error. @param {string} topic @param {Query} query @param {AbortSignal} signal */
 export async function* pages(topic, query, signal) {
@@ -116,8 +113,8 @@ export class Scan {
                 draw();
                 for await (const text of events(answer)) {
                     const { error } = JSON.parse(text);
-                    if (error?.status === 401) break;
-                    if (error) throw new Failure(error.status, error.message, error.advice);
+                    if ([401, 429].includes(error?.status)) break;
+                    if (error) throw new Failure(error.status, error.message, error.advice, error);
                     const page = pageOf(text);
                     this.#count(page);
                     this.records = [...page.records.reverse(), ...this.records].slice(0, MOST_LIVE);

@@ -3,21 +3,37 @@
 /** @import {Child} from "../lib/dom.js" */
 import { Failure } from "../lib/api.js";
 import { h } from "../lib/dom.js";
+import { moment } from "../lib/format.js";
 import { choice, field, LIST_OF_NUMBERS, valuesOf } from "../ui/form.js";
-import { button, failure, prose, row } from "../ui/parts.js";
+import { button, failure, notice, prose, row } from "../ui/parts.js";
 
 const OPTIONS = ["direction", "from", "partitions", "fields", "valueEncoding", "isolation"];
 const HELP =
     "Filters take `=` `!=` `<` `>` `in (1, 2)` `contains` `like 'a%'` `matches` `is null`, joined by `and` `or` `not`. " +
     "Fields are such as `customer.country`, `items[*].sku`, `key`, `headers.source` and `timestamp`.";
 
+/** A time without a zone is local, as those on the page are. Other text is left to the broker. @param {string} text */
+function localised(text) {
+    const [, date, clock = "0", fraction = "0"] = text.match(/^(\d{4}\D\d+\D\d+)(?:[Tt ]+([\d:]+)(?:[.,](\d+))?)?$/) ??
+        [];
+    if (!date) return text;
+    const parts = `${date} ${clock}:0:0`.split(/\D/).map((part) => part.padStart(2, "0"));
+    const day = parts.slice(0, 3).join("-"), ms = Date.parse(`${day}T${parts.slice(3, 6).join(":")}.${fraction}`);
+    return moment(ms).startsWith(day) ? `@${ms}` : text;
+}
+
+/** A filter means the same here as in the API, so its times are not converted. @param {string} filter */
+function zoneWarning(filter = "") {
+    const differs = new Date().getTimezoneOffset() !== 0 &&
+        /timestamp.*['"] *\d{4}\D\d+\D\d[\d:.T ]*['"]/i.test(filter);
+    const advice = "The list shows local times. Add your zone, as in `'2026-12-01T10:00+01:00'`.";
+    return differs && notice("warn", "The time in this filter is UTC", prose(advice));
+}
+
 /** What the URL asks of the API. @param {View} view */
 export function queryOf({ query }) {
     const all = Object.fromEntries(["search", "filter", ...OPTIONS].map((name) => [name, query[name]]));
-    // A time without a zone is local, as those on the page are.
-    const [, day, time = "00:00"] = all.from?.match(/^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+))?$/) ?? [];
-    const local = day && Date.parse(`${day}T${time}`);
-    all.from = local ? `@${local}` : all.from;
+    all.from &&= localised(all.from.trim());
     all.direction ||= all.from ? "forward" : "backward";
     all.partitions = all.partitions?.replaceAll(" ", "");
     return all;
@@ -83,5 +99,6 @@ export function searchForm(view, submit, more) {
             more,
         ),
         h("div.stack.tight", { hidden: !isOpen }, row(options), h("small", {}, prose(HELP))),
+        zoneWarning(query.filter),
     ]);
 }

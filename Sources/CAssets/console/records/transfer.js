@@ -79,10 +79,20 @@ export function exportRecords(topic, query) {
     });
 }
 
+/** UTF-8, or UTF-16 by its mark. `File.text` would replace what it cannot read. @param {Uint8Array} data */
+function decoded(data) {
+    const encoding = data[0] === 0xff ? "utf-16le" : data[0] === 0xfe ? "utf-16be" : "utf-8";
+    try {
+        return new TextDecoder(encoding, { fatal: true }).decode(data);
+    } catch {
+        throw new Error("The file is not Unicode text. Save it as UTF-8. Nothing was imported.");
+    }
+}
+
 /** @param {File} [file] */
 async function recordsIn(file) {
     if (!file || file.size > FILE_BYTES) throw new Error(TOO_LARGE);
-    const text = await file.text(), all = parse(text, "The file");
+    const text = decoded(new Uint8Array(await file.arrayBuffer())), all = parse(text, "The file");
     if (!Array.isArray(all)) throw new Error("The file is not an array of records. Export makes one.");
     const wrong = all.findIndex((record) => record?.value === undefined || record.masked || record.truncated);
     if (wrong >= 0) throw new Error(`Record ${wrong + 1} is masked or cut, or has no value. Nothing was imported.`);

@@ -3,7 +3,7 @@
 import { call, path } from "../lib/api.js";
 import { bytes, count, plural } from "../lib/format.js";
 import { plain } from "../lib/units.js";
-import { ask, confirmLoss } from "../ui/dialog.js";
+import { ask, confirmLoss, warn } from "../ui/dialog.js";
 import { choice, field, LIST_OF_NUMBERS, LOCAL_TIME, numbers } from "../ui/form.js";
 import { notice, row } from "../ui/parts.js";
 
@@ -52,7 +52,12 @@ export function remove({ topic, records, bytes: size, groups }) {
         more: () => groups.length > 0 && `These groups lose their offsets in it: ${groups.join(", ")}.`,
         typed: topic,
         done: `Deleted ${topic}`,
-        act: () => call("DELETE", path`topics/${topic}`).then(() => location.hash = "#/topics"),
+        async act() {
+            const { warning } = await call("DELETE", path`topics/${topic}`);
+            // A new page closes all dialogs, so this one comes after it.
+            if (warning) addEventListener("hashchange", () => warn(`Deleted ${topic}`, warning), { once: true });
+            location.hash = "#/topics";
+        },
     });
 }
 

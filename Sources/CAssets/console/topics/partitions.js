@@ -42,7 +42,7 @@ export const partitionsTable = (view, topic) =>
         { title: "Size", value: (p) => p.bytes, format: bytes, classes: "minor" },
         { title: "Last write", value: (p) => p.lastWriteMs, format: since, classes: "minor" },
     ], {
-        tools: [
+        tools: !topic.internal && [
             topic.operations.includes("DELETE") && action("Delete records", () => deleteRecords(view, topic), "bad"),
             topic.operations.includes("ALTER") && action("Add partitions", () => addPartitions(view, topic)),
         ],

@@ -3,7 +3,7 @@
 /** @import {Values} from "./form.js" */
 import { find, h, patch } from "../lib/dom.js";
 import { field, valuesOf } from "./form.js";
-import { button, failure, notice, toast } from "./parts.js";
+import { button, failure, notice, prose, toast } from "./parts.js";
 
 /** @param {string} title @param {string} classes @param {Child} content */
 export function modal(title, classes, content) {
@@ -12,6 +12,12 @@ export function modal(title, classes, content) {
     document.body.append(dialog);
     dialog.showModal();
     return dialog;
+}
+
+/** Stays until it is closed, unlike a toast. @param {string} title @param {string} text */
+export function warn(title, text) {
+    const close = button("Close", () => dialog.close(), "end");
+    const dialog = modal(title, "", h("div.stack", {}, notice("warn", title, prose(text)), close));
 }
 
 /**
