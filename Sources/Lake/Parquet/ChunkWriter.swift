@@ -28,14 +28,19 @@ struct ChunkWriter: ~Copyable {
         let slices = Self.slices(of: column)
         let present = slices.last?.values.upperBound ?? 0
         var chunk = WrittenChunk(statistics: ColumnStatistics(leaf: leaf), offset: offset)
-        values.measure(into: &chunk.statistics)
         chunk.statistics.valueCount = column.levels.count / 2
         chunk.statistics.nullCount = chunk.statistics.valueCount - present
         chunk.textByteCount = column.width == 0 ? column.values.count - 4 * present : nil
 
         let dictionary = leaf.type == .boolean ? nil : ValueDictionary(values, count: present)
+        for entry in dictionary?.entries ?? [] { body.write(values.bytes.extracting(entry)) }
+        // The distinct values have the same extremes, but fewer NaN.
+        if dictionary == nil || leaf.type == .float || leaf.type == .double {
+            values.measure(into: &chunk.statistics)
+        } else {
+            PlainValues(body.buffer.bytes, width: column.width).measure(into: &chunk.statistics)
+        }
         if let dictionary {
-            for entry in dictionary.entries { body.write(values.bytes.extracting(entry)) }
             let page = Page(kind: .dictionary, encoding: .plain, count: dictionary.entries.count)
             chunk.expandedByteCount += end(page)
             chunk.dictionaryByteCount = pages.output.count
@@ -57,7 +62,11 @@ struct ChunkWriter: ~Copyable {
     private static func slices(of column: borrowing ColumnBuffer) -> [Slice] {
         let values = PlainValues(column.values.bytes, width: column.width)
         let (count, definition) = (column.levels.count / 2, column.definition)
-        let levels = column.levels.bytes
+        let (levels, size) = (column.levels.bytes, column.values.count)
+        // One page needs no walk if the size tells how many values there are.
+        if 2 * count + size <= pageByteCount, column.width > 0 || size == 0 {
+            return [Slice(entries: 0..<count, values: 0..<size / max(column.width, 1), bytes: 0..<size)]
+        }
         var slices: [Slice] = []
         var (entry, value, byte) = (0, 0, 0)
         while entry < count {

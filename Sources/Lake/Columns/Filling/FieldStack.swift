@@ -5,7 +5,7 @@ import SchemaCore
 /// The fields of Protobuf messages that lie inside each other, gathered by their steps.
 ///
 /// On the wire fields come in any order and any number of times, but a column takes its cells in order.
-struct FieldStack {
+struct FieldStack: ~Copyable {
     /// One appearance of a field.
     struct Value {
         /// A number, or the two ends of its content.
@@ -25,8 +25,8 @@ struct FieldStack {
         var isEmpty: Bool { first < 0 }
     }
 
-    var values: [Value] = []
-    var chains: [Chain] = []
+    var values: Stack<Value> = Stack()
+    var chains: Stack<Chain> = Stack()
 
     /// The part of a chain behind its first value.
     @inline(__always) func rest(of chain: Chain) -> Chain {
@@ -42,9 +42,8 @@ struct FieldStack {
     }
 
     @inline(__always) mutating func removeAll() {
-        guard !values.isEmpty else { return }
-        values.removeAll(keepingCapacity: true)
-        chains.removeAll(keepingCapacity: true)
+        values.truncate(to: 0)
+        chains.truncate(to: 0)
     }
 }
 

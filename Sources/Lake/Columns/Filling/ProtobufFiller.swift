@@ -78,8 +78,8 @@ struct ProtobufFiller: ~Escapable {
             if steps[index].action == .map { note(key: parts.lowerBound, base, &cells) }
             cells.nulls(steps[index].absent, of: steps, repetition)
         }
-        cells.fields.chains.removeLast(cells.fields.chains.count &- base)
-        cells.fields.values.removeLast(cells.fields.values.count &- valueCount)
+        cells.fields.chains.truncate(to: base)
+        cells.fields.values.truncate(to: valueCount)
     }
 
     /// Adds a chain for each part of the step, and returns the position of the first.
@@ -91,7 +91,7 @@ struct ProtobufFiller: ~Escapable {
     {
         let (parts, base) = (steps[index].parts, cells.fields.chains.count)
         let count = parts.count &+ steps[index].oneofCount
-        cells.fields.chains.append(contentsOf: repeatElement(Chain(), count: count))
+        for _ in 0..<count { cells.fields.chains.append(Chain()) }
         var rest = message
         while !rest.isEmpty {
             var reader = reader(of: cells.fields.values[rest.first])

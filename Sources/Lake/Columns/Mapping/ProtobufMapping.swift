@@ -44,7 +44,7 @@ struct ProtobufMapping {
         for field in layout.fields {
             let name = field.isExtension ? String(field.name.dropFirst().dropLast()) : field.name
             var part = try self.field(field, depth: depth + 1)
-                .numbered(field.number, name: name, in: layout.localName)
+                .numbered(field.number, name: name, in: layout.fullName)
             (part.step.isRequired, part.step.isImplied) = (field.isRequired, field.omitsZero)
             if let oneof = field.oneof {
                 part.step.oneof = oneofs[oneof] ?? oneofs.count

@@ -19,9 +19,9 @@ package struct TypeTable: Sendable {
 
 /// A message as its data is read.
 package struct MessageLayout: Sendable {
-    let fullName: String
+    package let fullName: String
     /// The full name without the package.
-    package let localName: String
+    let localName: String
     let isMapEntry: Bool
     /// Whether the text has only a `map<…>` for it.
     let isImplied: Bool

@@ -1,7 +1,7 @@
 import SchemaCore
 
 /// The low three bits of a tag.
-package enum WireType: UInt8, Sendable {
+package enum WireType: UInt8, Sendable, BitwiseCopyable {
     case varint, fixed64, bytes, group, groupEnd, fixed32
 }
 
