@@ -110,7 +110,9 @@ struct PartDecoder: ~Copyable {
             let payload = bytes.extracting(droppingFirst: hasHeader ? 0 : current.frame.count)
             do {
                 if try current.plan?.fill(payload, &cells) != nil {
-                    return cells.isLossy ? .kept : .complete
+                    // Avro of another schema can decode without an error, into the wrong fields.
+                    let isGuess = mode == .latest && current.plan?.format == .avro
+                    return cells.isLossy || isGuess ? .kept : .complete
                 }
                 if let error = current.error { outcome = .bad(error) }
             } catch {

@@ -145,4 +145,9 @@ struct RowWriterTests {
             #expect(try Row(Array(deep[1..<201]), mode: mode).isGood)
         }
     }
+
+    @Test func `Avro without an id keeps its bytes, because its schema is a guess`() throws {
+        let row = try Row([2], mode: .latest)
+        #expect(row.cells["value"] == .integer(1) && row.cells["__value"] == .bytes([2]))
+    }
 }

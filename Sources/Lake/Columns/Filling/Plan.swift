@@ -5,7 +5,7 @@ import SchemaFormats
 
 /// A schema or a mode, compiled for the columns of one table.
 struct Plan {
-    private let format: Source.Format
+    let format: Source.Format
     private let decodeText: Source.TextDecoder?
     /// The last is that of the root.
     private let steps: [Step]

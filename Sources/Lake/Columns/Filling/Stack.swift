@@ -12,7 +12,8 @@ struct Stack<Element: BitwiseCopyable>: ~Copyable {
 
     subscript(index: Int) -> Element {
         @inline(__always) get {
-            unsafe buffer.bytes.unsafeLoadUnaligned(fromByteOffset: index &* stride, as: Element.self)
+            unsafe buffer.bytes.unsafeLoadUnaligned(
+                fromByteOffset: index &* stride, as: Element.self)
         }
         @inline(__always) set {
             let offset = index &* stride

@@ -2,11 +2,11 @@
 struct SourceField {
     /// The name in the schema.
     private(set) var name: String = ""
-    /// What finds its column again: its name, or in Protobuf its message and number.
+    /// What finds its column again: its name, in full.
     private(set) var key: [UInt8] = []
-    /// What finds a column if the key does not.
+    /// What finds a column if the key does not: earlier names, or in Protobuf its message and number.
     private(set) var aliases: [[UInt8]] = []
-    /// How the keys of all fields of its Protobuf message begin; empty in other formats.
+    /// How the aliases of all fields of its Protobuf message begin; empty in other formats.
     private(set) var scope: [UInt8] = []
     let kind: Column.Kind
     var digits: Column.Digits = Column.Digits()
@@ -32,9 +32,9 @@ struct SourceField {
         return field
     }
 
-    /// The same as a field that is known by its number in a message.
+    /// The same as a field that is also known by its number in a message.
     func numbered(_ number: Int, name: String, in message: String) -> SourceField {
-        var field = named(name, key: "\(message)#\(number)", aliases: [name])
+        var field = named(name, aliases: ["\(message)#\(number)"])
         field.scope = Array("\(message)#".utf8)
         field.step.number = number
         return field
@@ -47,8 +47,14 @@ struct SourceField {
         return zip(parts, column.parts).allSatisfy { $0.fits($1) }
     }
 
-    /// Whether one of the keys is that of a field of its Protobuf message.
-    func hasSibling(among keys: [[UInt8]]) -> Bool {
-        !scope.isEmpty && keys.contains { $0.starts(with: scope) }
+    /// The number that its Protobuf message had for a column at first, as an alias.
+    func firstNumber(of column: Column) -> [UInt8]? {
+        scope.isEmpty ? nil : column.keys.first { $0.starts(with: scope) }
+    }
+
+    /// What its column does not yet know of it: its name, and its number unless the message had another.
+    func newKeys(for column: Column) -> [[UInt8]] {
+        (column.keys.contains(key) ? [] : [key])
+            + (scope.isEmpty || firstNumber(of: column) != nil ? [] : aliases)
     }
 }

@@ -28,7 +28,7 @@ struct Column: Equatable, Sendable {
     let name: String
     let kind: Kind
     var digits: Digits = Digits()
-    /// The names by which fields of schemas have come to it.
+    /// The names by which fields of schemas have come to it, the first name first.
     var keys: [[UInt8]] = []
     /// Its fields, its element, or its key and value.
     var parts: [Column] = []

@@ -30,10 +30,8 @@ struct Evolution {
                 let name = Self.name(for: fields[index].name, beside: &names)
                 columns.append(newColumn(for: fields[index], named: name))
             }
-            let key = fields[index].key
-            if columns[column].keys.count < Self.mostKeys, !columns[column].keys.contains(key) {
-                columns[column].keys.append(key)
-            }
+            let room = max(0, Self.mostKeys - columns[column].keys.count)
+            columns[column].keys += fields[index].newKeys(for: columns[column]).prefix(room)
             fields[index].column = column
             let prefix = columns[column].name.lowercased() + "."
             let inner = paths.filter { $0.hasPrefix(prefix) }.map {
@@ -61,14 +59,14 @@ struct Evolution {
 
     private mutating func newColumn(for field: SourceField, named name: String) -> Column {
         lastID += 1
-        // A numbered field leaves its name too, for other messages and other formats.
-        let keys = field.scope.isEmpty ? [field.key] : [field.key] + field.aliases
-        return Column(id: lastID, name: name, kind: field.kind, digits: field.digits, keys: keys)
+        return Column(
+            id: lastID, name: name, kind: field.kind, digits: field.digits, keys: [field.key])
     }
 
     /// The column of each field.
     ///
-    /// Keys choose before aliases, and no column is chosen twice.
+    /// A field takes the column that was made for its name, else one that has had that name since, else that of an alias.
+    /// No column is chosen twice.
     private static func match(_ fields: [SourceField], _ columns: [Column]) -> [Int?] {
         var owners: [[UInt8]: [Int]] = [:]
         for (index, column) in columns.enumerated() {
@@ -76,12 +74,17 @@ struct Evolution {
         }
         var found = [Int?](repeating: nil, count: fields.count)
         var isFree = [Bool](repeating: true, count: columns.count)
-        for usesAliases in [false, true] {
+        // Kafka Connect numbers fields by their position. In such a message a known number is no sign of a new name.
+        let isRenumbered = fields.contains { field in
+            let first = owners[field.key]?.compactMap { field.firstNumber(of: columns[$0]) }.first
+            return first != nil && first != field.aliases.first
+        }
+        for pass in 0..<(isRenumbered ? 2 : 3) {
             for (index, field) in fields.enumerated() where found[index] == nil {
-                let keys = usesAliases ? field.aliases : [field.key]
+                let keys = pass < 2 ? [field.key] : field.aliases
                 let column = keys.lazy.flatMap { owners[$0] ?? [] }.first { column in
                     isFree[column] && field.fits(columns[column])
-                        && !(usesAliases && field.hasSibling(among: columns[column].keys))
+                        && (pass > 0 || columns[column].keys.first == field.key)
                 }
                 guard let column else { continue }
                 (found[index], isFree[column]) = (column, false)

@@ -40,6 +40,9 @@ package struct TableColumns: Equatable, Sendable {
         return value.map(\.field) + own
     }
 
+    /// Gives new fields greater ids: files may have those of columns that another writer has dropped.
+    package mutating func skipIDs(upTo id: Int) { lastFieldID = max(lastFieldID, id) }
+
     /// Adds the columns of the modes that need no schema, if they are missing.
     package mutating func evolve(for modes: ColumnModes) {
         for (part, mode) in [(RecordPart.value, modes.value), (.key, modes.key)] {

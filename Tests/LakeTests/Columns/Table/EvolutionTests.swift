@@ -45,7 +45,13 @@ struct EvolutionTests {
 
     private static let protobuf: [([String], String)] = [
         (["int32 a = 1;", "sint64 b = 1;"], "a long"),
-        (["int32 a = 1;", "int32 a = 2;"], "a long, a__2 long"),
+        (["int32 a = 1;", "int32 a = 2;"], "a long"),
+        (["int32 a = 1;", "int32 b = 1;", "int32 c = 1; int32 b = 2;"], "a long, c long"),
+        (
+            ["int32 a = 1; int32 b = 2; int32 c = 3;", "int32 c = 1; int32 d = 2;"],
+            "a long, b long, c long, d long"
+        ),
+        (["int32 a = 1;", "int32 b = 1; string a = 2;"], "a long, b long, a__2 string"),
         (["int32 a = 1;", "string a = 1;"], "a long, a__2 string"),
     ]
 
@@ -91,5 +97,20 @@ struct EvolutionTests {
         let schema = try SchemaType.protobuf.parse(text, references: [])
         columns.evolve(for: SchemaUse(.value, nil, message: [1]), schema: schema)
         #expect(columns.outline == "id string, note string, name string")
+    }
+
+    @Test func `a name that returns after an alias has its column in any order`() throws {
+        let schemas = [
+            avroRecord(["a": "int"]), avroRecord(["b": #""int","aliases":["a"]"#]),
+            avroRecord(["a": "int", "b": "int"]), avroRecord(["b": "int", "a": "int"]),
+        ]
+        #expect(try TableColumns(.avro, schemas).outline == "a long, b long")
+    }
+
+    @Test func `messages of two packages do not share their numbers`() throws {
+        let schemas = ["a", "b"].map {
+            #"syntax = "proto3"; package \#($0); message M { int32 \#($0) = 1; }"#
+        }
+        #expect(try TableColumns(.protobuf, schemas).outline == "a long, b long")
     }
 }
