@@ -36,6 +36,11 @@ package struct Access {
         _ right: Right, _ name: String = ResourceType.clusterName, isAudited: Bool = true
     ) -> Bool {
         assert(rights.contains(right), "the row of \(api) lacks \(right)")
+        return has(right, name, isAudited: isAudited)
+    }
+
+    /// The same for a right that the value of a setting requires, and not the API.
+    func has(_ right: Right, _ name: String, isAudited: Bool = true) -> Bool {
         let isAllowed = authorizer.allows(right, name, to: &client.requester, by: loop.image.acls)
         guard isAudited else { return isAllowed }
         if !isAllowed {

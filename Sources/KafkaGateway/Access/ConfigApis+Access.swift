@@ -41,12 +41,13 @@ extension AlterConfigs {
     ) -> Refusal<AlterConfigsResponse>? {
         access.sort(&request.resources, into: \.responses) { resource in
             access.refusal(ofConfigsOf: resource.resourceType, resource.resourceName)
+                ?? access.refusal(of: resource.configs.map { ($0.name, $0.value) })
         } answer: { resource, code in
             var entry = AlterConfigsResponse.Responses()
             entry.resourceType = resource.resourceType
             entry.resourceName = resource.resourceName
             entry.errorCode = code.rawValue
-            entry.errorMessage = nil
+            entry.errorMessage = access.objection(to: resource.configs.map { ($0.name, $0.value) })
             return entry
         }
     }
@@ -58,12 +59,13 @@ extension IncrementalAlterConfigs {
     ) -> Refusal<IncrementalAlterConfigsResponse>? {
         access.sort(&request.resources, into: \.responses) { resource in
             access.refusal(ofConfigsOf: resource.resourceType, resource.resourceName)
+                ?? access.refusal(of: resource.configs.map { ($0.name, $0.value) })
         } answer: { resource, code in
             var entry = IncrementalAlterConfigsResponse.Responses()
             entry.resourceType = resource.resourceType
             entry.resourceName = resource.resourceName
             entry.errorCode = code.rawValue
-            entry.errorMessage = nil
+            entry.errorMessage = access.objection(to: resource.configs.map { ($0.name, $0.value) })
             return entry
         }
     }

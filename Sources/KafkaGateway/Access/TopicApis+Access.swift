@@ -63,6 +63,9 @@ extension CreateTopics {
         let refusal: Refusal<CreateTopicsResponse>? = access.sort(
             &request.topics, into: \.topics
         ) { topic in
+            if let code = access.refusal(of: topic.configs.map { ($0.name, $0.value) }) {
+                return code
+            }
             guard createsAll else { return access.refusal(.topic, topic.name) }
             access.noteUse(of: .create(.topic), topic.name)
             return nil
@@ -70,7 +73,9 @@ extension CreateTopics {
             var entry = Entry()
             entry.name = topic.name
             entry.errorCode = code.rawValue
-            entry.errorMessage = "Authorization failed."
+            entry.errorMessage =
+                access.objection(to: topic.configs.map { ($0.name, $0.value) })
+                ?? "Authorization failed."
             entry.configs = []
             return entry
         }
