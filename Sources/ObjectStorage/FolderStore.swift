@@ -5,6 +5,7 @@ package import Syscalls
 /// An object is written under a temporary name, synced, and renamed, so a reader sees all of it or nothing.
 package struct FolderStore: ObjectStore {
     private let folder: String
+    private let wasOpened: Lock<Bool> = Lock(false)
     private let counted = Lock(StoreTraffic())
     /// Holds the objects that are being written.
     ///
@@ -16,8 +17,21 @@ package struct FolderStore: ObjectStore {
     /// Opens the folder, and creates it if it is missing.
     package init(_ folder: String) throws(ObjectStoreError) {
         self.folder = folder
+        try open()
+    }
+
+    /// Opens the folder now if it can, and else before the first upload or list.
+    init(whenPossible folder: String) {
+        self.folder = folder
+        try? open()
+    }
+
+    /// Only once: a folder that goes away later has lost its mount.
+    private func open() throws(ObjectStoreError) {
+        guard !wasOpened.withLock({ $0 }) else { return }
         do throws(Errno) {
             try FileSystem.makeDurableDirectories(incoming)
+            wasOpened.withLock { $0 = true }
         } catch {
             throw .refused("\(folder) cannot be used as a folder: \(error)")
         }
@@ -25,6 +39,7 @@ package struct FolderStore: ObjectStore {
 
     package func put(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError) {
         try ObjectKey.check(key)
+        try open()
         let temporary = "\(incoming)/\(RandomBytes.integer())"
         defer { try? FileSystem.remove(temporary) }
         try write(body, to: temporary)
@@ -84,6 +99,7 @@ package struct FolderStore: ObjectStore {
     package func list(
         _ prefix: String, after key: String?
     ) throws(ObjectStoreError) -> [StoredObject] {
+        try open()
         var walk = FolderWalk(folder: folder, prefix: prefix, after: key ?? "")
         try attempt(folder) { () throws(Errno) in try walk.visit("") }
         counted.withLock { $0.count() }

@@ -13,6 +13,9 @@ package enum ObjectStores {
     ) throws(SettingError) -> any ObjectStore {
         let environment = environment.filter { !$0.value.isEmpty }
         switch configuration.place {
+        // A broken lake stops no producer, so it must not stop a start.
+        case .folder(let path) where setting == "strom.lake.store":
+            return FolderStore(whenPossible: path)
         case .folder(let path):
             do throws(ObjectStoreError) {
                 return try FolderStore(path)

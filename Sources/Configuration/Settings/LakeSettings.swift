@@ -47,15 +47,32 @@ extension TopicSettings {
         ),
     ]
 
-    /// People expect one row for each key in the table of a compacted topic, so they must ask for anything else.
+    /// Refuses a conflict that the change brings; one that a broker's defaults have brought stops no other change.
     static func checkLake(
-        _ topic: TopicConfiguration, _ overrides: [String: String]
+        _ overrides: [String: String], replacing previous: [String: String], broker: BrokerLayers
     ) throws(SettingError) {
-        let mode = "strom.lake.mode"
-        guard topic.table != nil, topic.cleanupPolicy.contains(.compact),
-            overrides[mode] != "append"
+        guard let conflict = lakeConflict(in: overrides, broker: broker),
+            conflict != lakeConflict(in: previous, broker: broker)
         else { return }
-        throw .conflict(
+        throw conflict
+    }
+
+    private static func lakeConflict(in overrides: [String: String], broker: BrokerLayers)
+        -> SettingError?
+    {
+        guard let table = TableConfiguration(overrides: overrides) else { return nil }
+        if table.retentionMs >= 0, !table.isMaintained {
+            let names = ["strom.lake.retention.ms", "strom.lake.maintenance"]
+            return .conflict(names, "\(names[0]) would delete nothing with \(names[1])=false")
+        }
+        // People expect one row for each key in the table of a compacted topic, so they must ask for anything else.
+        let mode = "strom.lake.mode"
+        guard
+            TopicConfiguration(overrides: overrides, broker: broker).cleanupPolicy.contains(
+                .compact),
+            overrides[mode] != "append"
+        else { return nil }
+        return .conflict(
             [lakeName, mode],
             "the table of a compacted topic keeps each record, also those that later ones replace: "
                 + "set \(mode)=append to accept that")

@@ -34,9 +34,15 @@ package struct AuthorizationConfiguration: Sendable, Equatable {
 }
 
 extension BrokerConfiguration {
-    /// Whether the broker may have passwords or keys in its memory: a setting of TLS or SASL was given, or it uses S3.
+    /// Whether the broker may have passwords or keys in its memory: a setting of TLS or SASL was given, or it uses a bucket or a catalog.
     package var mayHoldSecrets: Bool {
-        if case .bucket = tier?.place { return true }
+        for place in [tier?.place, lake.store?.place] {
+            switch place {
+            case .bucket?, .googleBucket?: return true
+            case .folder?, nil: break
+            }
+        }
+        if lake.catalog != nil { return true }
         let names = Set(BrokerSettings.security.map(\.name))
         return layers.given.keys.contains {
             BrokerSettings.row($0).map { names.contains($0.name) } ?? false

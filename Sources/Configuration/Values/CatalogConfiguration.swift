@@ -23,7 +23,18 @@ package struct CatalogConfiguration: Sendable, Equatable {
     init?(_ values: SettingValues) throws(SettingError) {
         let name = "strom.lake.catalog"
         func text(_ key: String) -> String? { values.text(key).flatMap { $0.isEmpty ? nil : $0 } }
-        guard let given = text(name) else { return nil }
+        guard let given = text(name) else {
+            let rest = values.layers.given.filter {
+                $0.key.hasPrefix(name + ".") && !$0.value.isEmpty
+            }
+            // A file with all settings at their defaults is no mistake.
+            guard
+                let key = rest.keys.sorted().first(where: {
+                    rest[$0] != BrokerSettings.row($0)?.fallback
+                })
+            else { return nil }
+            throw .conflict([key], "\(key) has no effect without \(name)=URL")
+        }
         let parts = given.split(separator: "/")
         guard parts.count >= 2, !given.contains(where: { "?# ".contains($0) }),
             let server = TierConfiguration.serverAddress("\(parts[0])//\(parts[1])")

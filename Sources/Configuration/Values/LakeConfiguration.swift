@@ -9,7 +9,12 @@ package struct LakeConfiguration: Sendable, Equatable {
     package init() {}
 
     init(_ values: SettingValues) throws(SettingError) {
-        store = try TierConfiguration(values, at: "strom.lake.store")
+        let name = "strom.lake.store"
+        store = try TierConfiguration(values, at: name)
+        if let url = values.text(name), url.contains(where: { "?#".contains($0) }) {
+            throw .badValue(
+                name, value: url, allowed: "a URL without ? and #, at which readers cut it")
+        }
         threads = values.text("strom.lake.threads").flatMap { Int($0) } ?? threads
         catalog = try CatalogConfiguration(values)
     }

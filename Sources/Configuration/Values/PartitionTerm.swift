@@ -50,7 +50,7 @@ package struct PartitionTerm: Sendable, Equatable {
             number = Int32(arguments.remove(at: index))
         }
         guard arguments.count == 1, !arguments[0].isEmpty,
-            !arguments[0].contains(where: { "() ".contains($0) })
+            !arguments[0].contains(where: { "()[] ".contains($0) })
         else { return nil }
         column = arguments[0]
         switch (name, number) {

@@ -23,4 +23,19 @@ struct TableConfigurationTests {
         values["strom.lake.mode"] = "append"
         #expect(try TopicSettings.check(values).count == 3)
     }
+
+    @Test func `a conflict that the broker's defaults have brought stops no other change`() throws {
+        let values = try TopicSettings.apply(
+            [ConfigChange("retention.ms", .set, "7")], to: ["strom.lake": "iceberg"],
+            broker: BrokerLayers(given: ["log.cleanup.policy": "compact"]))
+        #expect(values["retention.ms"] == "7")
+    }
+
+    @Test(arguments: [
+        ["strom.lake.store": "s3://tables"], ["strom.tier": "gs://tier"],
+        ["strom.lake.store": "file:///tables", "strom.lake.catalog": "http://127.0.0.1:1"],
+    ])
+    func `a broker with a bucket or a catalog may hold secrets`(given: [String: String]) throws {
+        #expect(try BrokerConfiguration(BrokerLayers(given: given)).mayHoldSecrets)
+    }
 }
