@@ -63,7 +63,7 @@ let layers = [
     Row("KafkaMessages", without: "Schema", imports: "Bytes KafkaProtocol"),
     Row("EventLoop", [unchecked], imports: "Bytes Syscalls Telemetry CShims"),
     Row("ObjectStorage", [small], imports: "Text Bytes Syscalls Telemetry Security Configuration COpenSSL Web Encoding Scheduling"),
-    Row("Iceberg", in: "Lake/Iceberg", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Configuration SchemaCore Avro Parquet ObjectStorage CZlib"),
+    Row("Iceberg", in: "Lake/Iceberg", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Configuration SchemaCore Avro KafkaProtocol Parquet ObjectStorage CZlib"),
     Row("LakeFormats", in: "Lake/Formats", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Avro Parquet ObjectStorage Iceberg"),
     Row("LogEngine", without: "Tier Dump", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol"),
     Row("LogTier", in: "LogEngine/Tier", [unchecked, small], imports: "Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),

@@ -127,7 +127,11 @@ final class BrokerWorld {
         let topic = try #require(broker.image.topics[name])
         let pointer = LakeTable.Pointer(
             location: "s3://b/t", version: 1, metadataKey: "v1",
-            positions: [.init(nextOffset: Offset(rawValue: offset))])
+            positions: [
+                .init(
+                    nextOffset: Offset(rawValue: offset), lastEpoch: topic.partitions[0].leaderEpoch
+                )
+            ])
         let change = LakeChange.commit(
             table: topic.id, topic: topic.id, pointer, in: topic.partitions[0].leaderEpoch)
         broker.core.alterLake(change) { #expect($0 == .accepted) }

@@ -36,9 +36,15 @@ extension Draft {
             throw .conflict(
                 [name], "\(name) needs a newer version of Strom on all nodes. \(reason)")
         }
-        guard TableConfiguration(overrides: values) != nil,
-            TableConfiguration(overrides: present) == nil
-        else { return }
+        guard let settings = TableConfiguration(overrides: values) else { return }
+        if let before = TableConfiguration(overrides: present) {
+            guard settings.hasVariant, !before.hasVariant else { return }
+            throw .conflict(
+                [name],
+                "a Variant column stays in the table for good, and many readers cannot load such a "
+                    + "table; to accept that, remove \(name), and set it again together with the mode"
+            )
+        }
         guard !TopicName.isInternal(topic) else {
             throw .conflict([name], "the internal topic \(topic) cannot be a table")
         }
@@ -57,11 +63,7 @@ extension Draft {
         guard TableConfiguration(overrides: [setting: value]) != nil,
             var table = image.lakeTables.named(topic), table.topicID != image.topics[topic]?.id
         else { return }
-        table.takeSuffix()
-        // A topic may be named like that too.
-        while image.topics[table.name] != nil || image.lakeTables.named(table.name) != nil {
-            table.name += "_"
-        }
+        table.takeSuffix { image.topics[$0] != nil || image.lakeTables.named($0) != nil }
         add(.lakeTable(LakeTableRecord(table)))
     }
 
@@ -116,4 +118,8 @@ extension Draft {
     private func isTable(_ topic: TopicImage) -> Bool {
         TableConfiguration(overrides: image.overrides(of: .topic(topic.name))) != nil
     }
+}
+
+extension TableConfiguration {
+    fileprivate var hasVariant: Bool { key == "variant" || value == "variant" }
 }

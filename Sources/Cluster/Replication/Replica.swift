@@ -1,4 +1,5 @@
 package import Bytes
+import ClusterMetadata
 package import Configuration
 package import EventLoop
 package import KafkaProtocol
@@ -51,8 +52,8 @@ package final class Replica: Sendable {
         var tier: ReplicaTier? { didSet { if tier?.log == nil { usage.begin() } } }
         /// Records before it were deleted, as the checkpoint says or clients have asked for since.
         var recordedStart = Offset.zero
-        /// The topic's table is known to need no record before it.
-        var tableEnd = Offset.zero
+        /// How far the topic's table is known to have come; nil if nothing waits for it.
+        var tablePosition: LakeTable.Position? = LakeTable.Position()
         package var service = Service.online { didSet { usage.noteFault() } }
         /// A checkpoint is writing to the log's directory, without the lock.
         package var isBeingWritten = false

@@ -109,6 +109,7 @@ package struct AskLakeResponse: ResponseMessage {
         package var lostOffsets: Int64 = -1
         package var lag: Int64 = -1
         package var lastError: String? = nil
+        package var outsideName: String? = nil
 
         package init() {}
 
@@ -130,6 +131,7 @@ package struct AskLakeResponse: ResponseMessage {
             lostOffsets = reader.int64()
             lag = reader.int64()
             lastError = reader.optionalString(true, nullable: true)
+            outsideName = reader.optionalString(true, nullable: true)
             reader.skipTags(true)
         }
 
@@ -151,6 +153,7 @@ package struct AskLakeResponse: ResponseMessage {
             writer.int64(lostOffsets)
             writer.int64(lag)
             writer.optionalString(lastError, true, nullable: true)
+            writer.optionalString(outsideName, true, nullable: true)
             writer.noTags(true)
         }
     }

@@ -53,9 +53,6 @@ package struct TableCommit: Sendable {
 }
 
 extension TableFolder {
-    /// How many metadata files are kept beside the current one.
-    private static let historyLength: Int = 100
-
     /// Stores the manifests, the objects of the other formats and the metadata, all under names that `id` makes new.
     ///
     /// The version that `table` was loaded from must have been published: see ``publish(_:)``.
@@ -74,7 +71,7 @@ extension TableFolder {
             version =
                 (Int(name.drop { !$0.isNumber }.prefix(while: \.isNumber).prefix(15)) ?? 0) + 1
         }
-        let excess = max(0, next.history.count - Self.historyLength)
+        let excess = max(0, next.history.count - next.historyLength)
         obsolete += next.historyNames.prefix(excess)
         next.history.removeFirst(excess)
         let digits = String(repeating: "0", count: max(0, 5 - String(version).count)) + "\(version)"
@@ -112,4 +109,10 @@ extension TableFolder {
 
 extension TableMetadata {
     var historyNames: [String] { history.map { name(at: $0["metadata-file"]?.string ?? "") } }
+
+    /// How many metadata files are kept beside the current one: 100, or as many as have 32 MiB of offsets.
+    fileprivate var historyLength: Int {
+        let size: Int = snapshots.count * (properties[Self.offsetsName]?.utf8.count ?? 0)
+        return max(8, min(100, (32 << 20) / (size + 1)))
+    }
 }

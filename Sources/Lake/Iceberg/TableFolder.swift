@@ -97,7 +97,7 @@ package struct TableFolder: Sendable {
     func manifests(of snapshot: Snapshot?, in table: TableMetadata) throws(TableError) -> [Manifest]
     {
         guard let url = snapshot?.manifestList else { return [] }
-        var reader = try AvroFileReader(read(table.name(at: url)), name: url)
+        var reader = try AvroFileReader(read(at: url, of: table), name: url)
         var manifests: [Manifest] = []
         while let record = try reader.next() {
             guard let manifest = Manifest(record) else {
@@ -109,7 +109,35 @@ package struct TableFolder: Sendable {
     }
 
     func open(_ manifest: Manifest, in table: TableMetadata) throws(TableError) -> ManifestReader {
-        let bytes = try read(table.name(at: manifest.path), byteCount: Int(manifest.byteCount))
+        let bytes = try read(at: manifest.path, of: table, byteCount: Int(manifest.byteCount))
         return try ManifestReader(bytes, of: manifest, in: table)
+    }
+
+    /// Nil for another writer's manifest with a codec, a spec or a format of files that Strom does not know.
+    func openIfKnown(_ manifest: Manifest, in table: TableMetadata) throws(TableError)
+        -> ManifestReader?
+    {
+        guard table.mayHaveOtherWriters else { return try open(manifest, in: table) }
+        do {
+            let reader = try open(manifest, in: table)
+            var trial = reader
+            while try trial.next() != nil {}
+            return reader
+        } catch {
+            guard case .unreadable = error else { throw error }
+            return nil
+        }
+    }
+
+    /// Another writer may put its objects anywhere in the store, or give the table another location.
+    private func read(at url: String, of table: TableMetadata, byteCount: Int? = nil)
+        throws(TableError) -> [UInt8]
+    {
+        let name = table.name(at: url)
+        guard name == url else { return try read(name, byteCount: byteCount) }
+        let root = (table.location + "/").dropLast(prefix.count)
+        guard url.hasPrefix(root) else { throw .unreadable("\(url) lies outside the store") }
+        return try TableFolder(store, prefix: "").read(
+            String(url.dropFirst(root.count)), byteCount: byteCount)
     }
 }

@@ -65,7 +65,9 @@ struct ChunkWriter: ~Copyable {
         let (levels, size) = (column.levels.bytes, column.values.count)
         // One page needs no walk if the size tells how many values there are.
         if 2 * count + size <= pageByteCount, column.width > 0 || size == 0 {
-            return [Slice(entries: 0..<count, values: 0..<size / max(column.width, 1), bytes: 0..<size)]
+            return [
+                Slice(entries: 0..<count, values: 0..<size / max(column.width, 1), bytes: 0..<size)
+            ]
         }
         var slices: [Slice] = []
         var (entry, value, byte) = (0, 0, 0)

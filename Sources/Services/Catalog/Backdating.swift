@@ -7,8 +7,8 @@ extension [UInt8] {
     /// DuckDB reads a table as it was when its transaction began. After a later update it fetches an older file, without
     /// the catalog's endpoint. It also ignores later snapshots, and so the commit that `live` has made for it.
     ///
-    /// One commit under a clock that was far ahead dates all later ones in the future. Those times move to before
-    /// `nowMs`, and keep their order.
+    /// A clock that was far ahead leaves times in the future: until the next commit, and for good in an outside catalog. They
+    /// move to before `nowMs`, and keep their order.
     func backdated(withSnapshots: Bool, nowMs: Int64) -> [UInt8] {
         let times = times
         var limits: [Int64: Int64] = [:]

@@ -14,6 +14,8 @@ import Syscalls
 package final class CatalogService: Service {
     /// Its threads read the store.
     private let queue: WorkQueue
+    /// Its thread does not, so readers can attach while the store hangs.
+    private let quickQueue: WorkQueue
 
     /// Only a broker that has `catalog` in `strom.admin.services` has the service.
     package static var factory: ServiceFactory {
@@ -29,13 +31,16 @@ package final class CatalogService: Service {
     private init(_ context: ServiceContext) {
         queue = WorkQueue(
             name: "strom-catalog", .background(threads: 4), execution: context.execution)
+        quickQueue = WorkQueue(
+            name: "strom-catalog", .background(threads: 1), execution: context.execution)
     }
 
     package func routes(of broker: BrokerCore) -> [HttpRoute] {
         guard let lake = broker.service(LakeService.self) else { return [] }
         // The service's random numbers can be repeated, so a secret is not made of them.
         let keys = TableKeys(secret: RandomBytes.bytes(32))
-        let catalog = RestCatalog(broker: broker, lake: lake, keys: keys, queue: queue)
+        let catalog = RestCatalog(
+            broker: broker, lake: lake, keys: keys, queue: queue, quickQueue: quickQueue)
         let bucket = ServedBucket(broker: broker, lake: lake, keys: keys)
         return [
             HttpRoute(
@@ -55,5 +60,7 @@ package final class CatalogService: Service {
         ]
     }
 
-    package func stop() { queue.stop(waitingMs: 1000) }
+    package func stop() {
+        for queue in [quickQueue, queue] { queue.stop(waitingMs: 1000) }
+    }
 }

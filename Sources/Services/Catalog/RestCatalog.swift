@@ -1,6 +1,7 @@
 import Bytes
 import ClusterBroker
 import ClusterMetadata
+import Configuration
 import Encoding
 import KafkaProtocol
 import LakeService
@@ -10,12 +11,14 @@ import Syscalls
 
 /// Answers the requests of Iceberg's REST API that read.
 ///
-/// Both namespaces have all tables. Loading one from `live` first commits what is stable in its topic.
+/// The namespace `strom` has all tables. Loading one from `live` first commits what is stable in its topic.
 struct RestCatalog: Sendable {
     let broker: BrokerCore
     let lake: LakeService
     let keys: TableKeys
+    /// For loads, and for answers that need no store.
     let queue: WorkQueue
+    let quickQueue: WorkQueue
 
     private static let namespaces: [String] = ["strom", "live"]
     private static let endpoints: [(method: String, path: String)] = [
@@ -26,9 +29,10 @@ struct RestCatalog: Sendable {
     /// Less than the time for which clients wait.
     private static let timeoutMs: Int32 = 20_000
 
-    /// It hands the request to the queue: a list judges each table by the ACLs, and a load reads the store.
+    /// It hands the request to a queue: a list judges each table by the ACLs, and a load reads the store.
     func answer(_ request: RouteRequest, _ reply: HttpReply) {
-        enqueue(for: reply) { () throws(CatalogError) in
+        let loads = request.segments.count == 4 && !request.isHead
+        enqueue(on: loads ? queue : quickQueue, for: reply) { () throws(CatalogError) in
             guard let name = try tableName(in: request) else {
                 return reply.send(try answerAboutNamespaces(request))
             }
@@ -41,7 +45,8 @@ struct RestCatalog: Sendable {
 
     /// Behind a store that hangs, work is dropped once its client has probably left.
     private func enqueue(
-        for reply: HttpReply, _ work: @escaping @Sendable () throws(CatalogError) -> Void
+        on queue: WorkQueue, for reply: HttpReply,
+        _ work: @escaping @Sendable () throws(CatalogError) -> Void
     ) {
         let end = Instant.now().advanced(byMilliseconds: Int64(Self.timeoutMs))
         queue.add {
@@ -75,7 +80,7 @@ struct RestCatalog: Sendable {
         return isOfTable ? path[3] : nil
     }
 
-    /// For the path of a table.
+    /// For a path with a namespace.
     private func isLive(_ request: RouteRequest) -> Bool {
         request.segments[1].lowercased() == "live"
     }
@@ -100,7 +105,8 @@ struct RestCatalog: Sendable {
             if request.isHead { return HttpAnswer(204, []) }
             return HttpAnswer(json: [("namespace", namespace), ("properties", .object([]))])
         case ("namespaces", 3) where path[2] == "tables":
-            let identifiers: [JSON] = tables(for: request).map(\.name).sorted().map {
+            let listed = tables(for: request) { !(isLive(request) && isBehindTopic($0)) }
+            let identifiers: [JSON] = listed.map(\.name).sorted().map {
                 .object([("namespace", namespace), ("name", .string($0))])
             }
             return HttpAnswer(json: [("identifiers", .array(identifiers))])
@@ -120,6 +126,13 @@ struct RestCatalog: Sendable {
         }
     }
 
+    /// Whether a topic has its name and does not fill it; `live` would hide the records of that topic.
+    private func isBehindTopic(_ table: LakeTable) -> Bool {
+        let image = broker.image
+        return image.topics[table.name] != nil
+            && TableConfiguration(overrides: image.overrides(of: .topic(table.name))) == nil
+    }
+
     /// The table of this name, or the only one that has it without case: Trino lowers names.
     ///
     /// Who may not read a name does not learn whether it exists.
@@ -127,7 +140,7 @@ struct RestCatalog: Sendable {
         -> LakeTable?
     {
         var table = broker.image.lakeTables.named(name)
-        if table == nil {
+        if table == nil, broker.image.topics[name] == nil {
             let lowered = name.lowercased()
             let similar = tables(for: request) { $0.name.lowercased() == lowered }
             if similar.count == 1 { table = similar[0] }
@@ -161,13 +174,21 @@ struct RestCatalog: Sendable {
                     + "the namespace strom has the table without them"
                 return reply.send(CatalogError(503, reason).answer)
             }
-            enqueue(for: reply) { () throws(CatalogError) in reply.send(try load(name, request)) }
+            enqueue(on: queue, for: reply) { () throws(CatalogError) in
+                reply.send(try load(name, request))
+            }
         }
     }
 
     private func load(_ name: String, _ request: RouteRequest) throws(CatalogError) -> HttpAnswer {
         guard let table = try table(named: name, for: request) else {
             throw CatalogError(404, type: "NoSuchTable", "there is no table \(name)")
+        }
+        guard !(isLive(request) && isBehindTopic(table)) else {
+            throw CatalogError(
+                404, type: "NoSuchTable",
+                "the topic \(table.name) has no strom.lake; the namespace strom has its earlier table"
+            )
         }
         if request.isHead { return HttpAnswer(204, []) }
         let store: LakeStore
@@ -194,7 +215,9 @@ struct RestCatalog: Sendable {
 
     /// How the client gets the files: from where it has reached the catalog.
     private func access(to table: LakeTable, for request: RouteRequest) -> [(String, JSON)] {
-        let isSecure: Bool = request.usesTLS || request.header("x-forwarded-proto") == "https"
+        // Each proxy may append its own.
+        let schemes = request.header("x-forwarded-proto") ?? ""
+        let isSecure: Bool = request.usesTLS || schemes.lowercased().hasPrefix("https")
         let (accessKey, secretKey) = keys.pair(for: table.id, at: .now())
         return [
             ("s3.endpoint", "\(isSecure ? "https" : "http")://\(request.header("host") ?? "")"),

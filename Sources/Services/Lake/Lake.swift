@@ -61,7 +61,7 @@ final class Lake: Sendable {
     func send(_ request: AskLakeRequest, to node: Int32, _ done: @escaping Reply) {
         let line: Int
         switch LakeQuestion(rawValue: request.question) {
-        case .survey: line = 0
+        case .survey, .consent: line = 0
         case .write where !request.order.isUrgent, .offsets: line = 1
         case .write: line = 2
         default: line = 3 + request.table.utf8.reduce(0) { ($0 + Int($1)) % 4 }
@@ -71,6 +71,22 @@ final class Lake: Sendable {
             node, request, over: .lake(line), timeoutMs: Int64(request.timeoutMs) + 1000
         ) {
             reply(AskLakeResponse($0, from: node))
+        }
+    }
+
+    /// Asks all other live brokers at once; `done` gets the faults.
+    func askOthers(_ request: AskLakeRequest, _ done: @escaping @Sendable ([LakeFault]) -> Void) {
+        let nodes = broker.image.liveBrokers.map(\.id).filter { $0 != broker.nodeID }
+        guard !nodes.isEmpty else { return done([]) }
+        let answers = Lock<[LakeFault?]>([])
+        for node in nodes {
+            send(request, to: node) { response in
+                let all = answers.withLock { answers in
+                    answers.append(response.fault)
+                    return answers
+                }
+                if all.count == nodes.count { done(all.compactMap { $0 }) }
+            }
         }
     }
 

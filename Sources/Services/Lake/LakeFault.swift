@@ -9,6 +9,8 @@ package struct LakeFault: Error, Sendable, Equatable {
     package let code: ErrorCode
     /// A sentence without a capital and a period.
     package let reason: String
+    /// Whether an outside catalog may have taken the commit all the same.
+    var mayHaveCommitted: Bool = false
 
     init(_ code: ErrorCode, _ reason: String) {
         self.code = code

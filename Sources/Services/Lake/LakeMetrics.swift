@@ -49,14 +49,8 @@ enum LakeMetrics {
         let image = broker.image
         guard image.hasLake else { return [:] }
         var lags: [String: Int64] = [:]
-        for replica in broker.replicas.inUse where replica.fillsTable {
-            let status = replica.status
-            guard status.isLeader else { continue }
-            let position = image.lakeTables[topic: replica.topicID]?.pointer
-                .position(replica.partition.partition.rawValue)
-            let next = max(position?.nextOffset ?? .zero, status.startOffset)
-            lags[replica.partition.topic, default: 0] += max(
-                status.lastStableOffset.rawValue - next.rawValue, 0)
+        for replica in broker.replicas.inUse where replica.fillsTable && replica.status.isLeader {
+            lags[replica.partition.topic, default: 0] += replica.lagOfTable(among: image.lakeTables)
         }
         return lags
     }

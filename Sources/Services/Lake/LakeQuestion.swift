@@ -16,6 +16,8 @@ package enum LakeQuestion: Int8, Sendable {
     case write
     /// Of a leader: which offsets of a partition have committed records.
     case offsets
+    /// Of any broker: that a table may be made without an outside catalog.
+    case consent
 
     /// Whether only brokers may ask it.
     package var isOfBrokers: Bool { rawValue >= Self.survey.rawValue }

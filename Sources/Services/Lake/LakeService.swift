@@ -94,6 +94,12 @@ package final class LakeService: Service {
             guard question != .status || !request.table.isEmpty else {
                 return done(AskLakeResponse(listing: broker.image))
             }
+            guard question != .consent else {
+                guard shared?.catalog != nil else { return done(AskLakeResponse()) }
+                throw .lasting(
+                    "broker \(broker.nodeID) has strom.lake.catalog, and the leader of partition 0 "
+                        + "lacks it; give all brokers the same settings")
+            }
             guard broker.image.hasLake else {
                 throw question.isOfBrokers || request.isForwarded
                     ? .passing("its leader is not ready") : .noTable(request.table)

@@ -36,13 +36,16 @@ package struct LakeStore: Sendable {
         }
     }
 
-    /// Opens the folder in the data directory that has it, or creates it in the first.
+    /// Opens the folder in the data directory that has tables, or creates it in the first.
     ///
     /// Its bucket is named after the broker, so another one cannot take it for its own.
     init(in configuration: BrokerConfiguration, clusterID: String) throws(LakeFault) {
         let all = configuration.dataDirectories
         let directory =
-            all.first { FileSystem.exists("\($0)/\(Self.folder)") } ?? all.first
+            all.first {
+                (try? FileSystem.list("\($0)/\(Self.folder)"))?.contains { $0.0.first != "." }
+                    == true
+            } ?? all.first
             ?? configuration.metadataDirectory
         do throws(ObjectStoreError) {
             objects = try FolderStore("\(FileSystem.absolutePath(directory))/\(Self.folder)")
@@ -126,6 +129,12 @@ package struct LakeStore: Sendable {
         } catch {
             throw LakeFault(error)
         }
+    }
+
+    /// Tries to delete files that were written for a commit which was not made.
+    func discard(_ files: [DataFile], at location: String) {
+        guard !files.isEmpty, let prefix = try? prefix(at: location) else { return }
+        try? objects.delete(files.map { prefix + $0.name })
     }
 
     func prefix(at location: String) throws(LakeFault) -> String {

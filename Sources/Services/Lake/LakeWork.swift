@@ -20,6 +20,10 @@ final class LakeWork: Sendable {
     let disk: any Disk
     private let queue: WorkQueue
     private let generator: Lock<any RandomNumberGenerator & Sendable>
+    /// How many steps wait or run, and since when none has ended.
+    private let progress: Lock<(steps: Int, since: Instant?)> = Lock((0, nil))
+
+    private static let longestStepMs: Int64 = 120_000
 
     init(on broker: BrokerCore, _ context: ServiceContext, _ memory: ServiceAccount) {
         self.broker = broker
@@ -33,6 +37,17 @@ final class LakeWork: Sendable {
 
     var now: Instant { broker.clock() }
 
+    /// Whether steps have waited for long without one that has ended, counted from the first call that saw them.
+    var isStuck: Bool {
+        let now = now
+        return progress.withLock { progress in
+            guard progress.steps > 0 else { return false }
+            let since = progress.since ?? now
+            progress.since = since
+            return now.milliseconds(since: since) >= Self.longestStepMs
+        }
+    }
+
     /// An id that no other table, file or spool has.
     func newID() -> Uuid { generator.withLock { Uuid.random(using: &$0) } }
 
@@ -40,8 +55,10 @@ final class LakeWork: Sendable {
     func continuing<Value: Sendable>(_ step: @escaping @Sendable (Value) -> Void)
         -> @Sendable (Value) -> Void
     {
-        { [weak broker, queue] value in
+        { [weak broker, queue, progress] value in
+            progress.withLock { $0.steps += 1 }
             queue.add { [weak broker] in
+                defer { progress.withLock { $0 = ($0.steps - 1, nil) } }
                 guard let broker, !broker.isStopping else { return }
                 withExtendedLifetime(broker) { step(value) }
             }

@@ -162,6 +162,20 @@ final class LakeBroker {
         world.settle()
     }
 
+    /// Replaces the pointer as a faulty committer would.
+    func movePointer(to offset: Int64, epoch last: Int32 = 0) throws {
+        let table = try table()
+        var pointer = table.pointer
+        pointer.version += 1
+        pointer.positions[0] = .init(
+            nextOffset: Offset(rawValue: offset), lastEpoch: LeaderEpoch(rawValue: last))
+        let epoch = try world.replica("t").status.leaderEpoch
+        world.broker.core.alterLake(
+            .commit(table: table.id, topic: table.topicID, pointer, in: epoch)
+        ) { #expect($0 == .accepted) }
+        world.settle()
+    }
+
     /// Registers an Avro record with fields of the type `int`.
     func register(_ fields: [String], under subject: String = "t-value") {
         let list = fields.map { #"{\"name\":\"\#($0)\",\"type\":\"int\",\"default\":0}"# }

@@ -51,8 +51,10 @@ class Mock:
             if name in tables:
                 return refusal(409, "AlreadyExists")
             new = CreateTableRequest.model_validate({"location": None, "write-order": None, **request})
-            location = f"{self.store}/{parts[0]}/{name}"
-            tables[name] = new_table_metadata(new.table_schema, UNPARTITIONED_PARTITION_SPEC, UNSORTED_SORT_ORDER, location, new.properties)
+            if "stage-create" not in request or name == "as_in_glue" and not new.location:
+                return refusal(400, "InvalidInput")
+            location, properties = new.location or f"{self.store}/{parts[0]}/{name}", {"format-version": "1", **new.properties}
+            tables[name] = new_table_metadata(new.table_schema, UNPARTITIONED_PARTITION_SPEC, UNSORTED_SORT_ORDER, location, properties)
         elif name not in tables:
             return refusal(404, "NoSuchTable")
         elif method == "POST":

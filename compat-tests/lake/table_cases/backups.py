@@ -1,13 +1,16 @@
 """A backup or a copy of the data directory meets a table that has gone on without it."""
 
 import shutil
+import subprocess
 import tempfile
 
 from lib.cluster import until
-from lib.strom import Broker
+from lib.strom import Broker, binary
+from strom import lake
 
 from .judges import FORMATS, agree, create, http, status, strom
 from .orders import Orders
+from .package import NEVER, fails
 
 
 def a_copy_leaves_the_table_to_the_original(given):
@@ -40,3 +43,31 @@ def a_copy_leaves_the_table_to_the_original(given):
             until(lambda: strom(backup, "lake", "flush", "orders"), "the backup's first commit", 60)
             strom(backup, "config", "set", "--topic", "orders", FORMATS)
             agree(backup, "orders", early)
+
+
+def follow_refuses_a_position_that_a_backup_has_lost(_):
+    """The restored table gives the same epoch and offsets to other records."""
+    def add(values):
+        subprocess.run([binary(), "produce", "t", "-b", broker.bootstrap], input="\n".join(values), text=True, check=True)
+
+    def behind(batch):
+        start = batch and lake.Position.from_properties(batch.position.to_properties())
+        return next(lake.follow(f"http://{broker.admin}", "t", start=start, wait=False, patience=0), None)
+
+    with Broker(http(), seconds=60) as broker:
+        create(broker, "t", *NEVER, "strom.lake.value=string", partitions=1)
+        add("a")
+        kept = behind(None)
+        broker.end()
+        backup = shutil.copytree(broker.data, f"{broker.home}/backup")
+        broker.start()
+        add("b")
+        lost = behind(kept)
+        broker.end()
+        shutil.rmtree(broker.data)
+        shutil.move(backup, broker.data)
+        broker.start()
+        fails("restored backup", lambda: behind(lost))
+        add("xy")
+        fails("restored backup", lambda: behind(lost))
+        assert behind(kept).rows["value"].to_pylist() == ["x", "y"]

@@ -3,6 +3,7 @@ import ClusterReplication
 import Configuration
 import KafkaProtocol
 import LogEngine
+import Telemetry
 
 /// Tells replicas how far their tables have come, so that retention and compaction wait there.
 ///
@@ -21,10 +22,18 @@ enum LakeHolds {
             let space = try? directory.files.disk.space()
             let isShort = space.map { $0.available < $0.total / 10 } ?? false
             for replica in core.reconciler.share(of: directory, in: replicas) {
-                let position = tables[topic: replica.topicID]?.pointer
-                    .position(replica.partition.partition.rawValue)
-                replica.holdForTable(from: position?.nextOffset ?? .zero, unlessOnDisk: isShort)
+                replica.holdForTable(among: tables, unlessOnDisk: isShort)
             }
         }
+    }
+
+    /// Warns of the records that the table of a replica will never get, if its topic was deleted.
+    static func noteEnd(of replica: Replica, in image: MetadataImage, _ log: Log) {
+        guard image.topics[replica.topicID] == nil, replica.fillsTable, replica.status.isLeader,
+            case let lag = replica.lagOfTable(among: image.lakeTables), lag > 0
+        else { return }
+        log.warning(
+            "a topic was deleted before its table had all records",
+            ["partition": "\(replica.partition)", "offsets": "\(lag)"])
     }
 }

@@ -144,7 +144,10 @@ final class ReplicaReconciler: Sendable {
         fetchers.follow(image)
         assignments.withLock { $0.imageOffset = image.offset }
         for topic in changes.removed { deletedNames.insert(topic.name) }
-        for replica in departing(with: changes, to: image) { retire(replica) }
+        for replica in departing(with: changes, to: image) {
+            LakeHolds.noteEnd(of: replica, in: image, brokerLog.log)
+            retire(replica)
+        }
         let configurations = TopicConfigurations(image, on: node, given: given)
         messages.makeRoom(forMessagesOf: configurations.common.maxMessageBytes)
         for id in topics(touchedBy: changes, in: image) {

@@ -68,10 +68,11 @@ package struct LakeTable: Sendable, Equatable {
         self.pointer = pointer
     }
 
-    /// Gives up the topic's name, for one like `orders__5f0c19ab`.
-    package mutating func takeSuffix() {
+    /// Gives up the topic's name, for one like `orders__5f0c19ab`; a topic or a table may be named like that too.
+    package mutating func takeSuffix(avoiding isTaken: (String) -> Bool) {
         let digits = String(UInt64(UInt32(truncatingIfNeeded: id.low)) | 1 << 32, radix: 16)
         name = "\(topicName)__\(digits.dropFirst())"
+        while isTaken(name) { name += "_" }
     }
 
     /// About what it takes, in bytes.

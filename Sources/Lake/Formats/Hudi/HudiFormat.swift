@@ -57,7 +57,7 @@ package struct HudiFormat: TableFormat {
     /// The instant in the names of the new files, or else the commit's time.
     private func instant(of commit: FormatCommit) throws(TableError) -> String {
         let names = commit.change.added.map(\.name)
-        let own = DataFile.name(id: commit.id, instant: commit.table.updated)
+        let own = DataFile.name(id: commit.id, instant: commit.table.instant)
         let instants = Set((names.isEmpty ? [own] : names).map { $0.suffix(25).prefix(17) })
         guard instants.count == 1, let instant = instants.first else {
             throw .conflict("the files of a commit have several instants")

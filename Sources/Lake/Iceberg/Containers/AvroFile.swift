@@ -1,6 +1,7 @@
 package import Avro
 package import Bytes
 package import Encoding
+import KafkaProtocol
 import SchemaCore
 
 /// Writes an object container file of Avro, with the codec deflate.
@@ -61,7 +62,7 @@ package struct AvroFileReader {
     private let name: String
     private let file: [UInt8]
     private let schema: AvroSchema
-    private let isDeflated: Bool
+    private let codec: BlockCodec
     private let marker: [UInt8]
     private var position: Int
     private var block: [UInt8] = []
@@ -78,11 +79,11 @@ package struct AvroFileReader {
             let text = metadata["avro.schema"].string,
             let schema = try? AvroSchema(parsing: text, references: []), file.count >= position + 16
         else { throw .unreadable("\(name) is no Avro file") }
-        let codec = metadata["avro.codec"].string ?? "null"
-        guard codec == "null" || codec == "deflate" else {
-            throw .unreadable("\(name) has the codec \(codec); Strom reads only deflate")
+        let word = metadata["avro.codec"].string ?? "null"
+        guard let codec = BlockCodec(rawValue: word) else {
+            throw .unreadable("\(name) has the codec \(word), which Strom does not read")
         }
-        (self.name, self.file, self.schema, isDeflated) = (name, file, schema, codec == "deflate")
+        (self.name, self.file, self.schema, self.codec) = (name, file, schema, codec)
         marker = Array(file[position..<position + 16])
         self.position = position + 16
     }
@@ -104,10 +105,30 @@ package struct AvroFileReader {
     private mutating func beginBlock() throws(TableError) {
         guard let stored = try? ContainerForm.block.value(in: file, at: &position),
             stored["marker"].bytes == marker, let data = stored["data"].bytes,
-            let bytes = isDeflated ? Deflate.expanded(data, limit: Self.largestBlock) : data,
+            let bytes = codec.expanded(data, limit: Self.largestBlock),
             let count = stored["count"].long, 0...Int64(bytes.count) ~= count
         else { throw .unreadable("\(name) has a damaged block") }
         (block, positionInBlock, valuesInBlock) = (bytes, 0, count)
+    }
+}
+
+/// How other writers may compress the blocks.
+private enum BlockCodec: String {
+    case null, deflate, snappy, zstandard
+
+    func expanded(_ data: [UInt8], limit: Int) -> [UInt8]? {
+        guard self != .null else { return data }
+        guard self != .deflate else { return Deflate.expanded(data, limit: limit) }
+        var buffer = ByteBuffer()
+        do {
+            // A block of snappy ends with a checksum.
+            try Decompression.expand(
+                unsafe data.span.bytes.extracting(droppingLast: self == .snappy ? 4 : 0),
+                codec: self == .snappy ? .snappy : .zstd, limit: limit, into: &buffer)
+        } catch {
+            return nil
+        }
+        return unsafe buffer.bytes.withUnsafeBytes { unsafe [UInt8]($0) }
     }
 }
 

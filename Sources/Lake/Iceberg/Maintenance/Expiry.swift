@@ -31,12 +31,16 @@ extension TableMetadata {
 
     /// When ``TableFolder/expire(_:keepingMs:at:id:)`` has work, if the table stays as it is; nil for never.
     package func nextExpiry(keepingMs retention: Int64) -> Timestamp? {
-        [snapshotsDue(keepingMs: retention), expiredLists.first?.due].compactMap { $0 }.min()
+        guard !sharesFiles else { return nil }
+        return [snapshotsDue(keepingMs: retention), expiredLists.first?.due].compactMap { $0 }.min()
     }
 
-    /// Whether another writer has made tags, branches or a rollback: what those keep is not ours to judge.
+    /// Its owner says so by `gc.enabled=false`: other tables may need them.
+    fileprivate var sharesFiles: Bool { properties["gc.enabled"]?.lowercased() == "false" }
+
+    /// Whether another writer has made tags, branches, clones or a rollback: what those keep is not ours to judge.
     package var isPinned: Bool {
-        hasOtherReferences || snapshots.last?.id != currentSnapshotId
+        sharesFiles || hasOtherReferences || snapshots.last?.id != currentSnapshotId
             || zip(snapshots, snapshots.dropFirst()).contains { $0.id != $1.parentId }
     }
 
@@ -65,9 +69,10 @@ extension TableFolder {
     @discardableResult package func expire(
         _ table: inout TableMetadata, keepingMs retention: Int64, at now: Timestamp, id: Uuid
     ) throws(TableError) -> Bool {
+        guard !table.sharesFiles else { return false }
         var lists = table.expiredLists
         while let list = lists.first, list.due <= now {
-            try delete(names(in: list.name))
+            try delete(unused(among: names(in: list.name), in: table))
             try delete([list.name])
             lists.removeFirst()
         }
@@ -90,6 +95,23 @@ extension TableFolder {
         }
         table.expiredLists = lists
         return true
+    }
+
+    /// Another writer can add a file again that was removed; it is then in that writer's snapshot, or in the oldest.
+    private func unused(among names: [String], in table: TableMetadata) throws(TableError)
+        -> [String]
+    {
+        guard table.mayHaveOtherWriters, names.contains(where: { !$0.hasPrefix("metadata/") })
+        else { return names }
+        var (unused, earlier) = (Set(names), table)
+        for snapshot in table.snapshots
+        where snapshot.id == table.snapshots[0].id
+            || snapshot.summary[TableMetadata.topicIdName] == nil
+        {
+            earlier.currentSnapshotId = snapshot.id
+            try forEachFile(of: earlier) { unused.remove($0.name) }
+        }
+        return unused.sorted()
     }
 
     /// The names in a list of objects to delete; none if it is gone.

@@ -64,6 +64,12 @@ extension TableFolder {
     /// So its time and memory do not grow with the table.
     private static let mostPlannedFiles: Int = 10_000
 
+    /// Whether another writer's delete files refer to rows.
+    package func hasDeleteFiles(in table: TableMetadata) throws(TableError) -> Bool {
+        guard table.mayHaveOtherWriters else { return false }
+        return try manifests(of: table.currentSnapshot, in: table).contains(where: \.deletesRows)
+    }
+
     /// The merges that are due, the smallest first.
     ///
     /// They share no file.
@@ -71,11 +77,11 @@ extension TableFolder {
     /// Their results may be due in turn. There are none while another writer's delete files refer to rows.
     package func dueMerges(in table: TableMetadata) throws(TableError) -> [FileMerge] {
         let manifests = try manifests(of: table.currentSnapshot, in: table)
-        guard manifests.allSatisfy({ $0.hasData || $0.liveFileCount == 0 }) else { return [] }
+        guard !manifests.contains(where: \.deletesRows) else { return [] }
         var (groups, seen): ([[Bound?]: [DataFile]], Int) = ([:], 0)
         for manifest in manifests where manifest.liveFileCount > 0 {
             guard seen < Self.mostPlannedFiles else { break }
-            var reader = try open(manifest, in: table)
+            guard var reader = try openIfKnown(manifest, in: table) else { continue }
             while var entry = try reader.next() {
                 seen += 1
                 // Strom reads only its own Parquet.

@@ -60,6 +60,9 @@ extension DataFile {
                 if type == .float || type == .double {
                     column.nanCount = Int64(statistics.nanCount)
                 }
+            }
+            // DuckDB skips a file by its bounds even where NaN would fit the filter.
+            if statistics.leaf.repetition == 0, statistics.nanCount == 0 {
                 let limit = Self.boundByteCount
                 column.lowerBound = statistics.lowerBound(limit: limit)?.singleValue(as: type)
                 column.upperBound = statistics.upperBound(limit: limit)?.singleValue(as: type)
@@ -77,7 +80,7 @@ extension DataFile {
     }
 
     /// Whether it lies in the table's folder under such a name.
-    var isOwn: Bool {
+    package var isOwn: Bool {
         !name.utf8.contains(UInt8(ascii: ":")) && name.dropLast(25).hasSuffix("_0-0-0_")
     }
 

@@ -38,6 +38,7 @@ struct Manifest {
 
     var liveFileCount: Int64 { fileCounts[0] + fileCounts[1] }
     var liveRowCount: Int64 { rowCounts[0] &+ rowCounts[1] }
+    var deletesRows: Bool { !hasData && liveFileCount > 0 }
     var hasDeletedFiles: Bool { fileCounts[Status.deleted.rawValue] > 0 }
 }
 

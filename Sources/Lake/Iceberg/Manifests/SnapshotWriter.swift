@@ -51,7 +51,7 @@ struct SnapshotWriter {
         for manifest in old {
             let isMerged: Bool = merges && manifest.hasData && ManifestWriter.isSmall(manifest)
             let mayLose: Bool = manifest.hasData && !missing.isEmpty && manifest.spans(numbers)
-            let reader = isMerged || mayLose ? try folder.open(manifest, in: table) : nil
+            let reader = isMerged || mayLose ? try folder.openIfKnown(manifest, in: table) : nil
             var isRewritten = isMerged
             if !isMerged, let reader { isRewritten = try reader.hasFile(among: missing) }
             guard isRewritten, var reader else {

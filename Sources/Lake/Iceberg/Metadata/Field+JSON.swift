@@ -87,6 +87,22 @@ extension ColumnType {
 }
 
 extension JSON {
+    /// A schema or a part of one, with the comments and identifier fields that others have given an earlier version.
+    func keepingRemarks(of old: JSON?) -> JSON {
+        guard let old else { return self }
+        if let fields = items {
+            let known: [JSON] = old.items ?? []
+            let ids: [Int64?] = known.map { $0["id"]?.integer }
+            return .array(
+                fields.map {
+                    $0.keepingRemarks(of: ids.firstIndex(of: $0["id"]?.integer).map { known[$0] })
+                })
+        }
+        guard let members else { return self }
+        let remarks = (old.members ?? []).filter { ["doc", "identifier-field-ids"].contains($0.0) }
+        return .object(members.map { ($0.0, $0.1.keepingRemarks(of: old[$0.0])) } + remarks)
+    }
+
     /// A number that fits Iceberg's `int`.
     var smallInteger: Int? { integer.flatMap(Int32.init(exactly:)).map(Int.init) }
 

@@ -4,12 +4,16 @@ package import Encoding
 package enum RestCommit {
     /// For `POST namespaces/N/tables`.
     ///
-    /// The catalog chooses the location, and may number the fields anew.
+    /// The catalog chooses the location if the table has none, and may number the fields anew.
     package static func creation(of table: TableMetadata, named name: String) -> JSON {
-        .object([
+        var properties = table.properties
+        properties["format-version"] = String(table.formatVersion)
+        let members: [(String, JSON)] = [
             ("name", .string(name)), ("schema", table.schema), ("partition-spec", table.spec.json),
-            ("properties", JSON(texts: table.properties)),
-        ])
+            ("properties", JSON(texts: properties)), ("stage-create", .bool(false)),
+        ]
+        return .object(
+            table.location.isEmpty ? members : members + [("location", .string(table.location))])
     }
 
     /// For `POST namespaces/N/tables/T`: it makes `new` of `old`, unless another writer has changed the table.

@@ -6,7 +6,7 @@ package struct Snapshot: Equatable, Sendable {
     package let id: Int64
     let parentId: Int64?
     package let sequenceNumber: Int64
-    package let time: Timestamp
+    package internal(set) var time: Timestamp
     /// The URL of its manifest list.
     var manifestList: String
     /// Iceberg's `operation` and counts, `strom.topic.id`, `strom.offsets`, and what the committer added.

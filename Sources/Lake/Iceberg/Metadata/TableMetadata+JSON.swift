@@ -27,8 +27,12 @@ extension TableMetadata {
         }
         self.fields = fields
         specs = json["partition-specs"]?.items ?? []
-        let spec = specs.first { $0["spec-id"]?.smallInteger == specId }
-        self.spec = try PartitionSpec(json: spec ?? .null, fields: fields)
+        guard let spec = specs.first(where: { $0["spec-id"]?.smallInteger == specId }) else {
+            throw .unreadable("the table has no partition spec \(specId)")
+        }
+        // Another writer's spec is replaced before Strom writes a file.
+        self.spec =
+            (try? PartitionSpec(json: spec, fields: fields)) ?? PartitionSpec(id: specId, parts: [])
         let items = json["snapshots"]?.items ?? []
         snapshots = items.compactMap(Snapshot.init).sorted { $0.sequenceNumber < $1.sequenceNumber }
         currentSnapshotId = json["current-snapshot-id"]?.integer.flatMap { $0 == -1 ? nil : $0 }

@@ -29,7 +29,8 @@ package struct TableMetadata: Equatable, Sendable {
     /// The name under which it was loaded or stored; nil before that, and for an outside catalog.
     var fileName: String?
     var currentSnapshotId: Int64?
-    var lastSequenceNumber: Int64 = 0
+    /// That of the newest snapshot.
+    package internal(set) var lastSequenceNumber: Int64 = 0
     var nextRowId: Int64 = 0
     var schemaId: Int = -1
     /// Schemas and specs stay JSON, because another writer may have added what Strom does not know.
@@ -40,6 +41,9 @@ package struct TableMetadata: Equatable, Sendable {
     var history: [JSON] = []
     /// Whether another writer has made tags or branches.
     var hasOtherReferences: Bool = false
+
+    /// Whether it has come from an outside catalog, or is new.
+    var mayHaveOtherWriters: Bool { fileName == nil }
 
     /// What readers see; nil for a table that never had a row.
     package var currentSnapshot: Snapshot? { snapshots.last { $0.id == currentSnapshotId } }
@@ -106,8 +110,9 @@ extension TableMetadata {
         let row = ColumnType.struct(fields)
         let json = row.icebergJSON
         if !has(fields) {
+            let members = json.keepingRemarks(of: schema).members ?? []
             schemaId = Self.nextId("schema-id", in: schemas)
-            schemas.append(.object([("schema-id", JSON(schemaId))] + (json.members ?? [])))
+            schemas.append(.object([("schema-id", JSON(schemaId))] + members))
             self.fields = ColumnType(icebergJSON: json)?.children ?? fields
             if row.containsVariant { formatVersion = 3 }
         }

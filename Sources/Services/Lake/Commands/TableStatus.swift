@@ -29,7 +29,8 @@ extension TableStatus {
             case .dropped: "dropped"
             }
         (name, topic, location) = (table.name, table.topicName, table.pointer.location)
-        version = table.pointer.version
+        (version, outsideName) = (table.pointer.version, table.outsideName)
+        if outsideName != nil, isFilled { formats = ["iceberg"] }
         nextOffsets = table.pointer.positions.map(\.nextOffset.rawValue)
     }
 

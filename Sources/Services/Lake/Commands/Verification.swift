@@ -21,6 +21,8 @@ final class Verification: @unchecked Sendable {
     private var fields: [Field] = []
     private var rows: RowRuns
     private var findings = AskLakeResponse.Findings()
+    /// Rows that retention has removed, or that lie in files of other writers, which Strom cannot read.
+    private var unseenRows: Int64 = 0
     /// How many questions to leaders have failed in a row.
     private var failures: Int = 0
 
@@ -83,6 +85,8 @@ final class Verification: @unchecked Sendable {
         }
         findings.files = Int64(files.count)
         findings.rows = files.reduce(0) { $0 &+ $1.rowCount }
+        unseenRows = files.reduce(metadata[.expiredRows]) { $0 &+ ($1.isOwn ? 0 : $1.rowCount) }
+        files = files.filter(\.isOwn)
         let offsets = table.pointer.positions.map(\.nextOffset.rawValue)
         if metadata.offsets != offsets, followsPointer {
             findings.problems.append("the table's metadata names other offsets than its pointer")
@@ -195,15 +199,14 @@ final class Verification: @unchecked Sendable {
         findings.surplusRows += rows.count(in: report.index, at: listed) - found
     }
 
-    /// Retention of the table explains missing rows, and compaction of the topic those that only the table has.
+    /// Compaction of the topic explains rows that only the table has.
     private func conclude() {
         let configuration = topic.map { lake.broker.configuration(of: $0) }
-        let expires = configuration?.table?.retentionMs ?? -1 >= 0
         let isCompacted = configuration?.cleanupPolicy.contains(.compact) ?? false
         for (count, problem) in [
             (findings.repeatedRows, "rows repeat others"),
             (followsPointer ? findings.earlyRows : 0, "rows lie behind the table's pointer"),
-            (expires ? 0 : findings.missingRows, "committed records have no row"),
+            (findings.missingRows &- unseenRows, "committed records have no row"),
             (
                 isCompacted ? 0 : findings.surplusRows,
                 "rows have no committed record, as after an unclean election"

@@ -47,7 +47,7 @@ final class Committer: Sendable {
     private let lake: Lake
     private let upkeep: Upkeep
     private let counts: Lock<LakeCounts>
-    private let notes = Lock(TableNotes())
+    private let notes: Lock<TableNotes>
     private let state = Lock(State())
 
     /// The least time from one commit that clients ask for to the next.
@@ -56,11 +56,14 @@ final class Committer: Sendable {
     private static let backoff = Backoff(firstMs: 500, longestMs: 30_000)
     /// Failures that may pass need no operator before this time.
     private static let patienceMs: Int64 = 60_000
+    private static let stuck: LakeFault = .lasting(
+        "a call to the store or the disk does not return")
 
     init(of topic: TopicImage, in lake: Lake, _ counts: Lock<LakeCounts>) {
         (topicName, topicID) = (topic.name, topic.id)
         self.lake = lake
         self.counts = counts
+        notes = Lock(TableNotes(mark: lake.work.newID().low))
         upkeep = Upkeep(of: topic.id, in: lake, notes)
     }
 
@@ -68,14 +71,14 @@ final class Committer: Sendable {
     var lastFault: LakeFault? { state.withLock { ($0.filling.last ?? $0.upkeep.last)?.fault } }
 
     /// That, or what is wrong with its partitions.
-    var complaint: String? {
-        let known = notes.withLock { $0 }
-        return lastFault?.reason ?? (known.isScattered ? TableNotes.scattering : known.warning)
-    }
+    var complaint: String? { lastFault?.reason ?? notes.withLock { $0.complaint } }
 
     /// Begins a filling if one is due.
     func proceed(everyMs interval: Int64) {
         let now = lake.work.now
+        if lake.work.isStuck, state.withLock({ $0.isBusy }), lastFault != Self.stuck {
+            note(Self.stuck, in: \.filling)
+        }
         begin { state in
             guard let began = state.began else { return true }
             guard let last = state.filling.last else {
@@ -142,8 +145,10 @@ final class Committer: Sendable {
             lake.broker.image.lakeTables[topic: topicID].map { [.init($0, in: lake.broker.image)] }
             ?? []
         for done in waiting { done(response) }
-        guard result.fault == nil || result.counts.commits > 0 else { return rest() }
-        upkeep.run(after: result.counts.commits) { [self] in
+        let hasFailed = result.fault != nil && result.counts.commits == 0
+        guard !hasFailed || result.fault?.mayPass == false else { return rest() }
+        // The cause may be a lack of room.
+        upkeep.run(after: result.counts.commits, onlyDeleting: hasFailed) { [self] in
             state.withLock { !$0.waiting.isEmpty }
         } done: { [self] hasWorked, fault in
             if hasWorked { note(fault, in: \.upkeep) }
@@ -166,7 +171,8 @@ final class Committer: Sendable {
             state[keyPath: kind].note(fault, at: now)
             let lasting = [state.filling, state.upkeep].lazy.compactMap { trouble -> LakeFault? in
                 guard let since = trouble.since, let fault = trouble.last?.fault else { return nil }
-                let isLong = now.milliseconds(since: since) >= Self.patienceMs
+                let isLong =
+                    fault == Self.stuck || now.milliseconds(since: since) >= Self.patienceMs
                 return isLong || !fault.mayPass && trouble.count >= 3 ? fault : nil
             }
             return (lasting.first, state.isRetired)

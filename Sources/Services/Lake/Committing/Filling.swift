@@ -48,9 +48,22 @@ final class Filling: @unchecked Sendable {
         } catch {
             return done(Result(fault: error))
         }
+        guard led.table == nil, lake.store.catalog == nil else { return survey(led) }
+        // A table cannot move into a catalog later.
+        lake.askOthers(AskLakeRequest(.consent, timeoutMs: Lake.surveyMs)) { [self] faults in
+            guard let fault = faults.first(where: { $0.code == .kafkaStorageError }) else {
+                return survey(led)
+            }
+            done(Result(fault: fault))
+        }
+    }
+
+    private func survey(_ led: LedTable) {
+        // An outside catalog may have gone back to a backup, so a flush does not trust the pointer.
+        let asksAll = isUrgent && led.table?.outsideName != nil
         lake.survey(led.topic, from: led.table?.pointer) { [self] reports in
             result.fault = reports.lazy.compactMap(\.fault).first
-            goals = reports.filter { $0.fault == nil && $0.nextOffset < $0.endOffset }
+            goals = reports.filter { $0.fault == nil && (asksAll || $0.nextOffset < $0.endOffset) }
             starts = reports.map { .init(nextOffset: Offset(rawValue: $0.startOffset)) }
             let known = notes.withLock { $0 }
             let isKnown =
@@ -111,6 +124,11 @@ final class Filling: @unchecked Sendable {
         let failed = answers.filter { $0.fault != nil }
         // Such a leader may have stored files, which Hudi would count as rows if this round's instant were committed.
         guard failed.isEmpty else {
+            for answer in answers {
+                draft.discard(
+                    (try? DataFile.files(in: answer.response.files, spec: draft.metadata.spec))
+                        ?? [])
+            }
             let lost = Set(failed.flatMap(\.orders).map(\.index))
             goals.removeAll { lost.contains($0.index) }
             return endRound(failed[0].fault, goesOn: true)

@@ -10,32 +10,6 @@ import ObjectStorage
 import Syscalls
 import Telemetry
 
-/// What a committer remembers of its table between rounds.
-///
-/// It only saves work.
-struct TableNotes: Sendable {
-    /// The id that a table gets which does not exist yet, so that failed attempts share a folder.
-    var newID: Uuid?
-    /// The version whose other formats are known to be written, and the settings that it follows.
-    var version: Int64 = 0
-    var settings: TableConfiguration?
-    /// When a snapshot of that version expires, or its objects go.
-    var expiry: Timestamp?
-    /// The instant of the last round; no two have the same.
-    var instant = Timestamp(rawValue: 0)
-    /// Why `strom.lake.partition.by` is not followed, or snapshots do not expire.
-    var warning: String?
-    /// Whether the last round with files has ended early, with only a few rows in each.
-    var isScattered = false
-
-    static let scattering =
-        "its records change between so many partition values that each file gets only a few rows; "
-        + "set a coarser strom.lake.partition.by"
-    static let pinning: String =
-        "no snapshot expires, because another writer has made a tag or a branch, or has rolled rows "
-        + "back; expire them with the catalog's tools, or set strom.lake.maintenance=false"
-}
-
 /// The next version of a table: its metadata as the pointer names it, with the changes of one round.
 struct TableDraft: Sendable {
     let led: LedTable
@@ -74,13 +48,18 @@ struct TableDraft: Sendable {
         if let table = led.table {
             outside = try OutsideTable(table, in: lake.store.catalog)
         } else if let catalog = lake.store.catalog {
-            outside = try OutsideTable(for: led.topic, in: catalog)
+            outside = try OutsideTable(
+                for: led.topic, in: catalog, orAt: lake.store.location(of: led.topic.name, id))
         } else {
             outside = nil
         }
         let location =
             outside?.metadata.location ?? led.table?.pointer.location
             ?? lake.store.location(of: led.topic.name, id)
+        guard outside == nil || location.hasPrefix(lake.store.url + "/") else {
+            throw .lasting(
+                "the catalog has the table in \(location); strom.lake.store must contain that")
+        }
         folder = TableFolder(lake.store.objects, prefix: try lake.store.prefix(at: location))
         metadata = outside?.metadata ?? TableMetadata(id: id, location: location, topicId: topic)
         receipts = outside == nil ? try Receipts(in: folder) : nil
@@ -107,12 +86,19 @@ struct TableDraft: Sendable {
         }
         let expected = text == nil ? OutsideTable.firstFields : columns.fields
         guard outside == nil || metadata.has(expected) else {
-            throw .lasting("another writer has changed the table's columns; undo that")
+            throw .lasting(
+                "another writer has changed the table's columns; drop those that it has "
+                    + "added, or make the earlier schema the current one; to begin anew, rename the table in the catalog"
+            )
         }
         self.columns = columns
-        let last = max(metadata.updated, known.instant)
+        self.columns.skipIDs(upTo: metadata.lastFieldId)
+        let last = max(metadata.instant, known.instant)
         instant = max(lake.broker.wallTime, Timestamp(rawValue: last.rawValue + 1))
-        notes.withLock { [self] in ($0.newID, $0.instant) = (led.table == nil ? id : nil, instant) }
+        notes.withLock { [self] in
+            ($0.newID, $0.instant) = (led.table == nil ? id : nil, instant)
+            $0.expiry = loaded.nextExpiry(keepingMs: led.settings.snapshotRetentionMs)
+        }
         evolve { [modes] in $0.evolve(for: modes) }
     }
 
@@ -172,6 +158,7 @@ struct TableDraft: Sendable {
         do throws(LakeFault) {
             commit = try store(change, at: positions)
         } catch {
+            if !error.mayHaveCommitted { discard(change.added) }
             return done(false, error)
         }
         let pointer = LakeTable.Pointer(
@@ -194,11 +181,18 @@ struct TableDraft: Sendable {
         }
     }
 
+    /// Deletes new files that no commit can have; each attempt would otherwise leave another copy of the backlog.
+    func discard(_ files: [DataFile]) { lake.store.discard(files, at: dataLocation) }
+
     /// Step 3; for an outside table also the commit itself.
     private func store(_ change: TableChange, at positions: [LakeTable.Position]) throws(LakeFault)
         -> TableCommit
     {
-        let (now, id) = (max(lake.broker.wallTime, instant), lake.work.newID())
+        var metadata = metadata
+        let (now, id) = (metadata.date(instant, by: lake.broker.wallTime), lake.work.newID())
+        if change.offsets != nil || !change.removed.isEmpty {
+            metadata.note(committer: notes.withLock { $0.mark })
+        }
         if let outside {
             let next = try outside.commit(
                 change, at: positions, to: metadata, behind: led.table?.pointer.version ?? 0,
@@ -244,32 +238,5 @@ struct TableDraft: Sendable {
         notes.withLock { [led] in
             ($0.version, $0.settings, $0.expiry) = (version, led.settings, expiry)
         }
-    }
-}
-
-extension TableMetadata {
-    /// Counts that a table keeps in its properties.
-    enum Count: String {
-        /// Rows whose key or value could not be decoded.
-        case badRecords = "strom.bad.records"
-        /// Offsets that were deleted from the log before the table had them.
-        case lostOffsets = "strom.lost.offsets"
-    }
-
-    subscript(count: Count) -> Int64 {
-        get { properties[count.rawValue].flatMap { Int64($0) } ?? 0 }
-        set { properties[count.rawValue] = newValue == 0 ? nil : String(newValue) }
-    }
-
-    /// About what a round takes for it: as it is, and as the JSON and the text of the next version.
-    fileprivate var roundByteCount: Int {
-        ([properties] + snapshots.map(\.summary)).joined().reduce(0) {
-            $0 + 256 + 3 * $1.value.utf8.count
-        }
-    }
-
-    /// The other formats that its last commit has written.
-    fileprivate var formatNames: [String] {
-        (properties["strom.formats"] ?? "").split(separator: ",").map(String.init)
     }
 }

@@ -1,6 +1,7 @@
 import LakeColumns
 import Iceberg
 import Parquet
+import Syscalls
 
 /// Copies the rows of small files into larger ones, and commits that as one change.
 ///
@@ -16,12 +17,17 @@ final class MergeJob: @unchecked Sendable {
     private var input: StoredFile?
     private var next = (file: 0, rowGroup: 0)
     private var change = TableChange()
+    /// It does not yield before that time, which counts from its first merge.
+    private var shareEnd: Instant?
 
     /// More merges, and those behind so many bytes, wait for the next commit.
-    private static let mostMerges = 64
+    private static let mostMerges = 256
     private static let mostBytes: Int64 = 256 << 20
+    private static let shareMs: Int64 = 300
 
-    /// Does at least one of the merges, and more until it must yield.
+    /// Does at least a quarter of the merges, and more until it must yield.
+    ///
+    /// So merging keeps up with commits that follow each other without a pause.
     static func begin(
         _ merges: [FileMerge], of draft: TableDraft, in lake: Lake,
         until mustYield: @escaping @Sendable () -> Bool, _ done: @escaping Upkeep.Done
@@ -48,6 +54,7 @@ final class MergeJob: @unchecked Sendable {
             lake.work.run { [self] in step() }
         } catch {
             lake.jobs.end()
+            draft.discard(change.added)
             done(false, error)
         }
     }
@@ -88,6 +95,9 @@ final class MergeJob: @unchecked Sendable {
         change.removed += merge.files
         (output, next) = (nil, (0, 0))
         let isEnough = change.added.reduce(0) { $0 + $1.byteCount } >= Self.mostBytes
-        merges = isEnough || mustYield() || lake.jobs.isWanted ? [] : merges.dropFirst()
+        let end = shareEnd ?? lake.work.next(Self.shareMs).upperBound
+        (shareEnd, merges) = (end, merges.dropFirst())
+        let mayYield = lake.work.now >= end && 3 * change.added.count >= merges.count
+        if isEnough || mayYield && (mustYield() || lake.jobs.isWanted) { merges = [] }
     }
 }

@@ -40,14 +40,18 @@ final class Upkeep: @unchecked Sendable {
 
     /// Does the chores that are due: one piece of each, and more until somebody waits or the next filling is due.
     func run(
-        after newCommits: Int64, isAwaited: @escaping @Sendable () -> Bool, done: @escaping Done
+        after newCommits: Int64, onlyDeleting: Bool, isAwaited: @escaping @Sendable () -> Bool,
+        done: @escaping Done
     ) {
         commits += newCommits
         guard let led = try? LedTable(topicID, on: lake.broker), led.table != nil else {
             return done(false, nil)
         }
-        guard led.settings.isMaintained else { return done(true, nil) }
-        let due = Chore.allCases.filter { isDue($0, led) }
+        guard led.settings.isMaintained else {
+            notes.withLock { $0.hasDeleteFiles = false }
+            return done(true, nil)
+        }
+        let due = Chore.allCases.filter { isDue($0, led) && !(onlyDeleting && $0 == .merges) }
         guard !due.isEmpty else { return done(false, nil) }
         let end = lake.work.next(led.settings.commitIntervalMs).upperBound
         proceed(with: due[...], until: { [lake] in isAwaited() || lake.work.now >= end }, done)
@@ -122,10 +126,13 @@ final class Upkeep: @unchecked Sendable {
         case .retention where settings.retentionMs >= 0:
             let limit = Timestamp(rawValue: trustedTime.rawValue - settings.retentionMs)
             let old = try folder.files(of: draft.metadata, before: limit, by: "__timestamp")
+            draft.metadata[.expiredRows] &+= old.reduce(0) { $0 &+ $1.rowCount }
             if !old.isEmpty { return draft.commit(TableChange(removed: old), done) }
         case .retention: break
         case .merges:
             let merges = try folder.dueMerges(in: draft.metadata)
+            let hasDeleteFiles = try folder.hasDeleteFiles(in: draft.metadata)
+            notes.withLock { $0.hasDeleteFiles = hasDeleteFiles }
             if !merges.isEmpty {
                 return MergeJob.begin(merges, of: draft, in: lake, until: mustYield, done)
             }

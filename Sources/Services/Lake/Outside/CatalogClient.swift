@@ -6,7 +6,9 @@ import Syscalls
 import Text
 import Web
 
-/// Asks the REST catalog of `strom.lake.catalog` about the tables of one namespace; its calls block.
+/// Asks the REST catalog of `strom.lake.catalog` about tables; its calls block.
+///
+/// A name has the levels of its namespace before it, with dots.
 final class CatalogClient: Sendable {
     /// What is learned at the first request.
     private struct Session: Sendable {
@@ -30,36 +32,58 @@ final class CatalogClient: Sendable {
         }
     }
 
+    /// That of new tables.
     var namespace: String { settings.namespace.joined(separator: ".") }
 
-    private var tables: String {
-        "/\(settings.namespace.joined(separator: "\u{1f}").percentEncoded)/tables"
+    private func path(ofNamespace levels: [String]) -> String {
+        "/" + levels.joined(separator: "\u{1f}").percentEncoded
+    }
+
+    private func path(of name: String) -> String {
+        var levels = name.split(separator: ".").map(String.init)
+        let table = levels.popLast() ?? ""
+        return path(ofNamespace: levels.isEmpty ? settings.namespace : levels) + "/tables/"
+            + table.percentEncoded
     }
 
     /// The catalog's `LoadTableResult`; nil if it has no such table.
     func load(_ name: String) throws(LakeFault) -> JSON? {
-        let reply = try ask("\(tables)/\(name.percentEncoded)")
+        let reply = try ask(path(of: name))
         return reply.status == 404 ? nil : try json(in: reply, for: "load the table \(name)")
     }
 
-    /// Creates a table, and the namespace if that is missing; it returns what ``load(_:)`` would.
-    func create(_ name: String, by request: JSON) throws(LakeFault) -> JSON {
-        let levels = settings.namespace.map(JSON.string)
-        if try ask(String(tables.dropLast("/tables".count))).status == 404 {
+    /// Creates a table, and ``namespace`` if that is missing; it returns what ``load(_:)`` would.
+    ///
+    /// The second request is for a catalog that calls the first a bad one.
+    func create(_ name: String, by request: JSON, orElse second: JSON) throws(LakeFault) -> JSON {
+        let (levels, path) = (
+            settings.namespace.map(JSON.string), path(ofNamespace: settings.namespace)
+        )
+        if try ask(path).status == 404 {
             for count in 1...levels.count {
                 let reply = try ask(
                     "", .object([("namespace", .array(Array(levels.prefix(count))))]))
                 if reply.status != 409 { _ = try json(in: reply, for: "create the namespace") }
             }
         }
-        return try json(in: ask(tables, request), for: "create the table \(name)")
+        var reply = try ask(path + "/tables", request)
+        if reply.status == 400 { reply = try ask(path + "/tables", second) }
+        return try json(in: reply, for: "create the table \(name)")
     }
 
-    /// After a fault the commit may still count.
+    /// A fault tells whether the commit may still count.
     func commit(_ name: String, _ request: JSON) throws(LakeFault) {
-        _ = try json(
-            in: ask("\(tables)/\(name.percentEncoded)", request), for: "commit to the table \(name)"
-        )
+        var status = 0
+        do throws(LakeFault) {
+            let reply = try ask(path(of: name), request)
+            status = reply.status
+            _ = try json(in: reply, for: "commit to the table \(name)")
+        } catch {
+            var fault = error
+            // A conflict can be one with the commit itself, which a proxy has sent twice.
+            fault.mayHaveCommitted = ![400, 401, 403, 404, 405, 413, 422].contains(status)
+            throw fault
+        }
     }
 
     // MARK: Requests

@@ -12,7 +12,7 @@ import Syscalls
 /// The catalog's commit is the one that counts, and the table's properties have each partition's position. The pointer
 /// only follows, for retention and readers. So a commit whose answer is lost doubles no row.
 struct OutsideTable: Sendable {
-    /// Its name in the catalog.
+    /// Its name in the catalog, behind its namespace.
     let name: String
     let metadata: TableMetadata
     /// The catalog's answer.
@@ -63,7 +63,7 @@ struct OutsideTable: Sendable {
         }
         guard let loaded = try catalog.load(name), Self.isOf(table.topicID, loaded) else {
             throw .lasting(
-                "the catalog does not have the table \(catalog.namespace).\(name); if a setting of "
+                "the catalog does not have the table \(name); if a setting of "
                     + "strom.lake.catalog has changed, undo that; to begin anew, remove strom.lake, "
                     + "run `strom lake drop \(table.name)`, and set it again")
         }
@@ -72,29 +72,35 @@ struct OutsideTable: Sendable {
 
     /// Finds or creates the table of a topic without a pointer.
     ///
-    /// Another topic's table is never touched.
-    init(for topic: TopicImage, in catalog: CatalogClient) throws(LakeFault) {
+    /// Another topic's table is never touched. `location` is for a catalog that chooses none, such as Glue.
+    init(for topic: TopicImage, in catalog: CatalogClient, orAt location: String) throws(LakeFault)
+    {
         // Some catalogs take no other characters.
         let plain = String(
             topic.name.lowercased().prefix(200).map { $0.isLetter || $0.isNumber ? $0 : "_" })
+        let namespace = catalog.namespace + "."
         var free: String?
         for name in [plain, "\(plain)__\(topic.id.hyphenated.suffix(8))"] {
-            guard let loaded = try catalog.load(name) else {
+            guard let loaded = try catalog.load(namespace + name) else {
                 free = free ?? name
                 continue
             }
             guard Self.isOf(topic.id, loaded) else { continue }
-            try self.init(name, loaded, in: catalog)
+            try self.init(namespace + name, loaded, in: catalog)
             return
         }
         guard let free else {
             throw .lasting("the catalog has other tables with the name \(plain)")
         }
-        var empty = TableMetadata(id: .zero, location: "", topicId: topic.id)
-        empty.evolve(fields: Self.firstFields, lastFieldId: Self.firstFields.count, partitionBy: [])
+        let requests: [JSON] = ["", location].map { location in
+            var empty = TableMetadata(id: .zero, location: location, topicId: topic.id)
+            empty.evolve(
+                fields: Self.firstFields, lastFieldId: Self.firstFields.count, partitionBy: [])
+            return RestCommit.creation(of: empty, named: free)
+        }
         try self.init(
-            free, catalog.create(free, by: RestCommit.creation(of: empty, named: free)), in: catalog
-        )
+            namespace + free, catalog.create(free, by: requests[0], orElse: requests[1]),
+            in: catalog)
     }
 
     /// Throws if the positions have moved behind a pointer that this cluster never had.

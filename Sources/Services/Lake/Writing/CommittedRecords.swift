@@ -66,7 +66,10 @@ struct CommittedRecords {
         if last == .none {
             // The table has no row of this partition, whose log may have begun anew.
             next = earliest
-        } else if let known, known.epoch < last || known.endOffset < next {
+        } else if let known, known.epoch < last, known.endOffset > next {
+            // A second unclean election has brought back records of an epoch that the table has left.
+            _ = try skip(to: known.endOffset)
+        } else if let known, known.endOffset < next {
             next = max(known.endOffset, earliest)
         }
     }
@@ -74,7 +77,7 @@ struct CommittedRecords {
     /// Where the partition begins, where it goes on for the table, and where its stable records end.
     var survey: PartitionReport {
         var survey = report
-        survey.nextOffset = next.rawValue
+        survey.nextOffset = report.gapEnd > 0 ? report.gapStart : next.rawValue
         return survey
     }
 
@@ -106,7 +109,7 @@ struct CommittedRecords {
         return next < end && next > before ? .more : .end
     }
 
-    /// Notes records that were deleted before the table had them; a report has one gap.
+    /// Notes offsets that the table cannot get; a report has one gap.
     private mutating func skip(to start: Offset) throws(LakeFault) -> Outcome {
         guard report.gapEnd == 0 else { throw .passing("its records are being deleted") }
         (report.gapStart, report.gapEnd) = (next.rawValue, start.rawValue)

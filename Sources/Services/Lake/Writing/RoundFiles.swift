@@ -15,7 +15,7 @@ final class RoundFiles {
     /// The partition value of the last row, and its file.
     private var value: PartitionValue
     private var current: FileWriter?
-    private var uploaded: [DataFile] = []
+    private(set) var uploaded: [DataFile] = []
     /// The size of the rows in memory, and how many column chunks the footers describe.
     private var rowBytes = 0
     private var chunkCount = 0

@@ -158,6 +158,7 @@ final class WriteJob: @unchecked Sendable {
         do throws(LakeFault) {
             if try files.uploadNext() { return lake.work.run { [self] in finish() } }
         } catch {
+            lake.store.discard(files.uploaded, at: request.order.location)
             return done(AskLakeResponse(error))
         }
         response.partitions += request.partitions[response.partitions.count...].map {

@@ -20,6 +20,8 @@ package struct ClusterRestorer {
 
     /// So many producer ids are skipped: more than the lost cluster can have given out after its last catalog.
     private static let unknownProducerIDs: Int64 = 100_000_000
+    /// So many leader epochs are skipped: a table of an outside catalog has those that came after the last catalog.
+    private static let unknownEpochs: Int32 = 100_000
 
     /// The broker is new, alone, has the object store, and has no threads.
     package init(on broker: LocalBroker) {
@@ -90,13 +92,13 @@ package struct ClusterRestorer {
         records += stored.usedFeatures.map { .featureLevel(.init(name: $0, level: 1)) }
         stored.image.forEachRecord { record in
             switch record {
-            case .lakeTable(let table): records.append(Self.inherited(LakeTable(table)))
-            case .partition, .producerIDs: return
+            case .lakeTable, .partition, .producerIDs: return
             case .topic(let topic) where TopicName.isInternal(topic.name): return
             case .config(let config) where TopicName.isInternal(config.resourceName): return
             default: records.append(record)
             }
         }
+        records += Self.inheritedTables(of: stored.image)
         // The registry may have given ids after the last catalog.
         records.append(SchemasTopic.loss(after: stored.image))
         let kept = stored.keptRetention(beside: broker.configuration.layers.given)
@@ -113,12 +115,15 @@ package struct ClusterRestorer {
         return records + [.config(origin)]
     }
 
-    /// The other cluster may still write the table, so the topic begins a new one.
-    private static func inherited(_ table: LakeTable) -> MetadataRecord {
-        var table = table
-        table.state = .inherited
-        table.takeSuffix()
-        return .lakeTable(LakeTableRecord(table))
+    /// The other cluster may still write them, so each topic begins a new one.
+    private static func inheritedTables(of image: MetadataImage) -> [MetadataRecord] {
+        var names: Set<String> = []
+        return image.lakeTables.all.map { table in
+            var table = table
+            table.state = .inherited
+            table.takeSuffix { image.topics[$0] != nil || !names.insert($0).inserted }
+            return .lakeTable(LakeTableRecord(table))
+        }
     }
 
     private func record(
@@ -129,9 +134,12 @@ package struct ClusterRestorer {
         let epoch = max(
             old.image.topics[topic]?.partition(index.rawValue)?.leaderEpoch ?? .none,
             partition.pointer?.lastEpoch ?? .none)
+        let step =
+            old.image.lakeTables.isEmpty && broker.configuration.lake.catalog == nil
+            ? 1 : Self.unknownEpochs
         var new = PartitionImage(
             replicas: [nodeID], isr: [nodeID], leader: nodeID,
-            leaderEpoch: LeaderEpoch(rawValue: epoch.rawValue + 1), partitionEpoch: 0,
+            leaderEpoch: LeaderEpoch(rawValue: epoch.rawValue + step), partitionEpoch: 0,
             directories: [image.directoryOfNewReplica(on: nodeID)])
         if let pointer = partition.pointer {
             do throws(ObjectStoreError) {

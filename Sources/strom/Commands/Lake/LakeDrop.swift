@@ -12,7 +12,7 @@ struct LakeDrop: ParsableCommand {
         discussion: """
             This cannot be undone, and a table may have rows that its topic no longer has.
             The topic must be gone, or be without strom.lake; its records stay. A table
-            that came with a restore is only forgotten, and its files stay.
+            of a restore or an outside catalog is only forgotten, and its files stay.
 
             EXAMPLES
               strom config delete --topic orders strom.lake
@@ -55,6 +55,9 @@ struct LakeDrop: ParsableCommand {
 
     private func line(_ report: TableReport) -> String {
         let start = "\(report.name): \(dryRun ? "would be " : "")"
+        if let outside = report.outsideName {
+            return "\(start)forgotten; it stays in the catalog as \(outside), with its files"
+        }
         if let error = report.lastError, report.state != "inherited" {
             return "\(start)dropped, but its files may stay in \(report.location): \(error)"
         }

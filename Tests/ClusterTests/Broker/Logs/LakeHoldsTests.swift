@@ -69,4 +69,18 @@ import Testing
         let start = try world.replica("t").status.startOffset
         #expect(start.rawValue >= 5)
     }
+
+    @Test func `retention waits where the log parts from the one that the table has read`() throws {
+        let world = try world(policy: "delete")
+        try world.commitTable(of: "t", upTo: 20)
+        try world.restart()
+        for value in ["x", "y"] {
+            try world.append([value], to: world.replica("t"))
+            world.wall += 2000
+            world.settle()
+        }
+        try clean(world)
+        #expect(try world.replica("t").status.startOffset.rawValue == 6)
+        #expect(try world.replica("t").lagOfTable(among: world.broker.image.lakeTables) == 2)
+    }
 }

@@ -37,6 +37,7 @@ struct ExpiryTests {
         table.metadata.properties["strom.offsets"] = String(repeating: " ", count: 200_000)
         try table.expire(keepingMs: .max)
         #expect(table.metadata.snapshots.count == 18)
+        #expect(table.store.keys.count { $0.hasSuffix(".metadata.json") } == 10)
     }
 
     @Test func `nothing expires where another writer has made a tag or rolled back`() throws {
@@ -47,5 +48,22 @@ struct ExpiryTests {
         rolledBack.currentSnapshotId = rolledBack.snapshots[0].id
         let due = [table.metadata, tagged, rolledBack].map { $0.nextExpiry(keepingMs: 0) != nil }
         #expect(due == [true, false, false])
+    }
+
+    @Test(arguments: [false, true])
+    func `a file stays if another writer has added it again, or has turned deleting off`(
+        isOff: Bool
+    ) throws {
+        var table = try SampleTable()
+        let files = [try table.append(), try table.append()]
+        try table.commit(TableChange(removed: files))
+        table.now += hour
+        try table.expire(keepingMs: 0)
+        table.metadata.properties[TableMetadata.topicIdName] = nil
+        try table.commit(TableChange(added: [files[0]]))
+        (table.metadata.fileName, table.metadata.properties["gc.enabled"]) = (nil, "\(!isOff)")
+        table.now += hour
+        try table.expire(keepingMs: 0)
+        #expect(files.map { table.store.keys.contains("t/" + $0.name) } == [true, isOff])
     }
 }

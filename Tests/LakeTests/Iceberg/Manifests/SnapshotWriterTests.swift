@@ -77,4 +77,19 @@ struct SnapshotWriterTests {
         #expect(live.map(\.firstRowId) == [18, 7, 9, 10])
         #expect(try table.folder.load(table.key).nextRowId == 22)
     }
+
+    @Test func `another writer's manifest that cannot be read is kept as it is`() throws {
+        var table = try SampleTable()
+        try table.append()
+        let strange = try table.manifests()[0]
+        table.store.put(
+            "t/" + table.metadata.name(at: strange.path),
+            [UInt8](repeating: 0, count: Int(strange.byteCount)))
+        for _ in 0..<33 {
+            table.metadata.fileName = nil
+            try table.append()
+        }
+        let paths = try table.manifests().map(\.path)
+        #expect(paths.count < 8 && paths.contains(strange.path))
+    }
 }

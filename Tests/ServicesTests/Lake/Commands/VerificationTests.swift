@@ -20,19 +20,6 @@ import Testing
         return lake
     }
 
-    /// Replaces the pointer as a faulty committer would.
-    private func move(_ lake: LakeBroker, to offset: Int64) throws {
-        let table = try lake.table()
-        var pointer = table.pointer
-        pointer.version += 1
-        pointer.positions[0].nextOffset = Offset(rawValue: offset)
-        let epoch = try lake.world.replica("t").status.leaderEpoch
-        lake.world.broker.core.alterLake(
-            .commit(table: table.id, topic: table.topicID, pointer, in: epoch)
-        ) { #expect($0 == .accepted) }
-        lake.world.settle()
-    }
-
     @Test func `a sound table is compared with the records that the log still has`() throws {
         let lake = try lake()
         _ = try lake.world.replica("t").deleteRecords(before: Offset(rawValue: 2))
@@ -45,14 +32,14 @@ import Testing
     func `rows that repeat or are missing are found`(offset: Int64, problem: String) throws {
         let lake = try lake()
         try lake.append(2)
-        try move(lake, to: offset)
+        try lake.movePointer(to: offset)
         lake.pass()
         #expect(try lake.ask(.verify).findings.problems == [problem])
     }
 
     @Test func `rows behind the pointer are found`() throws {
         let lake = try lake()
-        try move(lake, to: 4)
+        try lake.movePointer(to: 4)
         try lake.alter("strom.lake", "")
         #expect(
             try lake.ask(.verify).findings.problems.last == "2 rows lie behind the table's pointer")
@@ -67,5 +54,20 @@ import Testing
             problems == [
                 "\(key.dropFirst(5)): the object does not exist", "3 committed records have no row",
             ])
+    }
+
+    @Test func `retention excuses the rows that it has removed, whatever the settings are now`()
+        throws
+    {
+        let lake = try LakeBroker(["strom.lake.retention.ms": "3600000"])
+        try lake.append([[1], [2]], stepMs: 86_400_000)
+        lake.pass()
+        try lake.alter("strom.lake", "")
+        #expect(try lake.offsets() == [0] && lake.ask(.verify).findings.problems.isEmpty)
+        try lake.alter("strom.lake", "iceberg")
+        try lake.append(2)
+        try lake.movePointer(to: 3)
+        lake.pass()
+        #expect(try lake.ask(.verify).findings.problems == ["1 committed records have no row"])
     }
 }

@@ -71,4 +71,13 @@ import Testing
         }
         #expect(times[0] <= 200 && times[1] >= 700)
     }
+
+    @Test func `a store that hangs raises the alert`() throws {
+        let lake = try LakeBroker()
+        lake.pass()
+        for _ in 0..<5 { lake.tick(60_000, steps: 0) }
+        #expect(lake.alerts.count == 1 && lake.metrics.contains("strom_lake_failing_tables 1"))
+        lake.pass()
+        #expect(lake.alerts.isEmpty)
+    }
 }

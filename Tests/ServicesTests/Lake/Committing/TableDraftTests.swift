@@ -1,5 +1,6 @@
 import Iceberg
 import Simulation
+import Syscalls
 import Testing
 
 @Suite struct TableDraftTests {
@@ -31,5 +32,32 @@ import Testing
         try lake.alter("strom.lake.partition.by", "none")
         lake.pass()
         #expect(try lake.offsets().isEmpty && lake.mostMemory > 1000 && lake.memory == 0)
+    }
+
+    @Test func `times come back from a clock that was ahead, and Hudi's instants go on`() throws {
+        let lake = try LakeBroker(["strom.lake": "hudi"])
+        var timeline: [String] = []
+        for days: Int64 in [0, 400, -400, 0] {
+            lake.world.wall += days * 86_400_000
+            try lake.crash()
+            try lake.append(1)
+            lake.pass()
+            let commits = lake.keys.filter { $0.hasSuffix(".commit") }
+            #expect(commits.starts(with: timeline) && commits.count > timeline.count)
+            timeline = commits
+        }
+        let metadata = try lake.stored().metadata
+        let times = metadata.snapshots.map(\.time)
+        #expect(metadata.updated <= lake.world.now && times == Set(times).sorted())
+        #expect(try lake.offsets() == [0, 1, 2, 3])
+    }
+
+    @Test func `a commit that cannot be stored leaves no copy of its rows`() throws {
+        let lake = try LakeBroker()
+        lake.pass()
+        for key in lake.keys where key.hasSuffix(".avro") { lake.store.objects[key] = nil }
+        try lake.append(1)
+        lake.pass(4)
+        #expect(lake.alerts.count == 1 && !lake.keys.contains { $0.hasSuffix(".parquet") })
     }
 }

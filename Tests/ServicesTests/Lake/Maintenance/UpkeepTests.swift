@@ -63,4 +63,28 @@ import Testing
         pass(hours: 3, in: lake)
         #expect(try keys.filter(lake.keys.contains) == [keys[1]] && lake.offsets() == [0, 1])
     }
+
+    @Test func `old rows go while the disk has no room for new ones`() throws {
+        let lake = try trickle(2)
+        try lake.append([[UInt8](repeating: 1, count: 900_000)])
+        lake.world.disk.limit(to: lake.world.disk.used * 26 / 25)
+        lake.pass(4)
+        try lake.alter("strom.lake.retention.ms", "1000")
+        lake.pass(10)
+        #expect(try lake.alerts.first?.hasSuffix("nearly full") == true && lake.offsets().isEmpty)
+    }
+
+    @Test func `merges do a quarter of their work even if the next commit is due`() throws {
+        let lake = try LakeBroker(["strom.lake.maintenance": "false"])
+        for _ in 0..<8 {
+            try lake.append(Array(repeating: [1], count: 12), stepMs: 24 * Self.hour)
+            lake.pass(1)
+        }
+        try lake.alter("strom.lake.maintenance", "true")
+        for _ in 0..<15 { lake.tick(1000, steps: 5) }
+        let first = try lake.stored().metadata.snapshots.first {
+            $0.summary["operation"] == "replace"
+        }
+        #expect(first?.summary["added-data-files"] == "3")
+    }
 }

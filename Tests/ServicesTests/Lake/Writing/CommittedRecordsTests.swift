@@ -87,4 +87,18 @@ import Testing
         lake.pass()
         #expect(try lake.offsets() == [0, 3] && lake.status().lostOffsets == 2)
     }
+
+    @Test func `records that come back with an epoch which the table has left are a gap`() throws {
+        let lake = try LakeBroker()
+        try lake.append(2)
+        lake.pass()
+        try lake.append(3)
+        for _ in 0..<2 { try lake.crash() }
+        try lake.movePointer(to: 3, epoch: 1)
+        lake.pass()
+        #expect(try lake.status().lostOffsets == 2)
+        try lake.append(1)
+        lake.pass()
+        #expect(try lake.offsets() == [0, 1, 5] && lake.status().lostOffsets == 2)
+    }
 }

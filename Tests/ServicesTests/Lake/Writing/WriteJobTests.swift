@@ -1,7 +1,10 @@
+import ClusterBroker
 import Iceberg
 import KafkaMessages
 import Parquet
 import Simulation
+import Syscalls
+import Telemetry
 import Testing
 
 @Suite struct WriteJobTests {
@@ -61,5 +64,24 @@ import Testing
         #expect(
             status.lastError?.hasPrefix("partition 0: the schema registry is not available") == true
         )
+    }
+
+    @Test func `the copies of a row group are in the ledger while it is written`() throws {
+        let lake = try LakeBroker()
+        let (ledger, held) = (lake.world.broker.core.memory, Lock(0))
+        lake.world.disk.interrupt(
+            with: Interruption(suffix: ".tmp") {
+                let count = ledger.serviceAccounts.first { $0.name == "lake" }?.byteCount ?? 0
+                held.withLock { $0 = max($0, count) }
+            })
+        var noise: UInt64 = 1
+        try lake.append([
+            (0..<400_000).map { _ in
+                noise = noise &* 6_364_136_223_846_793_005 &+ 1
+                return UInt8(noise >> 56)
+            }
+        ])
+        lake.pass()
+        #expect(held.withLock { $0 } >= 5 * 400_000 && lake.memory == 0)
     }
 }

@@ -67,6 +67,20 @@ import Testing
         #expect(image.lakeTables[topic: table.topicID] == nil)
     }
 
+    @Test func `a table takes no topic's name, and its topic no epoch that the table may have`()
+        throws
+    {
+        try old.alter("strom.lake", "iceberg")
+        try old.world.commitTable(of: "t", upTo: 7)
+        var table = old.world.broker.image.lakeTables.all[0]
+        table.takeSuffix { _ in false }
+        try old.world.create(table.name)
+        old.tick(6)
+        let image = try restored().world.broker.image
+        #expect(image.lakeTables.all.map(\.name) == [table.name + "_"])
+        #expect(image.topics["t"]?.partition(0)?.leaderEpoch.rawValue ?? 0 >= 100_000)
+    }
+
     @Test func `segments that were uploaded after the last catalog are found`() throws {
         let catalog = old.store.objects.filter { $0.key.contains("/metadata/") }
         try old.append(10)

@@ -76,7 +76,7 @@ class Source:
         try:
             yield
         except errors.NoSuchTableError as error:
-            raise LakeError(f"There is no table {self.topic} at {self._uri}. Set strom.lake=iceberg on its topic.") from error
+            raise LakeError(f"There is no table {self.topic} at {self._uri} ({error}). Set strom.lake=iceberg on its topic.") from error
         except (errors.UnauthorizedError, errors.OAuthError) as error:
             raise LakeError(f"{self._uri} needs a login ({error}). Give it the property credential=NAME:PASSWORD.") from error
         except (OSError, errors.RESTError) as error:

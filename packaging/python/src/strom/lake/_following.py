@@ -40,6 +40,12 @@ class Stretch:
     paths: Set[str] = field(default_factory=set)
 
 
+def committer_of(sequence: int, table: Any) -> str:
+    """The mark of the committer that made a snapshot; empty if the table no longer knows."""
+    entries = (entry.partition(":") for entry in reversed(table.properties.get("strom.committers", "0").split(",")))
+    return next((mark for first, _, mark in entries if int(first) <= sequence), "")
+
+
 class Follower:
     """Reads each snapshot twice: the places of the rows in its new files, and then these rows, batch by batch."""
 
@@ -53,8 +59,8 @@ class Follower:
     def new_batches(self, table: Any) -> Iterator[Batch]:
         """The batches of the rows behind the position."""
         position = self._position or Position(str(table.metadata.table_uuid), {}, {})
-        if position.table_id != str(table.metadata.table_uuid):
-            raise LakeError(f"{self._source.topic} is another table than the one that was read so far. Begin anew.")
+        self._check(position, table)
+        sequence = table.metadata.last_sequence_number
         self._position = position
         if table.metadata.current_snapshot_id == self._snapshot:
             return
@@ -64,10 +70,20 @@ class Follower:
             rows = self._source.rows(table, [files[path] for path in paths], self._filter(group))
             self._position = position = Position(
                 position.table_id, {**position.offsets, **{each.partition: each.last + 1 for each in group}},
-                {**position.epochs, **{each.partition: each.epoch for each in group}},
+                {**position.epochs, **{each.partition: each.epoch for each in group}}, sequence, committer_of(sequence, table),
             )
             yield Batch(rows.sort_by([(name, "ascending") for name in PLACE]), position)
         self._snapshot, self._finished = table.metadata.current_snapshot_id, set(files)
+
+    def _check(self, position: Position, table: Any) -> None:
+        """A table from a backup gives places again, so rows before the position could be new ones."""
+        topic = self._source.topic
+        if position.table_id != str(table.metadata.table_uuid):
+            raise LakeError(f"{topic} is another table than the one that was read so far. Begin anew.")
+        # A broker that has just started may be behind for a moment.
+        is_behind = table.metadata.last_sequence_number < position.sequence
+        if is_behind or position.committer and committer_of(position.sequence, table) not in ("", position.committer):
+            raise LakeError(f"{topic} lacks commits that were read, as after a restored backup. Begin anew.", may_pass=is_behind)
 
     def _stretches(self, table: Any, files: Mapping[str, Any], position: Position) -> List[Stretch]:
         """The rows behind the position, in order. A stretch spans no more offsets than a batch has rows."""

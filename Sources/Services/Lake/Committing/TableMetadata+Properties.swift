@@ -1,0 +1,45 @@
+import Iceberg
+
+extension TableMetadata {
+    /// Counts that a table keeps in its properties.
+    enum Count: String {
+        /// Rows whose key or value could not be decoded.
+        case badRecords = "strom.bad.records"
+        /// Offsets that were deleted from the log before the table had them.
+        case lostOffsets = "strom.lost.offsets"
+        /// Rows that `strom.lake.retention.ms` has removed.
+        case expiredRows = "strom.expired.rows"
+    }
+
+    subscript(count: Count) -> Int64 {
+        get { properties[count.rawValue].flatMap { Int64($0) } ?? 0 }
+        set { properties[count.rawValue] = newValue == 0 ? nil : String(newValue) }
+    }
+
+    /// About what a round takes for it: as it is, and as the JSON and the text of the next version.
+    var roundByteCount: Int {
+        ([properties] + snapshots.map(\.summary)).joined().reduce(0) {
+            $0 + 256 + 3 * $1.value.utf8.count
+        }
+    }
+
+    /// The other formats that its last commit has written.
+    var formatNames: [String] {
+        (properties["strom.formats"] ?? "").split(separator: ",").map(String.init)
+    }
+
+    /// Notes in `strom.committers` who makes the snapshots from the next one on, as `SEQUENCE:MARK`.
+    ///
+    /// A table from a backup gives its sequence numbers, epochs and offsets again, but with another mark. So a reader can
+    /// tell that its position is of another history, also after its snapshot has expired.
+    mutating func note(committer mark: UInt64) {
+        let (name, ending) = ("strom.committers", ":" + String(mark, radix: 36))
+        let text = properties[name] ?? ""
+        guard !text.hasSuffix(ending) else { return }
+        let entries: [String] =
+            text.split(separator: ",").suffix(99).map { String($0) } + [
+                "\(lastSequenceNumber + 1)\(ending)"
+            ]
+        properties[name] = entries.joined(separator: ",")
+    }
+}

@@ -1,0 +1,42 @@
+import Bytes
+import Configuration
+import Syscalls
+
+/// What a committer remembers of its table between rounds.
+///
+/// No row depends on it.
+struct TableNotes: Sendable {
+    /// The id that a table gets which does not exist yet, so that failed attempts share a folder.
+    var newID: Uuid?
+    /// The version whose other formats are known to be written, and the settings that it follows.
+    var version: Int64 = 0
+    var settings: TableConfiguration?
+    /// When a snapshot of that version expires, or its objects go.
+    var expiry: Timestamp?
+    /// The instant of the last round; no two have the same.
+    var instant = Timestamp(rawValue: 0)
+    /// Why `strom.lake.partition.by` is not followed, or snapshots do not expire.
+    var warning: String?
+    /// Whether the last round with files has ended early, with only a few rows in each.
+    var isScattered = false
+
+    /// Whether the last plan of merges has met delete files.
+    var hasDeleteFiles: Bool = false
+    /// Tells this committer's snapshots from those of a backup or a copy.
+    let mark: UInt64
+
+    /// What the status tells of a table that is written without a fault.
+    var complaint: String? {
+        isScattered ? Self.scattering : warning ?? (hasDeleteFiles ? Self.deleting : nil)
+    }
+
+    private static let deleting: String =
+        "no files merge, because another writer has made delete files; "
+        + "compact the table with the catalog's tools, or set strom.lake.maintenance=false"
+    static let scattering =
+        "its records change between so many partition values that each file gets only a few rows; "
+        + "set a coarser strom.lake.partition.by"
+    static let pinning: String =
+        "no snapshot expires, because another writer has made a tag or a branch, has rolled rows "
+        + "back, or has set gc.enabled=false; expire them with the catalog's tools, or set strom.lake.maintenance=false"
+}

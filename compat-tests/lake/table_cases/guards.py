@@ -1,0 +1,89 @@
+"""Settings and acts that would harm a table are refused, or leave a trace."""
+
+import os
+import pathlib
+import subprocess
+import tempfile
+
+from lib.cluster import until
+from lib.lake import attached, catalog
+from lib.strom import Broker, binary
+from strom import lake
+
+from .judges import create, http, status, strom
+from .package import NEVER, fails
+
+
+def produce(broker, topic, lines="a\n"):
+    subprocess.run([binary(), "produce", topic, "-b", broker.bootstrap], input=lines, text=True, check=True)
+
+
+def harmful_settings_are_refused(_):
+    with Broker(http(), seconds=60) as broker:
+        create(broker, "t", *NEVER)
+        for words, reason in [
+            ("--topic t strom.lake.key=variant", "for good"), ("--topic t strom.lake.partition.by=[a]", "strom.lake.partition.by"),
+            ("--topic t strom.lake.retention.ms=1 strom.lake.maintenance=false", "would delete nothing"),
+            ("--broker 1 strom.lake.retention.ms=1", "on each topic"), ("--broker 1 strom.lake.stor=x", "no setting"),
+        ]:
+            assert reason in " ".join(strom(broker, "config", "set", *words.split(), code=1).split()), words
+        strom(broker, "config", "delete", "--topic", "t", "strom.lake")
+        strom(broker, "config", "set", "--topic", "t", "strom.lake=iceberg", "strom.lake.key=variant")
+
+
+def live_has_no_table_that_its_topic_does_not_fill(_):
+    with Broker(http(), seconds=60) as broker:
+        url = f"http://{broker.admin}"
+        create(broker, "Orders", *NEVER)
+        create(broker, "orders")
+        produce(broker, "Orders")
+        assert lake.read(url, "Orders").num_rows == 1
+        fails("no table orders", lambda: lake.read(url, "orders"))
+        strom(broker, "config", "delete", "--topic", "Orders", "strom.lake")
+        fails("has no strom.lake", lambda: lake.read(url, "Orders"))
+        assert lake.read(url, "Orders", live=False).num_rows == 1 and catalog(broker).list_tables("live") == []
+
+
+def a_folder_that_is_away_stops_no_start_and_a_lost_tail_is_logged(_):
+    with tempfile.TemporaryDirectory() as home:
+        os.symlink(f"{home}/mount", f"{home}/link")
+        with Broker([*http(), f"strom.lake.store=file://{home}/link/tables"], seconds=60) as broker:
+            for topic in ("kept", "deleted"):
+                create(broker, topic, *NEVER)
+                produce(broker, topic)
+            until(lambda: "cannot be used as a folder" in status(broker, "kept")["error"], "the reason", 60)
+            strom(broker, "topic", "delete", "deleted")
+            assert broker.says("a topic was deleted before its table had all records")
+            os.mkdir(f"{home}/mount")
+            until(lambda: lake.read(f"http://{broker.admin}", "kept").num_rows == 1, "the table", 60)
+
+
+def an_empty_folder_does_not_hide_the_tables_of_another_directory(_):
+    class TwoDisks(Broker):
+        def command(self):
+            return [f"{self.home}/a,{self.home}/b" if word == self.data else word for word in super().command()]
+
+    with TwoDisks(http(), seconds=60) as broker:
+        create(broker, "t", *NEVER)
+        produce(broker, "t")
+        strom(broker, "lake", "flush", "t")
+        broker.end()
+        os.rename(f"{broker.home}/a/lake", f"{broker.home}/b/lake")
+        pathlib.Path(broker.home, "a/lake/.incoming").mkdir(parents=True)
+        assert status(broker.start(), "t")["rows"] == 1
+
+
+def bounds_do_not_hide_nan_from_duckdb(_):
+    with Broker(http(), seconds=60) as broker, tempfile.NamedTemporaryFile("w", suffix=".avsc", buffering=1) as schema:
+        schema.write('"float"\n')
+        subprocess.run([binary(), "schema", "add", "t-value", schema.name, "--registry", f"http://{broker.admin}"], check=True, capture_output=True)
+        create(broker, "t", partitions=1)
+        subprocess.run([binary(), "produce", "t", "-b", broker.bootstrap], input=b"\0\0\x80\x3f\n\0\0\xc0\x7f\n", check=True)
+        strom(broker, "config", "set", "--topic", "t", *NEVER, "strom.lake.value=latest")
+        assert attached(broker).execute("SELECT __offset FROM lake.live.t WHERE value = 'nan'").fetchall() == [(1,)]
+
+
+CASES = [
+    harmful_settings_are_refused, live_has_no_table_that_its_topic_does_not_fill, a_folder_that_is_away_stops_no_start_and_a_lost_tail_is_logged,
+    an_empty_folder_does_not_hide_the_tables_of_another_directory, bounds_do_not_hide_nan_from_duckdb,
+]
