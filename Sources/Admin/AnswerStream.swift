@@ -17,17 +17,20 @@ package final class AnswerStream: Sendable {
     private let rest: HttpAnswer.Pieces
     private let hold: HttpMemory.Hold
     private let lane: RouteLane
+    /// Whether the next piece may be long in coming; the stream then keeps no room for it.
+    private let waits: Bool
     private let wake: @Sendable () -> Void
 
     /// `hold` has the bytes of the first piece.
     init(
         _ first: [UInt8], rest: @escaping HttpAnswer.Pieces, _ hold: HttpMemory.Hold,
-        _ lane: RouteLane, wake: @escaping @Sendable () -> Void
+        _ lane: RouteLane, waits: Bool, wake: @escaping @Sendable () -> Void
     ) {
         state = Lock(.bytes(first[...]))
         self.rest = rest
         self.hold = hold
         self.lane = lane
+        self.waits = waits
         self.wake = wake
     }
 
@@ -47,6 +50,7 @@ package final class AnswerStream: Sendable {
     func giveUp() { state.withLock { $0 = .broken } }
 
     private func nextPiece() -> Reading {
+        if waits { _ = hold.resize(to: 0) }
         guard let piece = rest() else { return .end }
         return hold.resize(to: piece.count) ? .bytes(piece[...]) : .broken
     }

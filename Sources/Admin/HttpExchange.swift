@@ -236,7 +236,8 @@ package final class HttpExchange: Sendable {
         state.withLock { $0.answerHold = answerHold }
         guard let rest = answer.rest else { return answer }
         let lane = answer.queue.map { RouteLane(places: .max, $0) } ?? capacity.pages
-        let stream = AnswerStream(answer.body, rest: rest, answerHold, lane, wake: wake)
+        let stream = AnswerStream(
+            answer.body, rest: rest, answerHold, lane, waits: answer.queue != nil, wake: wake)
         state.withLock { $0.stream = stream }
         return answer
     }

@@ -173,7 +173,7 @@ package final class BrokerConnection {
         return try decode(ApiVersionsRequest.self, version: version, frame: frame)
     }
 
-    /// Sends a request; `records` go where the message has left a splice.
+    /// Sends a request; `records` go where the message has left splices.
     ///
     /// Here and in ``decode(_:version:frame:)``, a copy for each kind of request would only make the program larger.
     @_semantics("optimize.sil.specialize.generic.never")
@@ -192,10 +192,15 @@ package final class BrokerConnection {
         request.encode(to: &writer, version: version)
         writer.overwrite(at: 0, with: Int32(writer.totalCount - 4))
         let api = ApiKey(rawValue: Request.apiKey)
-        let place = writer.splices.first?.position ?? writer.count
+        let splices = writer.splices
         let message = writer.intoBuffer()
-        try sendAll(message.bytes.extracting(first: place), api: api, more: place < message.count)
-        try sendAll(records, api: api, more: place < message.count)
+        var (place, spliced) = (0, 0)
+        for splice in splices {
+            let part = spliced..<spliced + splice.byteCount
+            try sendAll(message.bytes.extracting(place..<splice.position), api: api, more: true)
+            try sendAll(records.extracting(part), api: api, more: splice.position < message.count)
+            (place, spliced) = (splice.position, part.upperBound)
+        }
         try sendAll(message.bytes.extracting(droppingFirst: place), api: api)
     }
 

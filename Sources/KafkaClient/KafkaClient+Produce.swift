@@ -20,16 +20,7 @@ extension KafkaClient {
         _ batch: borrowing ByteBuffer, topic name: String, partition index: Int32,
         acknowledged: Acknowledgement
     ) throws(ClientError) -> Offset? {
-        var partition = ProduceRequest.TopicData.PartitionData()
-        partition.index = index
-        partition.records = .spliced(byteCount: batch.count)
-        var data = ProduceRequest.TopicData()
-        data.name = name
-        data.partitionData = [partition]
-        var request = ProduceRequest()
-        request.acks = acknowledged.rawValue
-        request.timeoutMs = answerTimeoutMs
-        request.topicData = [data]
+        var request = request(name, [(index, batch.count)], acknowledged)
         return try withLeader(of: index, topic: name) { broker, topic throws(ClientError) in
             request.topicData[0].topicId = topic.topicId
             // Later versions name the topic by its id alone.
@@ -44,6 +35,47 @@ extension KafkaClient {
             }
             return try offset(result, in: PartitionName(name, index))
         }
+    }
+
+    /// Sends one batch for each of some partitions that have the same leader, with acks=all.
+    ///
+    /// The batches lie one after the other. The result is by partition, as that of the method above.
+    package func produce(
+        _ batches: borrowing ByteBuffer, topic name: String,
+        _ parts: [(partition: Int32, byteCount: Int)]
+    ) throws(ClientError) -> [Int32: Result<Offset?, ClientError>] {
+        var request = request(name, parts, .all)
+        let response = try withLeader(of: parts[0].partition, topic: name) {
+            broker, topic throws(ClientError) in
+            request.topicData[0].topicId = topic.topicId
+            return try broker.ask(request, splicing: batches.bytes, atMost: .max)
+        }
+        var results: [Int32: Result<Offset?, ClientError>] = [:]
+        for told in response.responses.flatMap(\.partitionResponses) {
+            results[told.index] = Result { () throws(ClientError) in
+                try offset(told, in: PartitionName(name, told.index))
+            }
+        }
+        return results
+    }
+
+    private func request(
+        _ topic: String, _ parts: [(partition: Int32, byteCount: Int)],
+        _ acknowledged: Acknowledgement
+    ) -> ProduceRequest {
+        var data = ProduceRequest.TopicData()
+        data.name = topic
+        data.partitionData = parts.map { part in
+            var partition = ProduceRequest.TopicData.PartitionData()
+            partition.index = part.partition
+            partition.records = .spliced(byteCount: part.byteCount)
+            return partition
+        }
+        var request = ProduceRequest()
+        request.acks = acknowledged.rawValue
+        request.timeoutMs = answerTimeoutMs
+        request.topicData = [data]
+        return request
     }
 
     private func offset(

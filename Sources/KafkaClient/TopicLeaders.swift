@@ -11,7 +11,7 @@ package final class TopicLeaders {
     package let name: String
     package let id: Uuid
     /// By partition; negative for none.
-    private var leaders: [Int32]
+    package private(set) var leaders: [Int32]
     private var silent: [Int32: ClientError] = [:]
     private var waitsLeft: Int = 10
 

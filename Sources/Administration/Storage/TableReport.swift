@@ -28,6 +28,6 @@ extension TableReport {
             ("nextOffsets", .array(nextOffsets.map(JSON.int))),
         ]
         members += counts.map { ($0, $1 < 0 ? .null : .int($1)) }
-        return .object(members + [("error", JSON(lastError))])
+        return .object(members + [("outsideName", JSON(outsideName)), ("error", JSON(lastError))])
     }
 }

@@ -13,6 +13,8 @@ final class RecordPages {
     private var cursor: ScanCursor?
     private var unavailable: [Int32] = []
     private var isAtEnd: Bool = false
+    /// How often a stream at the end asks the leaders; that costs more with each partition.
+    private var pollMs: Int = 200
     private var hasFailed: Bool = false
 
     private struct Page {
@@ -21,8 +23,7 @@ final class RecordPages {
         let isNews: Bool
     }
 
-    /// How often a stream at the end asks the leaders, and how often it shows that it is alive.
-    private static let pollMs: Int = 200
+    /// How often a stream shows that it is alive.
     private static let heartbeatMs: Int64 = 5000
 
     private init(_ call: ApiCall) throws {
@@ -52,7 +53,7 @@ final class RecordPages {
             guard Instant.now() < due else { return Array(": heartbeat\n\n".utf8) }
             query.memory.endPage()
             let isThrottled = call.client.quotaRemainingMs > 0
-            if isAtEnd || isThrottled { Thread.sleep(milliseconds: Self.pollMs) }
+            if isAtEnd || isThrottled { Thread.sleep(milliseconds: pollMs) }
             guard !isThrottled else { continue }
             do {
                 let page = try next()
@@ -83,6 +84,7 @@ final class RecordPages {
         }
         let partitions = query.partitions ?? Array(leaders.partitions)
         for partition in partitions { try leaders.check(partition) }
+        pollMs = min(200 + 2 * partitions.count, 2000)
         let scan = TopicScan(
             from: start, isBackward: query.isBackward, limit: query.limit, source, query.lens,
             query.writer, budget)

@@ -1,4 +1,6 @@
+import Administration
 import KafkaClient
+import RecordText
 import Testing
 
 @testable import strom

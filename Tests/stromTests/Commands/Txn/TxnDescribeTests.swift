@@ -1,3 +1,4 @@
+import Administration
 import Encoding
 import KafkaClient
 import KafkaProtocol

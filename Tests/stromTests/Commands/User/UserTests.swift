@@ -1,3 +1,4 @@
+import Administration
 import Encoding
 import KafkaClient
 import Security
@@ -25,7 +26,7 @@ struct UserTests {
     @Test func `a user is shown with the mechanisms`() {
         let user = UserPasswords("a", [.scramSHA512: 4096, .scramSHA256: 5000])
         #expect(
-            UserList.json(user).text
+            user.json.text
                 == #"{"name":"a","mechanisms":["SCRAM-SHA-256","SCRAM-SHA-512"]}"#)
     }
 }
