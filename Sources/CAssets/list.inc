@@ -189,18 +189,21 @@ static const unsigned char file63[] = {
 #embed "openapi/moves.json"
 };
 static const unsigned char file64[] = {
-#embed "openapi/records.json"
+#embed "openapi/proxy.json"
 };
 static const unsigned char file65[] = {
-#embed "openapi/session.json"
+#embed "openapi/records.json"
 };
 static const unsigned char file66[] = {
-#embed "openapi/storage.json"
+#embed "openapi/session.json"
 };
 static const unsigned char file67[] = {
-#embed "openapi/topics.json"
+#embed "openapi/storage.json"
 };
 static const unsigned char file68[] = {
+#embed "openapi/topics.json"
+};
+static const unsigned char file69[] = {
 #embed "openapi/transactions.json"
 };
 static const asset all[] = {
@@ -267,9 +270,10 @@ static const asset all[] = {
     {"openapi/cluster.json", file61, sizeof file61},
     {"openapi/groups.json", file62, sizeof file62},
     {"openapi/moves.json", file63, sizeof file63},
-    {"openapi/records.json", file64, sizeof file64},
-    {"openapi/session.json", file65, sizeof file65},
-    {"openapi/storage.json", file66, sizeof file66},
-    {"openapi/topics.json", file67, sizeof file67},
-    {"openapi/transactions.json", file68, sizeof file68},
+    {"openapi/proxy.json", file64, sizeof file64},
+    {"openapi/records.json", file65, sizeof file65},
+    {"openapi/session.json", file66, sizeof file66},
+    {"openapi/storage.json", file67, sizeof file67},
+    {"openapi/topics.json", file68, sizeof file68},
+    {"openapi/transactions.json", file69, sizeof file69},
 };

@@ -10,7 +10,9 @@ import Testing
 
     @Test func `a deleted replica takes nothing from the rates`() {
         let (kept, deleted) = (ObjectIdentifier(Int.self), ObjectIdentifier(Bool.self))
-        var (before, after) = (NodeCounts(at: start), NodeCounts(at: start.advanced(byMilliseconds: 10_000)))
+        var (before, after) = (
+            NodeCounts(at: start), NodeCounts(at: start.advanced(byMilliseconds: 10_000))
+        )
         before.appended = [kept: (10, 100), deleted: (500, 5000)]
         after.appended = [kept: (30, 600)]
         let sample = after.sample(since: before)

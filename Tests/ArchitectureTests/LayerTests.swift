@@ -51,7 +51,9 @@ import Testing
                 == ["Sources/Scheduling/ThreadGroup.swift"])
     }
 
-    @Test func `no code asks for the name of a Unicode character, which the release build lacks`() throws {
+    @Test func `no code asks for the name of a Unicode character, which the release build lacks`()
+        throws
+    {
         let files = try Repository.swiftFiles(under: "Sources")
         #expect(files.filter { $0.text.contains(".properties.name") }.map(\.path) == [])
     }

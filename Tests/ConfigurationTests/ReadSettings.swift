@@ -14,7 +14,7 @@ struct ReadSettings {
             .appending(path: "../../Sources").standardized
         for target in [
             "Configuration", "LogEngine", "Cluster", "Services", "Authorization", "KafkaGateway",
-            "Admin", "Server", "strom",
+            "Admin", "HttpApi", "Server", "strom",
         ] {
             let folder = sources.appending(path: target)
             let files = FileManager.default.enumerator(atPath: folder.path)

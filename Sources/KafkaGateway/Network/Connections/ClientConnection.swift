@@ -93,7 +93,9 @@ final class ClientConnection: Channel {
 
     init(_ client: ClientSocket, loop: GatewayLoop) throws(Errno) {
         let local =
-            if let inside = client.inside { inside.address } else { try client.socket.localAddress() }
+            if let inside = client.inside { inside.address } else {
+                try client.socket.localAddress()
+            }
         let logsIn =
             client.inside == nil && loop.context.configuration.logins[client.listener] != nil
         info = ConnectionInfo(
