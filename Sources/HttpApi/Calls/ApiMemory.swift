@@ -3,12 +3,12 @@ import Telemetry
 
 /// What calls hold while they work: the ledger's account `api`.
 ///
-/// All together may take half of the ledger's ceiling. One may take a whole ceiling while the others are small, so that
-/// the largest record can be shown. Small calls always pass; the number of threads bounds them.
+/// A call may grow up to the ledger's ceiling while the others have at most half of that, so the largest record can be
+/// shown. Otherwise it waits for them. Small calls always pass; the number of threads bounds them.
 final class ApiMemory: Sendable {
     private let ledger: MemoryLedger
     private let account: ServiceAccount
-    private let total: Lock<Int> = Lock(0)
+    private let total: Monitor<Int> = Monitor(0)
 
     private static let smallBytes: Int = 256 << 10
 
@@ -18,22 +18,19 @@ final class ApiMemory: Sendable {
     }
 
     /// Gives further bytes to a call that has `held` already.
-    func take(_ byteCount: Int, beside held: Int) throws(ApiError) {
+    func take(_ byteCount: Int, beside held: Int, waitingMs: Int64 = 5000) throws(ApiError) {
         let (own, ceiling) = (held + byteCount, ledger.ceiling)
         guard own <= ceiling else {
             throw ApiError(
                 413, "the call needs more memory than the broker gives to one",
                 advice: "Send or ask for less at a time, or raise strom.memory.bytes.")
         }
-        let fits = total.withLock { total in
-            guard
-                own <= Self.smallBytes || total + byteCount <= ceiling / 2
-                    || total - held <= ceiling / 8
-            else { return false }
+        let fits: Bool? = total.wait(milliseconds: waitingMs) { total in
+            guard own <= Self.smallBytes || total - held <= ceiling / 2 else { return nil }
             total += byteCount
             return true
         }
-        guard fits else {
+        guard fits != nil else {
             throw ApiError(
                 503, "other calls use the memory of the API",
                 advice: "Try again, or raise strom.memory.bytes.")
@@ -43,6 +40,7 @@ final class ApiMemory: Sendable {
 
     func giveBack(_ byteCount: Int) {
         total.withLock { $0 -= byteCount }
+        total.wakeAll()
         account.enter(-byteCount)
     }
 }
