@@ -58,7 +58,7 @@ package final class HttpExchange: Sendable {
         self.wake = wake
         state = Lock(State(request: request))
         address = request.address
-        isOfScript = request.header("x-requested-with") != nil
+        isOfScript = route.service != .metrics && request.header("x-requested-with") != nil
         awaitsPermission = request.header("expect")?.lowercased() == "100-continue"
         bodyHold = HttpMemory.Hold(in: capacity.memory, for: .body)
         isChange = route.service == .api && request.method != "GET"

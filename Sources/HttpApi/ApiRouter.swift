@@ -11,7 +11,7 @@ import Text
 /// log apply as they do to any client.
 package final class ApiRouter: Sendable {
     private let broker: BrokerCore
-    private let access: ClusterAccess
+    private let access: ApiTransport
     private let version: String
     private let endpoints: [Endpoint]
     private let memory: ApiMemory
@@ -22,7 +22,7 @@ package final class ApiRouter: Sendable {
     private static let largestBody: Int = 16 << 20
 
     /// Nil unless the node is a broker that has `api` in `strom.admin.services`; so many `places` its requests have.
-    package init?(_ broker: BrokerCore, _ access: ClusterAccess, places: Int, version: String) {
+    package init?(_ broker: BrokerCore, _ access: ApiTransport, places: Int, version: String) {
         let settings = broker.configuration
         guard settings.roles.isBroker, settings.admin.services.contains(.api) else { return nil }
         (self.broker, self.access, self.version) = (broker, access, version)

@@ -90,7 +90,7 @@ struct AdminListener {
 
     /// Begins to answer; nil without addresses.
     init?(
-        on addresses: [Address], _ pages: AdminPages, _ access: ClusterAccess,
+        on addresses: [Address], _ pages: AdminPages, _ access: ApiTransport,
         _ logins: KafkaLogins, _ startup: Startup
     ) throws(Failure) {
         guard !addresses.isEmpty else { return nil }

@@ -67,7 +67,7 @@ package struct Broker {
         let logins = KafkaLogins(broker, listeners, tokens, startup.logs.log("network"))
         let between =
             listeners.first { $0.name == broker.configuration.brokerListenerName } ?? listeners[0]
-        let access = ClusterAccess(peers) { principal, address throws(Errno) in
+        let access = ApiTransport(peers) { principal, address throws(Errno) in
             try gateway.connect(principal, at: address, to: between)
         }
         admin = try AdminListener(on: adminAddresses, pages, access, logins, startup)

@@ -39,6 +39,18 @@ struct TopicPage {
         sort(by: order, isDescending: isDescending)
         topics = Array(topics.dropFirst(offset).prefix(limit))
         try measure(records: order != .records, bytes: order != .bytes, call)
+        countUnreachableAsDown()
+    }
+
+    /// Without a quorum nobody takes a dead broker out of the metadata.
+    private mutating func countUnreachableAsDown() {
+        guard !poll.unreachable.isEmpty else { return }
+        var places: [String: Int] = [:]
+        for (place, topic) in topics.enumerated() { places[topic.name] = place }
+        for topic in poll.topics {
+            guard let place = places[topic.name ?? ""] else { continue }
+            topics[place] = TopicSummary(topic, down: Array(poll.unreachable))
+        }
     }
 
     private mutating func measure(records: Bool, bytes: Bool, _ call: ApiCall) throws {

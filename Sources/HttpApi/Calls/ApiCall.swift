@@ -105,9 +105,12 @@ final class ApiCall {
         }
     }
 
-    /// The body, in which numbers keep their digits; an empty object if there is none.
+    /// The body, in which numbers keep their digits.
     func body() throws -> JSON {
-        guard !request.body.isEmpty else { return .object([]) }
+        // `{}` chooses all partitions, and a file that was not found must not do that.
+        guard !request.body.isEmpty else {
+            throw ApiError(400, "the body is missing; it must be JSON")
+        }
         let text = try bodyText()
         do {
             return try JSON.read(text, numbers: .exact)

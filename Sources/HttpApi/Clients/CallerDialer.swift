@@ -19,7 +19,7 @@ struct Caller: Equatable {
 struct CallerDialer: BrokerDialer {
     let caller: Caller
     let broker: BrokerCore
-    let access: ClusterAccess
+    let access: ApiTransport
     let version: String
 
     private static let timeoutMs: Int32 = 15_000

@@ -160,6 +160,7 @@ def test_a_mistake_in_a_body_names_its_member(api):
         ("/topics", topic | {"configs": {"k" * 40000: ""}}, "too long a name"),
         ("/groups/g/reset", {"to": "time", "value": -2}, "value must"),
         ("/groups/g/reset", {"to": "latest", "value": 2}, "value is not known"),
+        ("/groups/g/delete-offsets", None, "body is missing"),
         ("/groups/g/delete-offsets", {"topics": []}, "topics must"),
         ("/moves/cancel", {"topics": [topic, topic]}, "topics has a topic twice"),
         ("/cluster/elections", {"topics": [topic | {"partitions": [0, -1]}]}, "topics[0].partitions[1] must"),

@@ -73,11 +73,7 @@ extension TopicLeaders {
 
 extension ApiCall {
     fileprivate func word(_ name: String, of words: [String]) throws -> String {
-        let word = text(name) ?? words[0]
-        guard words.contains(word) else {
-            throw ApiError(400, "\(name) must be one of \(words.joined(separator: ", "))")
-        }
-        return word
+        try choice(name, of: words, { $0 }) ?? words[0]
     }
 
     fileprivate func place() throws -> Place? {

@@ -3,7 +3,7 @@ package import Security
 package import Syscalls
 
 /// How the API reaches its own broker, and the other nodes.
-package struct ClusterAccess: Sendable {
+package struct ApiTransport: Sendable {
     /// Connects a caller to the own broker, as if at the listener between brokers.
     package typealias Connect = @Sendable (Principal, IPAddress) throws(Errno) -> Socket
 
