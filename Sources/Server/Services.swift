@@ -4,6 +4,7 @@ import LakeService
 import LogTier
 import Mirroring
 package import ObjectStorage
+import Queues
 import SchemaService
 import Tiering
 
@@ -20,6 +21,7 @@ package enum Services {
         [
             TieringService.factory(store, segmentsInPage: segmentsInPage),
             MirrorService.factory,
+            QueueService.factory,
             RegistryService.factory,
             LakeService.factory(own: lake, tier: store),
             CatalogService.factory,

@@ -19,6 +19,15 @@ extension Heartbeat: GroupApi {
     static func group(of request: HeartbeatRequest) -> String { request.groupId }
 }
 
+// `ShareCall` checks the topics of these two, because a session has topics that the request does not name.
+extension ShareFetch: GroupApi {
+    static func group(of request: ShareFetchRequest) -> String { request.groupId ?? "" }
+}
+
+extension ShareAcknowledge: GroupApi {
+    static func group(of request: ShareAcknowledgeRequest) -> String { request.groupId ?? "" }
+}
+
 extension LeaveGroup: GroupApi {
     static func group(of request: LeaveGroupRequest) -> String { request.groupId }
 }

@@ -6,6 +6,7 @@ package import Configuration
 package import EventLoop
 import LogEngine
 package import OAuth
+import Queues
 import SchemaService
 package import Security
 package import Syscalls
@@ -55,6 +56,8 @@ package final class LoopContext {
     /// Judges the schemas of records; the first topic that validates starts it.
     private(set) lazy var validator: SchemaValidator? =
         broker.service(RegistryService.self)?.validator(on: broker.core)
+    /// Nil on a node that is only a controller.
+    private(set) lazy var queues: QueueService? = broker.service(QueueService.self)
     /// Makes the ids of new members of groups.
     var random: any RandomNumberGenerator
     /// How many appends there were, ever.
@@ -113,6 +116,12 @@ package final class LoopContext {
 
     /// Whether a request that waits until then must be answered now, with what there is.
     package func isDue(_ deadline: Instant) -> Bool { endsWaits || now >= deadline }
+
+    /// Ends what depends on a connection that has ended.
+    package func noteEnd(of connection: ConnectionInfo) {
+        if let (id, epoch) = connection.heartbeats { broker.fencing.connectionEnded(ofBroker: id, epoch: epoch) }
+        if connection.hasShareSessions { queues?.endSessions(on: ObjectIdentifier(connection), now: now) }
+    }
 
     /// Notes an append.
     ///

@@ -34,8 +34,8 @@ extension DumpedRecord {
     fileprivate init(_ record: borrowing Record, of header: RecordBatchHeader) {
         offset = header.baseOffset.advanced(by: record.offsetDelta)
         timestamp = header.timestamp(ofDelta: record.timestampDelta)
-        key = record.key?.copied
-        value = record.value?.copied
+        key = record.key?.array
+        value = record.value?.array
         headers = Self.headers(of: record)
         control = header.isControl ? Self.control(key ?? []) : nil
     }
@@ -45,7 +45,7 @@ extension DumpedRecord {
     ) -> [(key: [UInt8], value: [UInt8]?)] {
         var headers: [(key: [UInt8], value: [UInt8]?)] = []
         record.forEachHeader { header in
-            headers.append((header.name.copied, header.value?.copied))
+            headers.append((header.name.array, header.value?.array))
         }
         return headers
     }
@@ -58,12 +58,5 @@ extension DumpedRecord {
             "kraftVoters",
         ]
         return names.indices.contains(Int(type)) ? names[Int(type)] : String(type)
-    }
-}
-
-extension RawSpan {
-    /// The bytes in an array of their own.
-    fileprivate var copied: [UInt8] {
-        unsafe withUnsafeBytes { unsafe Array($0) }
     }
 }

@@ -1,3 +1,6 @@
+package import KafkaProtocol
+package import Syscalls
+
 /// Whole batches as they lie in a file: what is sent to a socket without being looked at.
 ///
 /// The bytes stay as they are while the slice lives, whatever becomes of the log.
@@ -17,6 +20,17 @@ package struct FileSlice: Sendable {
         self.offset = offset
         self.count = count
         self.lease = lease
+    }
+
+    /// The batches at these positions of the file, which lie within the slice.
+    package func part(at positions: Range<Int>) -> FileSlice {
+        FileSlice(file: file, offset: positions.lowerBound, count: positions.count, lease: lease)
+    }
+
+    /// Shows the header of each batch with its position in the file, until `body` returns false or one is damaged.
+    package func forEachHeader(_ body: (RecordBatchHeader, Int) -> Bool) throws(Errno) {
+        var scan = HeaderScan(file, from: offset, to: offset + count, chunk: 4096)
+        while let next = try scan.next(), body(next.header, next.position) {}
     }
 }
 

@@ -105,8 +105,7 @@ final class SimulatedGateway {
 
     private func removeClosed() {
         for connection in connections where connection.isClosed && !isStopping {
-            guard let (broker, epoch) = connection.info.heartbeats else { continue }
-            context.broker.fencing.connectionEnded(ofBroker: broker, epoch: epoch)
+            context.noteEnd(of: connection.info)
         }
         connections.removeAll(where: \.isClosed)
     }

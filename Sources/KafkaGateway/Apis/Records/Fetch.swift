@@ -145,7 +145,7 @@ extension Fetch {
 
         /// So many bytes of records are given at most, whatever client and broker allow: the size of an
         /// answer is an Int32, and half of it is left to what else the answer tells.
-        private static let mostBytes = 1 << 30
+        static let mostBytes = 1 << 30
         /// A disk that takes longer for a sync is not waited for.
         private static let longestSyncMs: Int64 = 1000
 
@@ -162,7 +162,7 @@ extension Fetch {
         /// About what a partition takes while its Fetch waits, beside what a session remembers of it.
         private static let targetByteCount = 128
         /// Who may not wait is to ask again after so long.
-        private static let pauseMs: Int32 = 500
+        static let pauseMs: Int32 = 500
 
         mutating func noteMove(of place: Int) { missing.noteMove(of: place) }
 
@@ -171,7 +171,7 @@ extension Fetch {
             while true {
                 let reading = FetchReading(step.targets, limits, in: loop)
                 guard !isDue(reading, in: loop) else { return answer(reading, in: loop) }
-                guard mayWait(in: loop) else {
+                guard Self.mayWait(in: loop) else {
                     context.throttle(Self.pauseMs)
                     return answer(reading, in: loop)
                 }
@@ -190,14 +190,14 @@ extension Fetch {
         }
 
         /// Whether there is memory for one that waits: it may do so for weeks.
-        private func mayWait(in loop: LoopContext) -> Bool {
+        static func mayWait(in loop: LoopContext) -> Bool {
             let ledger = loop.memory.ledger
-            guard ledger[account] > ledger.mostInFetches else { return true }
+            guard ledger[.fetches] > ledger.mostInFetches else { return true }
             loop.warnings.warn(
                 about: "waiting fetches", now: loop.now,
                 "too many partitions wait for records: some consumers get new records up to 500 ms late",
                 [
-                    "bytes": "\(ledger[account])", "most": "\(ledger.mostInFetches)",
+                    "bytes": "\(ledger[.fetches])", "most": "\(ledger.mostInFetches)",
                     "settings": "strom.memory.bytes, strom.memory.state.bytes",
                 ])
             return false

@@ -84,9 +84,7 @@ extension GatewayLoop {
         hasReceived = true
         let peer = connection.info.peerAddress
         shared.connections.leave(peer.ip, loop: index)
-        if let (broker, epoch) = connection.info.heartbeats, !isStopping {
-            context.broker.fencing.connectionEnded(ofBroker: broker, epoch: epoch)
-        }
+        if !isStopping { context.noteEnd(of: connection.info) }
         shared.log.debug(
             "a connection was closed", ["peer": "\(peer)", "reason": reason.rawValue])
         if isStopping, connections.isEmpty { events.stop() }

@@ -1,0 +1,94 @@
+import ClusterShares
+import KafkaMessages
+import KafkaProtocol
+import Queues
+import Syscalls
+
+/// Acknowledgements as ShareFetch and ShareAcknowledge carry them.
+protocol AcknowledgementBatch {
+    var firstOffset: Int64 { get }
+    var lastOffset: Int64 { get }
+    /// One for all offsets, or one for each.
+    var acknowledgeTypes: [Int8] { get }
+}
+
+extension ShareFetchRequest.Topics.Partitions.AcknowledgementBatches: AcknowledgementBatch {}
+extension ShareAcknowledgeRequest.Topics.Partitions.AcknowledgementBatches: AcknowledgementBatch {}
+
+extension Array where Element: AcknowledgementBatch {
+    /// The memory that a partition with these takes in a request, as a multiple of one without.
+    var weight: Int { 1 + reduce(0) { $0 + $1.acknowledgeTypes.count } / 16 }
+}
+
+/// The acknowledgements of a request on their way to the coordinators.
+struct ShareAcknowledgements {
+    struct Part {
+        let target: ShareTarget
+        var failure: ShareFailure?
+        /// Nil once the part has its answer.
+        fileprivate var awaited: (partition: SharePartition, revision: Int)?
+    }
+
+    private(set) var parts: [Part] = []
+
+    /// How long a request waits for a coordinator; clients wait 30 s for the request.
+    static let timeoutMs: Int64 = 10_000
+
+    var watched: [ObjectIdentifier] { parts.compactMap { $0.awaited?.partition.callWatch } }
+
+    /// Applies those of a partition; they are written with the next ``settle(isLast:in:)``.
+    mutating func add(
+        _ batches: [some AcknowledgementBatch], of target: ShareTarget, mayRenew: Bool, by owner: LockOwner, _ call: ShareCall
+    ) {
+        var part = Part(target: target)
+        defer { parts.append(part) }
+        do throws(ShareFailure) {
+            _ = try call.replica(of: target)
+            let (verdicts, now) = (try Self.verdicts(of: batches, mayRenew: mayRenew), call.context.loop.now)
+            guard !verdicts.isEmpty else { return }
+            guard let partition = call.queues.partition(SharePartitionKey(call.consumer, target), call.rules, now: now)
+            else { throw ShareFailure(.unknownTopicOrPartition) }
+            part.awaited = (partition, try partition.acknowledge(verdicts, by: owner, now: now))
+        } catch {
+            part.failure = error
+        }
+    }
+
+    private static func verdicts(of batches: [some AcknowledgementBatch], mayRenew: Bool) throws(ShareFailure) -> [RecordVerdict] {
+        var verdicts: [RecordVerdict] = []
+        for batch in batches {
+            let (first, last, types) = (batch.firstOffset, batch.lastOffset, batch.acknowledgeTypes)
+            guard first >= verdicts.last?.offsets.upperBound ?? 0, first <= last, last < .max,
+                types.count == 1 || types.count == last - first + 1
+            else { throw ShareFailure(.invalidRequest) }
+            for (offset, type) in zip(first...last, types) {
+                guard let kind = RecordVerdict.Kind(rawValue: type), mayRenew || kind != .renew else { throw ShareFailure(.invalidRequest) }
+                let end = (types.count == 1 ? last : offset) + 1
+                if let before = verdicts.last, before.kind == kind, before.offsets.upperBound == offset {
+                    verdicts[verdicts.count - 1].offsets = before.offsets.lowerBound..<end
+                } else {
+                    verdicts.append(RecordVerdict(kind, offset..<end))
+                }
+            }
+        }
+        return verdicts
+    }
+
+    /// Whether all parts have their answers; one that times out may still take effect.
+    mutating func settle(isLast: Bool, in loop: LoopContext) -> Bool {
+        for index in parts.indices {
+            guard let (partition, revision) = parts[index].awaited else { continue }
+            do throws(ShareFailure) {
+                partition.proceed(now: loop.now)
+                if try !partition.hasStored(revision, tell: loop.mailbox) {
+                    guard isLast else { continue }
+                    throw ShareFailure(.requestTimedOut)
+                }
+            } catch {
+                parts[index].failure = error
+            }
+            parts[index].awaited = nil
+        }
+        return parts.allSatisfy { $0.awaited == nil }
+    }
+}

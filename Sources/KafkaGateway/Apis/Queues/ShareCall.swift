@@ -1,0 +1,65 @@
+import ClusterBroker
+import ClusterGroups
+import ClusterMetadata
+import ClusterReplication
+import ClusterShares
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+import Queues
+
+/// Who sends a ShareFetch or a ShareAcknowledge, and what holds for its group.
+struct ShareCall {
+    let queues: QueueService
+    let consumer: ShareConsumerID
+    let rules: DeliveryRules
+    let offsetReset: ShareOffsetReset
+    var context: RequestContext
+    private let access: Access?
+
+    init(group: String?, member: String?, in context: RequestContext) throws(ShareFailure) {
+        guard context.loop.image.hasShareGroups, let queues = context.loop.queues else { throw ShareFailure(.unsupportedVersion) }
+        guard let group, !group.isEmpty else { throw ShareFailure(.invalidRequest, "Invalid group id in the request.") }
+        guard let member, 1...36 ~= member.utf16.count else { throw ShareFailure(.invalidRequest, "Invalid member id in the request.") }
+        let settings = ShareGroupSettings(of: group, in: context.loop.image, context.broker.configuration.shares)
+        (self.queues, self.context, access) = (queues, context, Access(context))
+        consumer = ShareConsumerID(groupID: group, memberID: member)
+        (rules, offsetReset) = (DeliveryRules(settings), settings.offsetReset)
+    }
+
+    /// What it keeps of the request.
+    var byteCount: Int { consumer.groupID.utf8.count + (context.header.clientID?.utf8.count ?? 0) }
+
+    /// The replica of a partition that this broker leads and the client may read.
+    func replica(of target: ShareTarget) throws(ShareFailure) -> Replica {
+        switch context.loop.find(.id(target.topicID), by: access) {
+        case .failure(let unknown): throw ShareFailure(unknown.code)
+        case .success(let topic):
+            switch context.loop.route(topic, target.partition) {
+            case .here(let replica): return replica
+            case .refused(let code): throw ShareFailure(code)
+            }
+        }
+    }
+
+    /// Who leads instead, with its address, after a failure that says so (KIP-951).
+    func leader<Endpoint: NodeEndpoint>(
+        of target: ShareTarget, after failure: ShareFailure?, _ endpoints: inout [Endpoint]
+    ) -> (id: Int32, epoch: Int32) {
+        guard let failure, let leader = context.leader(after: failure.code, .id(target.topicID), target.partition) else { return (0, 0) }
+        context.tellAddress(of: leader.id, in: &endpoints)
+        return (leader.id, leader.epoch.rawValue)
+    }
+}
+
+extension CodedResponse {
+    init(_ failure: ShareFailure) {
+        self.init(failure.code)
+        errorMessage = failure.message
+    }
+}
+
+extension ShareFetchResponse: CodedResponse {}
+extension ShareAcknowledgeResponse: CodedResponse {}
+extension ShareFetchResponse.NodeEndpoints: NodeEndpoint {}
+extension ShareAcknowledgeResponse.NodeEndpoints: NodeEndpoint {}

@@ -1,0 +1,121 @@
+import ClusterMetadata
+import Configuration
+package import KafkaMessages
+package import KafkaProtocol
+import Queues
+import Syscalls
+import Telemetry
+
+/// ShareFetch (key 78): takes a share consumer's acknowledgements, and locks further records for it (KIP-932).
+///
+/// - v2: an exact number of records (KIP-1206); renews locks (KIP-1222)
+package enum ShareFetch: Api {
+    package static let key = ApiKey.shareFetch
+    package static let versions: ClosedRange<Int16> = 1...2
+
+    package static func begin(_ request: ShareFetchRequest, frame: inout MutableRawSpan, in context: RequestContext) -> Outcome {
+        let partitions = request.topics.lazy.flatMap(\.partitions)
+        let forgotten = request.forgottenTopicsData.reduce(0) { $0 + $1.partitions.count }
+        guard context.hasRoom(for: partitions.reduce(forgotten) { $0 + $1.acknowledgementBatches.weight }, each: 800) else { return .close }
+        do throws(ShareFailure) {
+            let call = try ShareCall(group: request.groupId, member: request.memberId, in: context)
+            try check(request)
+            var pending = Pending(request, try session(of: request, call), call)
+            if request.shareSessionEpoch == -1 { call.queues.endSession(of: call.consumer, now: context.loop.now) }
+            return pending.finish(in: context.loop).map(Outcome.reply) ?? .wait(pending)
+        } catch {
+            // Clients ask again at once, so this refusal takes its time.
+            let waitMs = error.code == .shareSessionLimitReached ? min(request.maxWaitMs, 5000) : 0
+            let header = context.replyHeader
+            guard waitMs > 0 else { return .reply(header.reply(ShareFetchResponse(error))) }
+            return AwaitedAnswer<Never>.outcome(in: context, within: Int64(waitMs)) { _ in
+            } reply: { _ in
+                header.reply(ShareFetchResponse(error))
+            }
+        }
+    }
+
+    private static func check(_ request: ShareFetchRequest) throws(ShareFailure) {
+        if request.isRenewAck, (request.maxBytes, request.minBytes, request.maxRecords, request.maxWaitMs) != (0, 0, 0, 0) {
+            throw ShareFailure(.invalidRequest, "maxBytes, minBytes, maxRecords and maxWaitMs must be set to 0 if isRenewAck is true.")
+        }
+        guard 0...1 ~= request.shareAcquireMode else { throw ShareFailure(.invalidRequest, "Unknown acquire mode.") }
+        guard request.shareSessionEpoch != 0 || request.topics.allSatisfy({ $0.partitions.allSatisfy(\.acknowledgementBatches.isEmpty) })
+        else { throw ShareFailure(.invalidRequest, "The first request of a session cannot acknowledge records.") }
+    }
+
+    private static func session(of request: ShareFetchRequest, _ call: ShareCall) throws(ShareFailure) -> ShareSession {
+        let connection = call.context.connection
+        connection.hasShareSessions = true
+        return try call.queues.sessions.advance(
+            call.consumer, epoch: request.shareSessionEpoch, on: ObjectIdentifier(connection),
+            adding: request.topics.flatMap { topic in topic.partitions.map { ShareTarget(topic.topicId, $0.partitionIndex) } },
+            forgetting: request.forgottenTopicsData.flatMap { topic in topic.partitions.map { ShareTarget(topic.topicId, $0) } })
+    }
+}
+
+extension ShareFetch {
+    /// A fetch that waits for records, and then for the coordinators.
+    private struct Pending: Waiting {
+        private(set) var deadline: Instant
+        private var call: ShareCall
+        private var acknowledgements = ShareAcknowledgements()
+        private var reading: ShareFetchReading
+        private var hasRead = false
+        private let minBytes: Int
+        private let quota: ClientQuota?
+
+        init(_ request: ShareFetchRequest, _ session: ShareSession, _ call: ShareCall) {
+            let loop = call.context.loop
+            (self.call, quota) = (call, call.context.quota(.consumerByteRate))
+            // A client that is over its quota locks nothing.
+            if let quota { self.call.context.throttle(loop.quotas.delay(of: quota, now: loop.now)) }
+            let reads = request.shareSessionEpoch >= 0 && self.call.context.throttleMs == 0
+            let maxBytes = min(
+                Int(request.maxBytes), loop.configuration.requests.fetchMaxBytes, Fetch.Pending.mostBytes,
+                quota.map { max(loop.quotas.burst(of: $0), 1) } ?? .max)
+            let demand = Demand(
+                owner: session.owner, maxRecords: Int64(request.maxRecords), batchSize: Int64(request.batchSize),
+                isExact: request.shareAcquireMode == 1)
+            reading = ShareFetchReading(of: session, turn: Int(request.shareSessionEpoch), demand, maxBytes: reads ? maxBytes : 0)
+            minBytes = min(Int(request.minBytes), maxBytes)
+            deadline = loop.now.advanced(byMilliseconds: Int64(max(request.maxWaitMs, 0)))
+            for topic in request.topics {
+                for partition in topic.partitions where !partition.acknowledgementBatches.isEmpty {
+                    acknowledgements.add(
+                        partition.acknowledgementBatches, of: ShareTarget(topic.topicId, partition.partitionIndex),
+                        mayRenew: request.isRenewAck, by: session.owner, call)
+                }
+            }
+        }
+
+        var watched: [ObjectIdentifier] { hasRead ? reading.watched + acknowledgements.watched : reading.watched }
+        var account: MemoryAccount { .fetches }
+        var canEndEarly: Bool { !hasRead }
+        var isAwaitedAtStop: Bool { hasRead }
+        var keptByteCount: Int { call.byteCount + (reading.parts.count + acknowledgements.parts.count) * 256 }
+
+        mutating func finish(in loop: LoopContext) -> Reply? {
+            if !hasRead, loop.endsWaits || read(in: loop) {
+                hasRead = true
+                deadline = loop.now.advanced(byMilliseconds: ShareAcknowledgements.timeoutMs)
+            }
+            let isLast = hasRead && loop.isDue(deadline)
+            let areStored = acknowledgements.settle(isLast: isLast, in: loop)
+            guard hasRead, reading.settle(isLast: isLast, in: loop), areStored else { return nil }
+            if let quota { call.context.throttle(loop.quotas.charge(Double(reading.byteCount), to: quota, now: loop.now)) }
+            return ShareFetchAnswer(reading, acknowledgements, call).reply()
+        }
+
+        /// Returns false if it waits for records.
+        private mutating func read(in loop: LoopContext) -> Bool {
+            let isDue = loop.isDue(deadline)
+            if reading.acquire(minBytes: isDue ? 0 : minBytes, call) || isDue { return true }
+            guard !Fetch.Pending.mayWait(in: loop) else { return false }
+            call.context.throttle(Fetch.Pending.pauseMs)
+            return true
+        }
+
+        func abandon() { reading.undo() }
+    }
+}

@@ -1,0 +1,77 @@
+import Bytes
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import Queues
+
+/// The answer to a ShareFetch: one entry for each partition that has something to tell.
+struct ShareFetchAnswer {
+    private struct Entry {
+        let target: ShareTarget
+        var partition = ShareFetchResponse.Responses.Partitions()
+        var slice: FileSlice?
+    }
+
+    private var entries: [Entry] = []
+    private var places: [ShareTarget: Int] = [:]
+    private var response = ShareFetchResponse()
+    private let call: ShareCall
+
+    init(_ reading: ShareFetchReading, _ acknowledgements: ShareAcknowledgements, _ call: ShareCall) {
+        self.call = call
+        response.acquisitionLockTimeoutMs = Int32(clamping: call.rules.lockMs)
+        for part in reading.parts where part.isNew || part.failure != nil || part.records != nil {
+            update(part.target, after: part.failure) { entry in
+                entry.partition.errorCode = part.failure?.code.rawValue ?? 0
+                entry.partition.errorMessage = part.failure?.message
+                entry.partition.acquiredRecords = part.records?.ranges.map { .init($0) } ?? []
+                entry.slice = part.records?.slice
+            }
+        }
+        for part in acknowledgements.parts {
+            update(part.target, after: part.failure) { entry in
+                guard let failure = part.failure else { return }
+                entry.partition.acknowledgeErrorCode = failure.code.rawValue
+                entry.partition.acknowledgeErrorMessage = failure.message
+            }
+        }
+    }
+
+    private mutating func update(_ target: ShareTarget, after failure: ShareFailure?, _ change: (inout Entry) -> Void) {
+        let place = places[target] ?? entries.count
+        if place == entries.count {
+            places[target] = place
+            entries.append(Entry(target: target))
+        }
+        change(&entries[place])
+        let leader = call.leader(of: target, after: failure, &response.nodeEndpoints)
+        guard leader != (0, 0) else { return }
+        (entries[place].partition.currentLeader.leaderId, entries[place].partition.currentLeader.leaderEpoch) = leader
+    }
+
+    consuming func reply() -> Reply {
+        var slices: [FileSlice] = []
+        // Clients expect each topic once.
+        for var entry in entries.count > 2 ? entries.sorted(by: { $0.target.topicID < $1.target.topicID }) : entries {
+            if response.responses.last?.topicId != entry.target.topicID {
+                var topic = ShareFetchResponse.Responses()
+                topic.topicId = entry.target.topicID
+                response.responses.append(topic)
+            }
+            entry.partition.partitionIndex = entry.target.partition
+            entry.partition.records = entry.slice.map { .spliced(byteCount: $0.count) } ?? .empty
+            if let slice = entry.slice { slices.append(slice) }
+            let last = response.responses.count - 1
+            response.responses[last].partitions.append(entry.partition)
+        }
+        return call.context.reply(response, slices: slices)
+    }
+}
+
+extension ShareFetchResponse.Responses.Partitions.AcquiredRecords {
+    fileprivate init(_ range: AcquiredRange) {
+        self.init()
+        (firstOffset, lastOffset) = (range.offsets.lowerBound, range.offsets.upperBound - 1)
+        deliveryCount = range.deliveryCount
+    }
+}

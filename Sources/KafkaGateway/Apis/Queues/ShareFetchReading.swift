@@ -1,0 +1,148 @@
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
+import ClusterShares
+import Configuration
+import KafkaProtocol
+import LogEngine
+import Queues
+import Syscalls
+
+/// Acquires records for a ShareFetch from the partitions of its session.
+struct ShareFetchReading {
+    struct Part {
+        let target: ShareTarget
+        /// Whether it came into the session with this request.
+        let isNew: Bool
+        var failure: ShareFailure?
+        var records: (slice: FileSlice, ranges: [AcquiredRange], revision: Int)?
+        fileprivate var reader: ShareReader?
+    }
+
+    private(set) var parts: [Part]
+    /// What it waits for.
+    private(set) var watched: [ObjectIdentifier] = []
+    private(set) var byteCount: Int = 0
+    private var demand: Demand
+    private let maxBytes: Int
+
+    /// Each `turn` begins with another partition, so that none starves.
+    init(of session: ShareSession, turn: Int, _ demand: Demand, maxBytes: Int) {
+        let count = demand.maxRecords > 0 && maxBytes > 0 ? session.targets.count : 0
+        parts = (0..<count).map { place in
+            let index = (place + turn) % count
+            return Part(target: session.targets[index], isNew: index >= count - session.newCount)
+        }
+        (self.demand, self.maxBytes) = (demand, maxBytes)
+    }
+
+    /// Tries all partitions, if they have `minBytes` together; false if there is nothing to tell yet.
+    mutating func acquire(minBytes: Int, _ call: ShareCall) -> Bool {
+        watched = []
+        for index in parts.indices { attempt(index) { reading throws(ShareFailure) in try reading.open(index, call) } }
+        if minBytes <= 1 || hasEnough(minBytes, in: call.context.loop) {
+            watched = []
+            for index in parts.indices where demand.maxRecords > 0 && byteCount < maxBytes {
+                attempt(index) { reading throws(ShareFailure) in try reading.acquire(index, call) }
+            }
+        }
+        for part in parts { part.reader?.partition.proceed(now: call.context.loop.now) }
+        // As in Kafka, the failure of one partition waits with the others.
+        return byteCount > 0 || parts.allSatisfy { $0.failure != nil }
+    }
+
+    private mutating func attempt(_ index: Int, _ body: (inout Self) throws(ShareFailure) -> Void) {
+        guard parts[index].failure == nil else { return }
+        do { try body(&self) } catch { (parts[index].failure, parts[index].reader) = (error, nil) }
+    }
+
+    private mutating func open(_ index: Int, _ call: ShareCall) throws(ShareFailure) {
+        let (target, loop) = (parts[index].target, call.context.loop)
+        let replica = try call.replica(of: target)
+        guard parts[index].reader == nil else { return }
+        let partition = try call.queues.open(SharePartitionKey(call.consumer, target), of: replica, call.rules, on: loop.broker, now: loop.now)
+        parts[index].reader = ShareReader(partition, isNew: parts[index].isNew)
+    }
+
+    private mutating func hasEnough(_ minBytes: Int, in loop: LoopContext) -> Bool {
+        var missing = minBytes
+        for case let reader? in parts.lazy.map(\.reader) where missing > 0 {
+            missing -= reader.availableBytes(upTo: missing, tell: loop.mailbox) ?? missing
+            watched += [ObjectIdentifier(reader.partition), ObjectIdentifier(reader.partition.replica)]
+        }
+        return missing <= 0
+    }
+
+    private mutating func acquire(_ index: Int, _ call: ShareCall) throws(ShareFailure) {
+        while let reader = parts[index].reader {
+            switch outcome(of: reader, call) {
+            case .records(let slice, let ranges, let revision):
+                parts[index].records = (slice, ranges, revision)
+                byteCount += slice.count
+                return demand.maxRecords -= Int64(ranges.reduce(0) { $0 + $1.offsets.count })
+            case .nothing(let objects): return watched += objects
+            case .needsStart: continue
+            case .failed(let failure): throw failure
+            case .outdated:
+                parts[index].reader = nil
+                try open(index, call)
+            }
+        }
+    }
+
+    private func outcome(of reader: ShareReader, _ call: ShareCall) -> ShareReader.Outcome {
+        let (loop, replica) = (call.context.loop, reader.partition.replica)
+        do throws(ReplicaError) {
+            let outcome = try reader.acquire(
+                demand, maxBytes: maxBytes - byteCount, isFirst: byteCount == 0,
+                mayBeReplaced: loop.image.brokers.count > 1, now: loop.now, tell: loop.mailbox)
+            if case .needsStart = outcome {
+                _ = replica.progress(tell: loop.mailbox)
+                reader.begin(at: try call.offsetReset.start(in: replica, loop), now: loop.now)
+            }
+            return outcome
+        } catch .awaitsTier, .offsetNotAvailable {
+            return .nothing(watching: [ObjectIdentifier(replica)])
+        } catch {
+            return .failed(ShareFailure(error.code))
+        }
+    }
+
+    /// Whether the client may be told of all its records; in the end it gives back those of which it may not.
+    mutating func settle(isLast: Bool, in loop: LoopContext) -> Bool {
+        watched = []
+        for index in parts.indices {
+            guard let records = parts[index].records, let partition = parts[index].reader?.partition else { continue }
+            let isStored = try? partition.hasStored(records.revision, tell: loop.mailbox)
+            guard isStored != true else { continue }
+            if isStored == false, !isLast {
+                watched.append(partition.callWatch)
+            } else {
+                partition.undo(records.ranges, of: demand.owner)
+                (parts[index].records, byteCount) = (nil, byteCount - records.slice.count)
+            }
+        }
+        return watched.isEmpty
+    }
+
+    /// Gives back all its records.
+    func undo() {
+        for part in parts {
+            if let records = part.records { part.reader?.partition.undo(records.ranges, of: demand.owner) }
+        }
+    }
+}
+
+extension ShareOffsetReset {
+    /// Where a group begins; nil for the end.
+    fileprivate func start(in replica: Replica, _ loop: LoopContext) throws(ReplicaError) -> Offset? {
+        switch self {
+        case .latest: return nil
+        case .earliest: return try replica.offset(for: .earliest)?.offset
+        case .byDuration(let milliseconds):
+            let time = Timestamp(rawValue: max(loop.wallTime.rawValue - milliseconds, 0))
+            return try replica.offset(
+                for: .timestamp(time), expandingTo: loop.memory.largestExpansion, taking: { loop.memory.expand(to: $0) })?.offset
+        }
+    }
+}

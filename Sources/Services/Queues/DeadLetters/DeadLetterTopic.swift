@@ -1,0 +1,86 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import ClusterPeers
+import ClusterReplication
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+import Syscalls
+
+/// Why dead letters cannot be written now.
+struct DeadLetterFault: Error {
+    /// A sentence without a capital and a period.
+    let reason: String
+
+    init(_ reason: String) { self.reason = reason }
+}
+
+/// The partition of a dead-letter topic that takes the letters of one share partition.
+struct DeadLetterTopic: Sendable {
+    typealias Completion = @Sendable (DeadLetterFault?) -> Void
+
+    let maxBytes: Int
+    private let topic: TopicImage
+    private let index: Int32
+    private let broker: BrokerCore
+
+    /// The topic must consent, because those who configure the group or reject its records need no right to write to it.
+    init(_ name: String, for partition: Int32, on broker: BrokerCore) throws(DeadLetterFault) {
+        guard let topic = broker.image.topics[name] else { throw DeadLetterFault("the topic does not exist") }
+        let settings = broker.configuration(of: topic)
+        guard settings.takesDeadLetters else {
+            throw DeadLetterFault("the topic lacks errors.deadletterqueue.group.enable=true")
+        }
+        guard !settings.cleanupPolicy.contains(.compact), !settings.validation.isOn else {
+            throw DeadLetterFault("the topic is compacted, or validates schemas")
+        }
+        (self.topic, self.broker, maxBytes) = (topic, broker, settings.maxMessageBytes)
+        index = partition % Int32(topic.partitions.count)
+    }
+
+    /// Writes a batch as with acks=all; `done` is called once, on any thread.
+    func write(_ letters: consuming DeadLetterBatch, _ done: @escaping Completion) {
+        var buffer = ByteBuffer()
+        let header = letters.finish(into: &buffer)
+        guard header.recordCount > 0 else { return done(nil) }
+        let leader = topic.partitions.leader(of: index) ?? -1
+        guard leader == broker.nodeID, let replica = broker.replica(of: topic.id, index) else {
+            return send(buffer.bytes.array, to: leader, done)
+        }
+        do throws(ReplicaError) {
+            var frame = buffer.mutableBytes
+            let batch = try replica.append(&frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1, now: broker.wallTime)
+            awaitCommit(of: batch, in: replica, until: broker.clock().advanced(byMilliseconds: timeoutMs), done)
+        } catch {
+            done(DeadLetterFault("its partition \(index) refuses them (\(error))"))
+        }
+    }
+
+    private var timeoutMs: Int64 { broker.configuration.shares.writeTimeoutMs }
+
+    private func awaitCommit(of batch: AppendedBatch, in replica: Replica, until end: Instant, _ done: @escaping Completion) {
+        switch replica.fate(of: batch, tell: nil) {
+        case .durable: done(nil)
+        case .underWay where broker.clock() < end:
+            broker.later(withinMs: 5) { awaitCommit(of: batch, in: replica, until: end, done) }
+        case .underWay, .lost: done(DeadLetterFault("its partition \(index) does not commit them"))
+        }
+    }
+
+    private func send(_ batch: [UInt8], to leader: Int32, _ done: @escaping Completion) {
+        var partition = ProduceRequest.TopicData.PartitionData()
+        (partition.index, partition.records) = (index, .bytes(batch))
+        var data = ProduceRequest.TopicData()
+        (data.name, data.topicId, data.partitionData) = (topic.name, topic.id, [partition])
+        var request = ProduceRequest()
+        (request.acks, request.timeoutMs, request.topicData) = (-1, Int32(clamping: timeoutMs), [data])
+        broker.askBroker(leader, request, over: .deadLetters, timeoutMs: timeoutMs + 1000) { [index] result in
+            guard let answer = (try? result.get())?.responses.first?.partitionResponses.first else {
+                return done(DeadLetterFault("no leader of its partition \(index) answers"))
+            }
+            let code = ErrorCode(rawValue: answer.errorCode)
+            done(code == .none ? nil : DeadLetterFault("broker \(leader) answers \(code)"))
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package import KafkaProtocol
+
+/// What a member says about records that it holds.
+package struct RecordVerdict: Equatable, Sendable {
+    /// The acknowledge types of the protocol.
+    package enum Kind: Int8, CaseIterable, Sendable {
+        /// The offsets have no records.
+        case gap
+        case accept
+        case release
+        case reject
+        case renew
+    }
+
+    package var offsets: Range<Int64>
+    package let kind: Kind
+
+    package init(_ kind: Kind, _ offsets: Range<Int64>) {
+        (self.offsets, self.kind) = (offsets, kind)
+    }
+}
+
+/// Why a request of a share consumer fails for a partition, or as a whole.
+package struct ShareFailure: Error, Equatable, Sendable {
+    package let code: ErrorCode
+    package let message: String?
+
+    package init(_ code: ErrorCode, _ message: String? = nil) {
+        (self.code, self.message) = (code, message)
+    }
+
+    static var noMemory: ShareFailure {
+        ShareFailure(
+            .unknownServerError, "The broker has no more memory for share groups: see strom.memory.state.bytes.")
+    }
+}

@@ -1,0 +1,34 @@
+import ClusterAlerts
+import KafkaProtocol
+import Syscalls
+import Telemetry
+
+/// Gathers the share groups that cannot go on, for their operator.
+struct QueueAlerts: Sendable {
+    private var alerts: [String: NodeAlert] = [:]
+
+    /// A failover takes less time.
+    private static let patienceMs: Int64 = 5000
+
+    mutating func note(_ state: SharePartitionState, of group: String, now: Instant) {
+        if let trouble = state.trouble, now.milliseconds(since: trouble.since) >= Self.patienceMs {
+            alerts[group] = NodeAlert(
+                .failingQueue, subject: group,
+                problem: "share group \(group) gets no records: its state cannot be stored (\(trouble.code))",
+                advice: "Check that __share_group_state has leaders and enough replicas in sync, and that the brokers have CLUSTER_ACTION.")
+        } else if let trouble = state.letterTrouble, now.milliseconds(since: trouble.since) >= Self.patienceMs {
+            alerts[group] = NodeAlert(
+                .failingQueue, subject: group,
+                problem: "share group \(group) cannot write to its dead-letter topic: \(trouble.fault.reason)",
+                advice: "The records wait, and will stop the group. Mend the topic, or delete the group's errors.deadletterqueue.topic.name to drop them.")
+        }
+    }
+
+    /// Replaces the node's alerts about share groups.
+    func publish(to node: NodeAlerts, _ log: Log) {
+        for old in node.all(of: .failingQueue) where alerts[old.subject] == nil { node.clear(.failingQueue, subject: old.subject) }
+        for alert in alerts.values where node.raise(alert) {
+            log.warning("a share group cannot go on", ["problem": alert.problem, "advice": alert.advice])
+        }
+    }
+}

@@ -1,0 +1,158 @@
+import ClusterShares
+import KafkaProtocol
+import Syscalls
+
+/// The records in flight of a share partition, and how much of them its coordinator has, as a state machine.
+///
+/// It has one call to the coordinator under way at a time. The changes that gather meanwhile share the next write.
+struct SharePartitionState: Sendable {
+    enum Call: Equatable, Sendable {
+        case read(check: Int)
+        case write(ShareState, revision: Int)
+        /// Lets the state begin anew, because the log has lost its end.
+        case rewind(stateEpoch: Int32, to: Int64)
+    }
+
+    /// Nil until the start is known.
+    var inFlight: InFlightRecords?
+    var rules: DeliveryRules { didSet { inFlight?.rules = rules } }
+    /// Why this broker serves the partition no more.
+    var failure: ShareFailure?
+    /// The records whose dead letters are due: the coordinator knows that they are not delivered again.
+    private(set) var deadLetters: [StateBatch] = []
+    /// Since when they cannot be written, and when and why that last failed.
+    private(set) var letterTrouble: (since: Instant, last: Instant, fault: DeadLetterFault)?
+    /// How many reads were asked for, and how many of them are done.
+    private(set) var checks: (wanted: Int, done: Int) = (1, 0)
+    private(set) var storedRevision: Int = 0
+    /// -1 until a start is stored.
+    private(set) var storedStart: Int64 = -1
+    /// Since when calls fail, and why the last one did.
+    private(set) var trouble: (since: Instant, code: ErrorCode)?
+    private var stateEpoch: Int32 = 0
+    private var rewind: Int64?
+    /// When the next call may begin; never while one is under way.
+    private var nextCall: Instant?
+    private var wasRead: Bool = false
+    private var lastAnswer: Instant?
+
+    private static let retryMs: Int64 = 200
+    /// After so long it reads before it writes: a group that was deleted and created again would take the write.
+    private static let trustMs: Int64 = 5000
+
+    init(_ rules: DeliveryRules) { self.rules = rules }
+
+    var revision: Int { inFlight?.revision ?? 0 }
+
+    /// Whether nothing is lost if it is forgotten.
+    var isIdle: Bool {
+        revision == storedRevision && deadLetters.isEmpty
+            && inFlight?.records.nextDeadline ?? .distantFuture == .distantFuture
+    }
+
+    /// Asks for a read that shows whether the group was reset or deleted, and returns its number.
+    mutating func askForCheck() -> Int {
+        if checks.done > 0 { checks.wanted += 1 }
+        return checks.wanted
+    }
+
+    /// Begins the next call, if one is due; reads and writes take turns.
+    mutating func beginCall(now: Instant) -> Call? {
+        guard failure == nil, nextCall ?? now <= now else { return nil }
+        let mustWrite = revision > storedRevision
+        if mustWrite, now.milliseconds(since: lastAnswer ?? now) > Self.trustMs {
+            (_, wasRead) = (askForCheck(), false)
+        }
+        var call: Call?
+        if let rewind {
+            call = .rewind(stateEpoch: stateEpoch, to: rewind)
+        } else if checks.done < checks.wanted, !(mustWrite && wasRead) {
+            (call, wasRead) = (.read(check: checks.wanted), true)
+        } else if mustWrite, let changes = inFlight?.takeChanges(stateEpoch: stateEpoch) {
+            (call, wasRead) = (.write(changes, revision: revision), false)
+        }
+        if call != nil { nextCall = .distantFuture }
+        return call
+    }
+
+    /// Ends a call; a read that has succeeded goes on with ``take(_:check:logEnd:intactEnd:now:)``.
+    mutating func end(_ call: Call, with code: ErrorCode, now: Instant) {
+        guard code == .none else {
+            if case .write(let changes, _) = call { inFlight?.putBack(changes.batches) }
+            (trouble, nextCall) = ((trouble?.since ?? now, code), now.advanced(byMilliseconds: Self.retryMs))
+            failure = failure ?? ShareFailure(ofCoordinator: code)
+            return
+        }
+        (nextCall, rewind, lastAnswer) = (nil, nil, now)
+        defer { if !wasRead || self.revision == storedRevision { trouble = nil } }
+        guard case .write(let changes, let revision) = call else { return }
+        (storedRevision, storedStart) = (revision, changes.startOffset)
+        deadLetters += changes.batches.filter { $0.state == .archiving }
+    }
+
+    /// Takes what a read has found.
+    ///
+    /// A state that reaches beyond `logEnd` would hide new records, so it begins anew, at `intactEnd` or before.
+    mutating func take(_ stored: ShareState, check: Int, logEnd: Int64, intactEnd: Int64, now: Instant) {
+        guard checks.done == 0 else {
+            let starts = storedStart...(inFlight?.records.start ?? storedStart)
+            if stored.stateEpoch != stateEpoch || !starts.contains(max(stored.startOffset, -1)) {
+                failure = failure ?? ShareFailure(.notLeaderOrFollower)
+            }
+            return checks.done = check
+        }
+        stateEpoch = stored.stateEpoch
+        guard stored.startOffset <= logEnd, stored.batches.allSatisfy({ $0.lastOffset < logEnd }) else {
+            return rewind = min(stored.startOffset, intactEnd)
+        }
+        checks.done = check
+        guard stored.startOffset >= 0 else { return }
+        storedStart = stored.startOffset
+        inFlight = InFlightRecords(start: stored.startOffset, stored.batches, rules, now: now)
+        deadLetters = stored.batches.filter { $0.state == .archiving && $0.firstOffset <= $0.lastOffset }
+    }
+
+    /// Lets a group begin that has no start.
+    ///
+    /// The start is stored at once. Otherwise the next leader would choose a later one, and skip records.
+    mutating func begin(at start: Int64, now: Instant) {
+        guard inFlight == nil else { return }
+        inFlight = InFlightRecords(start: start, rules, now: now)
+        inFlight?.touch()
+    }
+
+    // MARK: Dead letters
+
+    func wantsDeadLetters(now: Instant) -> Bool {
+        failure == nil && !deadLetters.isEmpty && letterTrouble.map { now.milliseconds(since: $0.last) >= 1000 } ?? true
+    }
+
+    /// Ends an attempt to write the first ``deadLetters``; a success has the offset before which they are written.
+    mutating func endDeadLetters(_ due: [StateBatch], with result: Result<Int64, DeadLetterFault>, now: Instant) {
+        switch result {
+        case .failure(let fault):
+            letterTrouble = (letterTrouble?.since ?? now, now, fault)
+            // The group may have been deleted.
+            _ = askForCheck()
+        case .success(let end):
+            letterTrouble = nil
+            inFlight?.archive(due.map { $0.offsets.clamped(to: 0..<end) })
+            var rest = due.filter { $0.lastOffset >= end }
+            if !rest.isEmpty { rest[0].firstOffset = max(rest[0].firstOffset, end) }
+            deadLetters.replaceSubrange(..<due.count, with: rest)
+        }
+    }
+}
+
+extension ShareFailure {
+    /// What clients are told of a refusal by the coordinator; nil if it may pass.
+    fileprivate init?(ofCoordinator code: ErrorCode) {
+        switch code {
+        case .fencedLeaderEpoch, .fencedStateEpoch: self.init(.notLeaderOrFollower)
+        case .unknownTopicOrPartition, .groupIdNotFound: self.init(code)
+        case .invalidRequest:
+            self.init(.unknownServerError, "The share group has no state for this partition.")
+        default: return nil
+        }
+    }
+}
