@@ -5,7 +5,7 @@ package enum MemoryAccount: Int, CaseIterable, Sendable {
     case requests, waits, fetches, replies
     case work, decompression
     case buffers, sessions, cleaner
-    case groups, transactions, metadata
+    case groups, transactions, metadata, shares
 
     /// What is entered in it.
     package var summary: String {
@@ -22,6 +22,7 @@ package enum MemoryAccount: Int, CaseIterable, Sendable {
         case .groups: "groups, their members and their committed offsets"
         case .transactions: "transactional ids and the partitions of their transactions"
         case .metadata: "topics, partitions, settings and quotas"
+        case .shares: "share sessions, and the state of the records that share groups consume"
         }
     }
 
@@ -30,7 +31,7 @@ package enum MemoryAccount: Int, CaseIterable, Sendable {
         switch self {
         case .requests, .waits, .replies: true
         case .fetches, .work, .decompression, .buffers, .sessions, .cleaner, .groups, .transactions,
-            .metadata:
+            .metadata, .shares:
             false
         }
     }
@@ -38,7 +39,7 @@ package enum MemoryAccount: Int, CaseIterable, Sendable {
     /// Its part of what clients may leave behind: one in so many bytes; nil for what passes by itself.
     package var shareOfState: Int? {
         switch self {
-        case .groups, .transactions: 4
+        case .groups, .transactions, .shares: 4
         case .metadata: 2
         case .requests, .waits, .fetches, .replies, .work, .decompression, .buffers, .sessions,
             .cleaner:

@@ -34,6 +34,8 @@ package struct NodeAlert: Sendable, Equatable {
         case offlineLogs
         /// The table of a topic with `strom.lake` cannot be written.
         case failingLake
+        /// A share group cannot write its dead letters or its state.
+        case failingQueue
     }
 
     package let kind: Kind

@@ -1,3 +1,4 @@
+package import ClusterShares
 package import Bytes
 package import ClusterAlerts
 package import ClusterController
@@ -48,6 +49,7 @@ package final class BrokerCore: Sendable {
     package var replicas: Replicas { reconciler.replicas }
     package var groups: GroupCoordinator { coordinators.groups }
     package var transactions: TransactionCoordinator { coordinators.transactions }
+    package var shareCoordinator: ShareCoordinator { coordinators.shares }
     package var memory: MemoryLedger { reconciler.memory }
     package var syncs: SyncQueue { reconciler.syncs }
     package var alerts: NodeAlerts { brokerLog.alerts }

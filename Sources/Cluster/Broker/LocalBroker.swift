@@ -62,6 +62,8 @@ package final class LocalBroker: Sendable {
     package let transactionDriver: TransactionDriver
     package let verifier: TransactionVerifier
     package let producerIDs: ProducerIDAllocator
+    package let commits: CommitWaits
+    package let shareStates: ShareStateClient
 
     // MARK: What requests use
 
@@ -125,9 +127,11 @@ package final class LocalBroker: Sendable {
             elections: elections)
 
         producerIDs = ProducerIDAllocator(core)
+        commits = CommitWaits(core)
+        shareStates = ShareStateClient(core, commits: commits, topicCreator: topicCreator)
         groupDriver = GroupDriver(core)
         lagMeter = GroupLagMeter(core)
-        transactionDriver = TransactionDriver(core, producerIDs: producerIDs)
+        transactionDriver = TransactionDriver(core, producerIDs: producerIDs, commits: commits)
         verifier = TransactionVerifier(core)
 
         let files: [[PeriodicTask]] = [
@@ -144,7 +148,7 @@ package final class LocalBroker: Sendable {
             admission.tasks, fencing.tasks, ControllerTasks.forTokens(core), growth.tasks,
             inSync.tasks, ControllerTasks.forLeaders(core), assignments.tasks,
             elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
-            MissingLogin.tasks(of: core),
+            MissingLogin.tasks(of: core), shareStates.tasks, commits.tasks,
         ]
         scheduler = TaskScheduler(
             core, trustedClock: trustedClock, files: Array(files.joined()),

@@ -25,9 +25,7 @@ extension Draft {
                 add(record)
                 continue
             }
-            if !SupportedFeature.onlyOfKafka.contains(feature.name) {
-                setLevel(of: feature.name, to: feature.featureLevel)
-            }
+            setLevel(of: feature.name, to: feature.featureLevel)
         }
         // Kafka's tool chooses only the levels that it knows.
         if !image.features.isEmpty, configuration.membership.upgradesFeatures {

@@ -136,10 +136,6 @@ extension Draft {
     /// an administrator's decision, and so is a level that was lowered since.
     private mutating func finalizeFeatures(for broker: Int32) {
         guard image.brokers.allSatisfy({ $0.key == broker }) else { return }
-        // No other broker could register while these are finalized.
-        for name in SupportedFeature.onlyOfKafka where image.features[name, default: 0] > 0 {
-            setLevel(of: name, to: 0)
-        }
         finalizeFirstLevels()
         guard configuration.membership.upgradesFeatures,
             image.controllers.keys.allSatisfy({ $0 == broker })

@@ -106,6 +106,20 @@ extension Draft {
         return changes.map { ($0.name, values[$0.name]) }
     }
 
+    private func checkDeadLetterTopic(_ name: String) throws(SettingError) {
+        guard !name.isEmpty else { return }
+        let (key, prefix) = (GroupSettings.deadLetterTopic, configuration.shares.deadLetterPrefix)
+        guard TopicName.complaint(about: name) == nil, !name.hasPrefix("__"),
+            name != SchemasTopic.name
+        else {
+            throw .badValue(key, value: name, allowed: "the name of a topic that is not internal")
+        }
+        guard name.hasPrefix(prefix) else {
+            throw .badValue(
+                key, value: name, allowed: "a name that begins with \(prefix) (\(key).prefix)")
+        }
+    }
+
     private func after(
         _ changes: [ConfigChange], of resource: ConfigResource, from present: [String: String]
     ) throws(SettingError) -> [String: String] {
@@ -119,7 +133,13 @@ extension Draft {
             return values
         }
         if resource.kind == .group {
-            return try GroupSettings.apply(changes, to: present, broker: brokerLayers)
+            let values = try GroupSettings.apply(changes, to: present, broker: brokerLayers)
+            if let topic = values[GroupSettings.deadLetterTopic],
+                topic != present[GroupSettings.deadLetterTopic]
+            {
+                try checkDeadLetterTopic(topic)
+            }
+            return values
         }
         if resource.kind == .clientMetrics {
             return try ClientMetricsSettings.apply(

@@ -46,6 +46,26 @@ extension Replica {
             next = try body(slice, next)
         }
     }
+
+    /// As ``replay(_:)``, for the key, value and offset of each record; one for which `body` throws ends the load.
+    package func replayRecords(
+        _ body: (RawSpan, RawSpan?, Offset) throws -> Void
+    ) throws(LoadFailure) -> Offset {
+        try replay { slice, start throws(LoadFailure) in
+            try slice.replay(from: start) { batch throws(LoadFailure) in
+                guard !batch.header.isControl else { return }
+                let base = batch.header.baseOffset
+                var undecodable: Offset?
+                try batch.replay { record in
+                    guard let key = record.key else { return true }
+                    let offset = base.advanced(by: record.offsetDelta)
+                    do { try body(key, record.value, offset) } catch { undecodable = offset }
+                    return undecodable == nil
+                }
+                if let undecodable { throw .undecodable(at: undecodable) }
+            }
+        }
+    }
 }
 
 extension FileSlice {

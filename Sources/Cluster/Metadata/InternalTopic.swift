@@ -8,12 +8,15 @@ package struct InternalTopic: Sendable {
     package let name: String
     package let partitionCount: Setting
     package let replicationFactor: Int
-    /// The topic's configs besides `cleanup.policy=compact`; they are copied from settings when it is created.
+    /// The topic's configs that are copied from settings when it is created.
     package let configs: [(name: String, setting: Setting)]
+    /// The configs that say how its old records go.
+    package var cleanup: [(name: String, value: String?)] = [("cleanup.policy", "compact")]
 
     /// One row for each coordinator.
     package static func all(_ configuration: BrokerConfiguration) -> [InternalTopic] {
         let (offsets, transactions) = (configuration.offsets, configuration.transactions)
+        let shares = configuration.shares
         return [
             InternalTopic(
                 name: TopicName.consumerOffsets,
@@ -35,6 +38,26 @@ package struct InternalTopic: Sendable {
                         LeastInSync.name,
                         ("transaction.state.log.min.isr", transactions.minInsyncReplicas)
                     ),
+                ]),
+            // Updates of a key add up, so compaction would lose some. The coordinator prunes the log.
+            InternalTopic(
+                name: TopicName.shareGroupState,
+                partitionCount: (
+                    "share.coordinator.state.topic.num.partitions", shares.partitionCount
+                ),
+                replicationFactor: shares.replicationFactor,
+                configs: [
+                    (
+                        "segment.bytes",
+                        ("share.coordinator.state.topic.segment.bytes", shares.segmentBytes)
+                    ),
+                    (
+                        LeastInSync.name,
+                        ("share.coordinator.state.topic.min.isr", shares.minInsyncReplicas)
+                    ),
+                ],
+                cleanup: [
+                    ("cleanup.policy", "delete"), ("retention.ms", "-1"), ("retention.bytes", "-1"),
                 ]),
         ]
     }

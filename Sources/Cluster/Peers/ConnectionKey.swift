@@ -40,6 +40,12 @@ package struct ConnectionKey: Hashable, Sendable {
         case markers
         /// Questions about transactions that the node coordinates. They do not wait for markers.
         case verification
+        /// Reads and writes of the state of share partitions that the node coordinates.
+        case shareState
+        /// Asks where the partitions of share groups end.
+        case shareLag
+        /// Records that share groups have given up, for a partition that the node leads.
+        case deadLetters
         /// Asks whether the process runs.
         case heartbeats
         /// Asks which process runs at the address that the quorum knows.
@@ -65,7 +71,8 @@ package struct ConnectionKey: Hashable, Sendable {
         package var isExclusive: Bool {
             switch self {
             case .quorum, .replication: true
-            case .controller, .forwarding, .markers, .verification, .heartbeats, .incarnation,
+            case .controller, .forwarding, .markers, .verification, .shareState, .shareLag,
+                .deadLetters, .heartbeats, .incarnation,
                 .brokerProbe, .liveness, .copies, .schemaChanges, .schemaQuestions, .lake:
                 false
             }

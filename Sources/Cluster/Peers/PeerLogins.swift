@@ -29,7 +29,8 @@ package struct PeerLogins: Sendable {
         switch purpose {
         case .quorum, .controller, .forwarding, .heartbeats, .incarnation:
             withToken(changed.controllers ?? controllers, controllerToken)
-        case .markers, .verification, .replication, .liveness, .copies, .schemaChanges,
+        case .markers, .verification, .shareState, .shareLag, .deadLetters, .replication, .liveness,
+            .copies, .schemaChanges,
             .schemaQuestions, .lake:
             withToken(changed.brokers ?? brokers, brokerToken)
         case .brokerProbe: nil

@@ -35,7 +35,8 @@ struct ConnectionSecurity {
         tls =
             switch purpose {
             case .quorum, .controller, .forwarding, .heartbeats, .incarnation: security.quorum
-            case .markers, .verification, .replication, .liveness, .copies, .schemaChanges,
+            case .markers, .verification, .shareState, .shareLag, .deadLetters, .replication,
+                .liveness, .copies, .schemaChanges,
                 .schemaQuestions, .lake:
                 security.brokers
             case .brokerProbe(let usesTLS): usesTLS ? security.brokers ?? security.quorum : nil

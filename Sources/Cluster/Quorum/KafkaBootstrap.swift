@@ -34,9 +34,7 @@ extension MetadataImage {
     /// Refuses the metadata of an Apache Kafka whose formats this build does not know.
     func refuseUnknownLevels() throws(ClusterError) {
         for (name, level) in features.sorted(by: { $0.key < $1.key })
-        where !SupportedFeature.onlyOfKafka.contains(name)
-            && !SupportedFeature.ofThisBuild.versions(of: name).contains(level)
-        {
+        where !SupportedFeature.ofThisBuild.versions(of: name).contains(level) {
             throw .storage(
                 "Apache Kafka has written the directory with \(name) \(level), which this version "
                     + "does not know. `strom mirror` copies its topics")

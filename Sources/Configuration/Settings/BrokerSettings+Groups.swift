@@ -89,33 +89,33 @@ extension BrokerSettings {
             "No effect. The broker evaluates subscriptions by pattern at each heartbeat."),
         Setting(
             "group.share.session.timeout.ms", .int, "45000", in: .atLeast(1),
-            "No effect yet. Time in milliseconds without a heartbeat after which the broker removes a member from a share group."
+            "Time in milliseconds without a heartbeat after which the broker removes a member from a share group."
         ),
         Setting(
             "group.share.min.session.timeout.ms", .int, "45000", in: .atLeast(1),
-            "No effect yet. Minimum session timeout in milliseconds of a share group."),
+            "Minimum session timeout in milliseconds of a share group."),
         Setting(
             "group.share.max.session.timeout.ms", .int, "60000", in: .atLeast(1),
-            "No effect yet. Maximum session timeout in milliseconds of a share group."),
+            "Maximum session timeout in milliseconds of a share group."),
         Setting(
             "group.share.heartbeat.interval.ms", .int, "5000", in: .atLeast(1),
-            "No effect yet. Interval in milliseconds between heartbeats of members of share groups."
+            "Interval in milliseconds between heartbeats of members of share groups."
         ),
         Setting(
             "group.share.min.heartbeat.interval.ms", .int, "5000", in: .atLeast(1),
-            "No effect yet. Minimum heartbeat interval in milliseconds of a share group."),
+            "Minimum heartbeat interval in milliseconds of a share group."),
         Setting(
             "group.share.max.heartbeat.interval.ms", .int, "15000", in: .atLeast(1),
-            "No effect yet. Maximum heartbeat interval in milliseconds of a share group."),
+            "Maximum heartbeat interval in milliseconds of a share group."),
         Setting(
             "group.share.max.size", .int, "200", in: .between(1, 1000),
-            "No effect yet. Maximum number of members of a share group."),
+            "Maximum number of members of a share group."),
         Setting(
             "group.share.assignors", .list, "simple", in: .nonEmptyList,
-            "No effect yet. Assignors of share groups."),
+            "No effect. Share groups have one assignor, simple."),
         Setting(
             "group.share.initialize.retry.interval.ms", .int, "30000", in: .atLeast(1),
-            "No effect yet. Time in milliseconds between attempts to initialize the state of a share group."
+            "No effect. The next heartbeat repeats a failed initialization."
         ),
         Setting(
             "group.streams.session.timeout.ms", .int, "45000", in: .atLeast(1),

@@ -3,76 +3,79 @@ extension BrokerSettings {
     static let shareGroups: [Setting] = [
         Setting(
             "group.share.enable", .boolean, "false",
-            "No effect yet. If true, the broker supports share groups."),
+            "No effect. The feature share.version turns share groups on."),
         Setting(
             "group.share.delivery.count.limit", .int, "5", in: .between(2, 10),
-            "No effect yet. Maximum number of times that the broker delivers a record to a share group."
+            "Maximum number of times that the broker delivers a record to a share group."
         ),
         Setting(
             "group.share.record.lock.duration.ms", .int, "30000", in: .between(1000, 3600000),
-            "No effect yet. Time in milliseconds for which a record is locked for a member of a share group."
+            "Time in milliseconds for which a record is locked for a member of a share group."
         ),
         Setting(
             "group.share.min.record.lock.duration.ms", .int, "15000", in: .between(1000, 30000),
-            "No effect yet. Minimum lock duration in milliseconds that a share group can set."),
+            "Minimum lock duration in milliseconds that a share group can set."),
         Setting(
             "group.share.max.record.lock.duration.ms", .int, "60000", in: .between(30000, 3600000),
-            "No effect yet. Maximum lock duration in milliseconds that a share group can set."),
+            "Maximum lock duration in milliseconds that a share group can set."),
         Setting(
             "group.share.partition.max.record.locks", .int, "2000", in: .between(100, 10000),
-            "No effect yet. Maximum number of locked records of a partition."),
+            "Maximum number of locked records of a partition."),
         Setting(
             "share.fetch.purgatory.purge.interval.requests", .int, "1000",
             "No effect. Strom has no purgatory."),
         Setting(
             "group.share.max.share.sessions", .int, "2000", in: .atLeast(1),
-            "No effect yet. Maximum number of share sessions."),
+            "Maximum number of share sessions."),
+        Setting(
+            "errors.deadletterqueue.topic.name.prefix", .string, "dlq.",
+            "Prefix that the dead-letter topic of a share group must have. Empty allows any name."),
         Setting(
             "group.share.persister.class.name", .string,
             "org.apache.kafka.server.share.persister.DefaultStatePersister",
             "No effect. Java class that stores the state of share groups."),
         Setting(
             "share.coordinator.state.topic.num.partitions", .int, "50", in: .atLeast(1),
-            "No effect yet. Number of partitions of the topic for the state of share groups."),
+            "Number of partitions of the topic for the state of share groups."),
         Setting(
             "share.coordinator.state.topic.replication.factor", .short, "3", in: .atLeast(1),
-            "No effect yet. Number of replicas of the topic for the state of share groups."),
+            "Number of replicas of the topic for the state of share groups."),
         Setting(
             "share.coordinator.state.topic.min.isr", .short, "2", in: .atLeast(1),
-            "No effect yet. min.insync.replicas of the topic for the state of share groups."),
+            "min.insync.replicas of the topic for the state of share groups."),
         Setting(
             "share.coordinator.state.topic.segment.bytes", .int, "104857600", in: .atLeast(1),
-            "No effect yet. Maximum size in bytes of a segment of the topic for the state of share groups."
+            "Maximum size in bytes of a segment of the topic for the state of share groups."
         ),
         Setting(
             "share.coordinator.threads", .int, "1", in: .atLeast(1),
             "No effect. The event loops serve share groups."),
         Setting(
             "share.coordinator.snapshot.update.records.per.snapshot", .int, "500", in: .atLeast(0),
-            "No effect yet. Number of updates of a share group's state between two snapshots."),
+            "Number of updates of a share group's state between two snapshots."),
         Setting(
             "share.coordinator.load.buffer.size", .int, "5242880", in: .atLeast(1),
-            "No effect yet. Size in bytes of the buffer that reads the state of share groups when the broker starts."
+            "No effect. The broker reads the state of share groups in pieces of 1 MiB."
         ),
         Setting(
             "share.coordinator.state.topic.compression.codec", .int, "0",
-            "No effect yet. Codec of the topic for the state of share groups: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd."
+            "No effect. The broker does not compress the state of share groups."
         ),
         Setting(
             "share.coordinator.append.linger.ms", .int, "-1", in: .atLeast(-1),
             "No effect. The broker writes records of several groups together without a delay."),
         Setting(
             "share.coordinator.write.timeout.ms", .int, "5000", in: .atLeast(1),
-            "No effect yet. Maximum time in milliseconds that a write of a share group's state waits for its replicas."
+            "Maximum time in milliseconds that a write of a share group's state waits for its replicas."
         ),
         Setting(
             "share.coordinator.state.topic.prune.interval.ms", .int, "300000", in: .atLeast(1),
-            "No effect yet. Interval in milliseconds at which the broker deletes old records of share groups' state."
+            "Interval in milliseconds at which the broker deletes old records of share groups' state."
         ),
         Setting(
             "share.coordinator.cold.partition.snapshot.interval.ms", .int, "300000",
             in: .atLeast(1),
-            "No effect yet. Time in milliseconds after which the broker writes a snapshot of a share group's state that has not changed."
+            "Time in milliseconds after which the broker writes a snapshot of a share group's state that has not changed."
         ),
     ]
 }

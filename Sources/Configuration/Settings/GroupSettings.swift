@@ -3,7 +3,9 @@
 /// Each falls back to the broker's setting of the name in ``Setting/synonyms``.
 package enum GroupSettings {
     /// All rows that this broker keeps.
-    package static let all: [Setting] = [
+    package static let all: [Setting] = consumers + shares
+
+    private static let consumers: [Setting] = [
         Setting(
             "consumer.session.timeout.ms", .int, "45000", in: .atLeast(1), update: .clusterWide,
             synonyms: ["group.consumer.session.timeout.ms"],
@@ -33,7 +35,20 @@ package enum GroupSettings {
         for (name, value) in result {
             try check(name, value, broker)
         }
+        try checkOrder("share.heartbeat.interval.ms", "share.session.timeout.ms", result, broker)
         return result
+    }
+
+    /// A session must be longer than the interval between heartbeats.
+    private static func checkOrder(
+        _ interval: String, _ session: String, _ own: [String: String], _ broker: BrokerLayers
+    ) throws(SettingError) {
+        func value(_ name: String) -> Int64 {
+            own[name].flatMap { Int64($0) } ?? bound("group." + name, broker) ?? 0
+        }
+        if own[interval] != nil || own[session] != nil, value(session) <= value(interval) {
+            throw .conflict([session, interval], "\(session) must be greater than \(interval)")
+        }
     }
 
     private static func known(_ name: String) throws(SettingError) -> Setting {
@@ -56,6 +71,18 @@ package enum GroupSettings {
 
     /// The broker's settings that limit the values of a group.
     private static let limits = [
+        "share.session.timeout.ms": (
+            least: "group.share.min.session.timeout.ms",
+            most: "group.share.max.session.timeout.ms"
+        ),
+        "share.heartbeat.interval.ms": (
+            least: "group.share.min.heartbeat.interval.ms",
+            most: "group.share.max.heartbeat.interval.ms"
+        ),
+        "share.record.lock.duration.ms": (
+            least: "group.share.min.record.lock.duration.ms",
+            most: "group.share.max.record.lock.duration.ms"
+        ),
         "consumer.session.timeout.ms": (
             least: "group.consumer.min.session.timeout.ms",
             most: "group.consumer.max.session.timeout.ms"

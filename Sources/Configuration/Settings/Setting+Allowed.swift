@@ -23,6 +23,8 @@ extension Setting {
         case login
         /// What ``PartitionTerm`` reads.
         case partitionTerms
+        /// What ``ShareOffsetReset`` reads.
+        case offsetReset
     }
 
     /// Checks a value, and gives it as it is stored: without blanks around it.
@@ -72,6 +74,7 @@ extension Setting {
         case .replicas: "a list of partition:broker, or *"
         case .hostCounts: "a list of address:count"
         case .login: "a login module with its options in JAAS format"
+        case .offsetReset: "earliest, latest or by_duration:PnDTnHnMn.nS"
         case .partitionTerms:
             "none, or a list of up to \(PartitionTerm.mostTerms) of COLUMN, year(COLUMN), month(COLUMN), "
                 + "day(COLUMN), hour(COLUMN), bucket(N, COLUMN) and truncate(N, COLUMN)"
@@ -129,6 +132,7 @@ extension Setting {
         case .oneOfAnyCase(let words): words.contains(text.lowercased())
         case .nonEmpty: !text.isEmpty
         case .partitionTerms: PartitionTerm.list(text) != nil
+        case .offsetReset: ShareOffsetReset(text) != nil
         case .hostCounts: listItems(text).allSatisfy { hostCount($0) != nil }
         default: true
         }

@@ -4,7 +4,13 @@
 package enum TopicSettings {
     /// All rows, in Kafka's order.
     package static let all: [Setting] =
-        segments + retention + messages + validation + replication + tiering + lake
+        segments + retention + messages + validation + replication + tiering + lake + queues
+
+    static let queues: [Setting] = [
+        Setting(
+            "errors.deadletterqueue.group.enable", .boolean, "false", update: .clusterWide,
+            "If true, share groups may use the topic for their dead letters.")
+    ]
 
     static let segments: [Setting] = [
         Setting(

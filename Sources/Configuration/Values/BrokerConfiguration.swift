@@ -54,6 +54,7 @@ package struct BrokerConfiguration: Sendable, Equatable {
     package var offsets: OffsetsConfiguration
     package var groups: GroupsConfiguration
     package var transactions: TransactionConfiguration
+    package var shares: ShareConfiguration
     package var tokens: TokenConfiguration
     /// Where old segments go; nil without tiered storage.
     package var tier: TierConfiguration?
@@ -99,6 +100,7 @@ package struct BrokerConfiguration: Sendable, Equatable {
         offsets = OffsetsConfiguration(values)
         groups = GroupsConfiguration(values)
         transactions = TransactionConfiguration(values)
+        shares = ShareConfiguration(values)
         tokens = TokenConfiguration(values)
     }
 }

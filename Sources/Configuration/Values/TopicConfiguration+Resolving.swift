@@ -51,6 +51,7 @@ extension TopicConfiguration {
         case "strom.payload.validation": validation.checksPayloads = boolean(text) ?? false
         case "min.insync.replicas": minInsyncReplicas = number(text)
         case "strom.durability": durability = .init(rawValue: text) ?? .sync
+        case "errors.deadletterqueue.group.enable": takesDeadLetters = boolean(text) ?? false
         case "strom.mirror": isMirror = boolean(text) ?? false
         case "unclean.leader.election.enable":
             uncleanLeaderElectionEnable = boolean(text) ?? false

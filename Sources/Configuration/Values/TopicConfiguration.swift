@@ -31,6 +31,8 @@ package struct TopicConfiguration: Sendable, Equatable {
     package var messageTimestampBeforeMaxMs = Int64.max
     package var messageTimestampAfterMaxMs: Int64 = 3_600_000
     package var validation = SchemaValidation()
+    /// Whether share groups may write their dead letters to it.
+    package var takesDeadLetters: Bool = false
 
     package var minInsyncReplicas = 1
     package var durability = Durability.sync

@@ -26,7 +26,8 @@ package protocol Waiting {
     /// Whether further Produce requests of its connection may begin behind it.
     ///
     /// So may they behind a Produce that has appended all it had: records are appended in the order
-    /// in which one connection sent them. Behind all else nothing begins.
+    /// in which one connection sent them. Reads and writes of share state follow each other in the same way, so that
+    /// those of many groups share a sync. Behind all else nothing begins.
     var letsProducesBegin: Bool { get }
 
     /// Bytes that it keeps of its request, as they are entered in the ledger of memory.

@@ -12,6 +12,7 @@ struct ClusterSettings {
         "num.recovery.threads.per.data.dir": "1", "offsets.topic.num.partitions": "1",
         "group.consumer.session.timeout.ms": "\(GroupCheckers.timeoutMs)",
         "group.consumer.min.session.timeout.ms": "\(GroupCheckers.timeoutMs)",
+        "share.coordinator.state.topic.num.partitions": "2",
         "transaction.state.log.num.partitions": "2", "log.cleaner.dedupe.buffer.size": "1048576",
         "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000",
     ]

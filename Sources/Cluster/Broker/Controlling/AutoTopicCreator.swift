@@ -116,7 +116,7 @@ extension NewTopic {
         var topic = NewTopic(
             name: name, partitionCount: Int32(wanted.partitionCount.value),
             replicationFactor: -1,
-            configs: [(name: "cleanup.policy", value: "compact")]
+            configs: wanted.cleanup
                 + wanted.configs.map { (name: $0.name, value: String($0.setting.value)) })
         topic.placeAsOwn(
             replicas: wanted.replicationFactor,

@@ -1,3 +1,4 @@
+import ClusterShares
 import ClusterAlerts
 import ClusterCoordination
 import ClusterGroups
@@ -15,6 +16,7 @@ import Telemetry
 final class Coordinators: Sendable {
     let groups: GroupCoordinator
     let transactions: TransactionCoordinator
+    let shares: ShareCoordinator
     private let all: [any Coordinator]
 
     init(_ configuration: BrokerConfiguration, memory: MemoryLedger, log: Log) throws(Errno) {
@@ -22,7 +24,8 @@ final class Coordinators: Sendable {
             settings: GroupConfiguration(configuration), memory: memory, log: log.part("groups"))
         transactions = try TransactionCoordinator(
             settings: TransactionSettings(configuration), memory: memory)
-        all = [groups, transactions]
+        shares = ShareCoordinator(settings: configuration.shares, memory: memory)
+        all = [groups, transactions, shares]
     }
 
     /// Brings all of them to a new image, in which `removedTopics` are gone.

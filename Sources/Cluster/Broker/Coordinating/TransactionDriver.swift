@@ -11,10 +11,12 @@ package import Syscalls
 package final class TransactionDriver: Sendable {
     private let core: BrokerCore
     private let producerIDs: ProducerIDAllocator
+    private let commits: CommitWaits
     /// The markers that other brokers write for these transactions.
     private let remoteMarkers = Lock(RemoteMarkers())
 
-    init(_ core: BrokerCore, producerIDs: ProducerIDAllocator) {
+    init(_ core: BrokerCore, producerIDs: ProducerIDAllocator, commits: CommitWaits) {
+        self.commits = commits
         self.core = core
         self.producerIDs = producerIDs
     }
@@ -42,6 +44,7 @@ package final class TransactionDriver: Sendable {
             core.brokerLog.tell(refusal)
         }
         sendMarkers()
+        commits.drive()
     }
 
     /// Who brings markers to the partitions of this broker.

@@ -85,6 +85,10 @@ package struct SupportedFeature: Sendable, Hashable {
     package static let metadataVersionWithDirectories: Int16 = 17
     /// Which protocols groups may speak: 1 has KIP-848.
     package static let groupVersion = "group.version"
+    /// Level 1 has share groups (KIP-932).
+    package static let shareVersion = "share.version"
+    /// Level 1 has streams groups (KIP-1071).
+    package static let streamsVersion = "streams.version"
 
     /// What transactions can do: 2 gives each an epoch of its own (KIP-890).
     package static let transactionVersion = "transaction.version"
@@ -117,6 +121,8 @@ package struct SupportedFeature: Sendable, Hashable {
         SupportedFeature(name: groupVersion, versions: 0...1),
         SupportedFeature(name: transactionVersion, versions: 0...2),
         SupportedFeature(name: eligibleLeaders, versions: 0...1),
+        SupportedFeature(name: shareVersion, versions: 0...1),
+        SupportedFeature(name: streamsVersion, versions: 0...1),
         SupportedFeature(name: lakeVersion, versions: 0...1),
         SupportedFeature(name: tierVersion, versions: 0...2),
         SupportedFeature(name: clusterVersion, versions: 0...1),
@@ -125,9 +131,6 @@ package struct SupportedFeature: Sendable, Hashable {
 
     /// What the controller finalizes when it is first needed; an upgrade leaves it at level 0.
     package static let finalizedByFirstUse = [tierVersion, validationVersion, lakeVersion]
-
-    /// What Apache Kafka finalizes and Strom does not have; a takeover takes them back.
-    package static let onlyOfKafka = ["share.version", "streams.version"]
 
     /// How the quorum names its voters: at level 1 they are records of the metadata log (KIP-853).
     ///
@@ -138,7 +141,7 @@ package struct SupportedFeature: Sendable, Hashable {
     /// `metadata.version` 29 is Kafka 4.2's.
     package static let finalizedAtBirth: [(name: String, level: Int16)] = [
         (metadataVersion, 29), (groupVersion, 1), (transactionVersion, 2), (eligibleLeaders, 1),
-        (clusterVersion, 1),
+        (shareVersion, 1), (streamsVersion, 1), (clusterVersion, 1),
     ]
 }
 

@@ -14,9 +14,10 @@ extension TransactionsPartition {
     package func load(now: Instant) throws(LoadFailure) {
         do throws(LoadFailure) {
             var loaded: [String: Transaction] = [:]
-            let end = try replica.replay { slice, offset throws(LoadFailure) in
-                try slice.replay(from: offset) { batch throws(LoadFailure) in
-                    try loaded.replay(batch)
+            // An outcome that was decided hangs on every record: one that cannot be read is not passed over.
+            let end = try replica.replayRecords { key, value, _ in
+                if let record = try TransactionRecord(key: key, value: value) {
+                    loaded[record.id] = record.transaction
                 }
             }
             serve(loaded, readTo: end, now: now)
@@ -64,32 +65,5 @@ extension TransactionsPartition {
             state.phase = .serving
         }
         if isEnding { callDriver(after: end) }
-    }
-}
-
-extension [String: Transaction] {
-    /// Takes in the records of a batch.
-    ///
-    /// An outcome that was decided hangs on every record: one that cannot be read is not passed over.
-    fileprivate mutating func replay(_ batch: borrowing RecordBatch) throws(LoadFailure) {
-        guard !batch.header.isControl else { return }
-        var records: [TransactionRecord] = []
-        var undecodable: Offset?
-        try batch.replay { record in
-            guard let key = record.key else { return true }
-            do throws(MalformedMessage) {
-                if let fact = try TransactionRecord(key: key, value: record.value) {
-                    records.append(fact)
-                }
-                return true
-            } catch {
-                undecodable = batch.header.baseOffset.advanced(by: record.offsetDelta)
-                return false
-            }
-        }
-        if let undecodable { throw .undecodable(at: undecodable) }
-        for record in records {
-            self[record.id] = record.transaction
-        }
     }
 }

@@ -1,3 +1,5 @@
+import ClusterShares
+import ClusterGroups
 import ClusterBroker
 import ClusterController
 import ClusterCoordination
@@ -22,7 +24,7 @@ package enum FindCoordinator: Api {
     package static func begin(
         _ request: FindCoordinatorRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        guard let name = KeyType(rawValue: request.keyType)?.topic,
+        guard let name = KeyType(rawValue: request.keyType)?.topic(context),
             context.image.topics[name] == nil,
             let created = try? context.broker.topicCreator.createAutomatically(
                 name, now: context.loop.wallTime),
@@ -81,12 +83,14 @@ package enum FindCoordinator: Api {
         case transaction = 1
         case share = 2
 
-        /// The topic whose leaders are the coordinators.
-        var topic: String? {
+        /// The topic whose leaders are the coordinators; nil if the request cannot have any.
+        func topic(_ context: RequestContext) -> String? {
             switch self {
             case .group: TopicName.consumerOffsets
             case .transaction: TopicName.transactionState
-            case .share: nil
+            case .share:
+                context.version >= 6 && context.image.hasShareGroups
+                    ? TopicName.shareGroupState : nil
             }
         }
     }
@@ -100,12 +104,16 @@ package enum FindCoordinator: Api {
         of key: String, _ keyType: Int8, _ context: RequestContext
     ) -> Place {
         let type = KeyType(rawValue: keyType)
-        guard let topic = type?.topic else {
+        guard let topic = type?.topic(context) else {
             return .nowhere(
                 .invalidRequest,
                 type == .share && context.version >= 6
                     ? "The share coordinator is not available."
                     : "Unknown coordinator type: \(keyType)")
+        }
+        guard let key = type == .share ? SharePartitionKey(key)?.description : key else {
+            return .nowhere(
+                .invalidRequest, "Invalid key format: expected - groupId:topicId:partition")
         }
         return leader(of: key, in: topic, context).map(Place.broker)
             ?? .nowhere(.coordinatorNotAvailable, "The coordinator is not available.")

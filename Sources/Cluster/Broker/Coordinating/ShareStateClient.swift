@@ -1,0 +1,206 @@
+import Bytes
+import ClusterController
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
+import ClusterPeers
+package import ClusterShares
+import Configuration
+import KafkaMessages
+package import KafkaProtocol
+import Syscalls
+
+/// Brings calls to the share coordinators, on this broker or on others.
+///
+/// A call that finds its coordinator away or loading is repeated in each round of periodic tasks, until
+/// `share.coordinator.write.timeout.ms` is over. No answer is given from within the call that asks for it.
+package final class ShareStateClient: ShareStateStore {
+    private struct Pending {
+        let call: ShareStateCall
+        let deadline: Instant
+        let then: @Sendable (ShareStateAnswer) -> Void
+    }
+
+    /// What the calls of one request have in common.
+    private struct Route: Hashable {
+        let node: Int32
+        let groupID: String
+        let kind: ShareStateCall.Kind
+    }
+
+    /// The calls that wait until a request of their route is answered; they then share the next one.
+    private struct Queue {
+        var waiting: [Pending] = []
+        var requestCount: Int = 0
+    }
+
+    private static let mostRequestsOfRoute: Int = 2
+    private static let mostCallsOfRequest: Int = 500
+
+    private let core: BrokerCore
+    private let commits: CommitWaits
+    private let topicCreator: AutoTopicCreator
+    private let queues: Lock<[Route: Queue]> = Lock([:])
+    private let postponed: Lock<[Pending]> = Lock([])
+
+    init(_ core: BrokerCore, commits: CommitWaits, topicCreator: AutoTopicCreator) {
+        (self.core, self.commits, self.topicCreator) = (core, commits, topicCreator)
+    }
+
+    package func initialize(
+        _ key: SharePartitionKey, stateEpoch: Int32, startOffset: Int64,
+        then: @escaping @Sendable (ErrorCode) -> Void
+    ) {
+        let state = ShareState(stateEpoch: stateEpoch, startOffset: startOffset)
+        ask(ShareStateCall(.initialize, key, state: state)) { then($0.code) }
+    }
+
+    package func read(
+        _ key: SharePartitionKey, leaderEpoch: Int32,
+        then: @escaping @Sendable (ErrorCode, ShareState) -> Void
+    ) {
+        ask(ShareStateCall(.read, key, leaderEpoch: leaderEpoch)) { answer in
+            // Kafka's response lacks the count.
+            var state = answer.state
+            state.deliveryCompleteCount = state.finishedCount
+            then(answer.code, state)
+        }
+    }
+
+    package func write(
+        _ state: ShareState, of key: SharePartitionKey, leaderEpoch: Int32,
+        then: @escaping @Sendable (ErrorCode) -> Void
+    ) {
+        ask(ShareStateCall(.write, key, leaderEpoch: leaderEpoch, state: state)) { then($0.code) }
+    }
+
+    /// Makes several calls; `then` gets the answers in their order.
+    func ask(all calls: [ShareStateCall], then: @escaping @Sendable ([ShareStateAnswer]) -> Void) {
+        guard !calls.isEmpty else { return commits.after(nil) { _ in then([]) } }
+        let gathered = Lock(
+            (answers: calls.map { _ in ShareStateAnswer(.none) }, missing: calls.count))
+        for (index, call) in calls.enumerated() {
+            ask(call) { answer in
+                let all: [ShareStateAnswer]? = gathered.withLock {
+                    $0.answers[index] = answer
+                    $0.missing -= 1
+                    return $0.missing == 0 ? $0.answers : nil
+                }
+                if let all { then(all) }
+            }
+        }
+    }
+
+    var tasks: [PeriodicTask] {
+        [
+            PeriodicTask(loading: core.shareCoordinator, core.brokerLog),
+            PeriodicTask { [self] _ in
+                for pending in postponed.withLock({ exchange(&$0, with: []) }) { route(pending) }
+            },
+            PeriodicTask(everyMs: 1000) { [core] round in
+                guard core.isServing, core.image.hasShareGroups else { return }
+                core.shareCoordinator.tidy(
+                    image: { core.image }, now: round.now, wallTime: round.wallTime)
+            },
+        ]
+    }
+
+    private func ask(_ call: ShareStateCall, then: @escaping @Sendable (ShareStateAnswer) -> Void) {
+        let deadline = core.clock().advanced(
+            byMilliseconds: core.configuration.shares.writeTimeoutMs)
+        route(Pending(call: call, deadline: deadline, then: then))
+    }
+
+    private func route(_ pending: Pending) {
+        let (image, call) = (core.image, pending.call)
+        guard image.hasShareGroups else {
+            return finish(pending, .init(.unsupportedVersion), after: nil)
+        }
+        let place = call.key.coordinator(in: image)
+        if let node = place?.leader, node >= 0, node != core.nodeID {
+            let route = Route(node: node, groupID: call.key.groupID, kind: call.kind)
+            return sendNext(of: route) { $0.waiting.append(pending) }
+        }
+        if place == nil {
+            // If it cannot be made, the call ends without a coordinator.
+            _ = try? topicCreator.createAutomatically(TopicName.shareGroupState, now: core.wallTime)
+        }
+        let (answer, goal) = core.shareCoordinator.perform(
+            call, at: place?.index, in: image, now: core.wallTime)
+        finish(pending, answer, after: goal)
+    }
+
+    private func finish(_ pending: Pending, _ answer: ShareStateAnswer, after goal: CommitGoal?) {
+        commits.after(goal) { [weak self] in self?.finish(pending, $0 ? answer : nil) }
+    }
+
+    /// Tells the answer, unless there is none or a later attempt may get a better one.
+    private func finish(_ pending: Pending, _ answer: ShareStateAnswer?) {
+        if let answer {
+            switch answer.code {
+            case .notCoordinator, .coordinatorNotAvailable, .coordinatorLoadInProgress: break
+            // The coordinator has an older image.
+            case .unknownTopicOrPartition where pending.call.key.exists(in: core.image): break
+            default: return pending.then(answer)
+            }
+        }
+        guard core.clock() >= pending.deadline else {
+            return postponed.withLock { $0.append(pending) }
+        }
+        commits.after(nil) { _ in pending.then(.init(.coordinatorNotAvailable)) }
+    }
+
+    // MARK: Other brokers
+
+    private func sendNext(of route: Route, after change: (inout Queue) -> Void) {
+        let batch: [Pending] = queues.withLock { queues in
+            var queue = queues.removeValue(forKey: route) ?? Queue()
+            defer { if queue.requestCount > 0 { queues[route] = queue } }
+            change(&queue)
+            guard queue.requestCount < Self.mostRequestsOfRoute, !queue.waiting.isEmpty else {
+                return []
+            }
+            // A response names each key once.
+            var keys: Set<SharePartitionKey> = []
+            let batch = Array(
+                queue.waiting.prefix {
+                    keys.count < Self.mostCallsOfRequest && keys.insert($0.call.key).inserted
+                })
+            queue.waiting.removeFirst(batch.count)
+            queue.requestCount += 1
+            return batch
+        }
+        guard !batch.isEmpty else { return }
+        switch route.kind {
+        case .initialize: send(batch, as: InitializeShareGroupStateRequest.self, route)
+        case .read: send(batch, as: ReadShareGroupStateRequest.self, route)
+        case .write: send(batch, as: WriteShareGroupStateRequest.self, route)
+        case .delete: send(batch, as: DeleteShareGroupStateRequest.self, route)
+        case .summarize: send(batch, as: ReadShareGroupStateSummaryRequest.self, route)
+        }
+    }
+
+    private func send<Request: ShareStateRequest>(
+        _ batch: [Pending], as type: Request.Type, _ route: Route
+    ) {
+        core.askBroker(
+            route.node, Request(batch.map { $0.call }), over: .shareState,
+            timeoutMs: core.configuration.shares.writeTimeoutMs
+        ) { [weak self] result in
+            self?.take(try? result.get().answers(of: route.groupID), to: batch, route)
+        }
+    }
+
+    private func take(
+        _ answers: [SharePartitionKey: ShareStateAnswer]?, to batch: [Pending], _ route: Route
+    ) {
+        // Those who wait for a node that does not answer look for their coordinator again.
+        var stranded: [Pending] = []
+        for pending in batch { finish(pending, answers?[pending.call.key]) }
+        sendNext(of: route) { queue in
+            queue.requestCount -= 1
+            if answers == nil { swap(&stranded, &queue.waiting) }
+        }
+        for pending in stranded { finish(pending, nil) }
+    }
+}

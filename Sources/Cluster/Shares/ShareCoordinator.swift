@@ -1,0 +1,47 @@
+package import ClusterCoordination
+package import ClusterMetadata
+package import ClusterReplication
+package import Configuration
+import KafkaProtocol
+package import Syscalls
+package import Telemetry
+
+/// Keeps the state of share partitions in the partitions of `__share_group_state` that this broker leads (KIP-932).
+package final class ShareCoordinator: Coordinator {
+    private let settings: ShareConfiguration
+    private let memory: MemoryLedger
+    private let partitions: CoordinatedPartitions<ShareStatePartition> = .init(
+        of: TopicName.shareGroupState)
+
+    package init(settings: ShareConfiguration, memory: MemoryLedger) {
+        (self.settings, self.memory) = (settings, memory)
+    }
+
+    /// Performs a call in the partition of its key; the answer may be told when the goal is reached.
+    package func perform(
+        _ call: ShareStateCall, at index: Int32?, in image: MetadataImage, now: Timestamp
+    ) -> (answer: ShareStateAnswer, goal: CommitGoal?) {
+        guard let index, let partition = partitions[index] else {
+            return (ShareStateAnswer(.notCoordinator), nil)
+        }
+        return partition.perform(call, exists: call.key.exists(in: image), now: now)
+    }
+
+    /// Forgets deleted topics and keeps the logs short; `image` gives the image in force.
+    package func tidy(image: () -> MetadataImage, now: Instant, wallTime: Timestamp) {
+        for partition in partitions.all {
+            partition.forgetDeletedTopics(image: image, now: wallTime)
+            partition.prune(now: now, wallTime: wallTime)
+        }
+    }
+
+    package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
+        partitions.follow(image, on: node, replicas) { [settings, memory] in
+            ShareStatePartition(replica: $0, epoch: $1, settings: settings, memory: memory)
+        }
+    }
+
+    package var mustLoad: Bool { partitions.mustLoad }
+
+    package func load(now: Instant) -> [LoadResult] { partitions.load(now: now) }
+}

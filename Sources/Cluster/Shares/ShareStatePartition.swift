@@ -1,0 +1,124 @@
+import Bytes
+import ClusterCoordination
+import ClusterReplication
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+import LogEngine
+import Syscalls
+import Telemetry
+
+/// One partition of `__share_group_state`, on the broker that leads it.
+///
+/// Its lock is held while a record is appended, so the log has the order of the changes.
+final class ShareStatePartition: CoordinatedPartition {
+    let replica: Replica
+    let epoch: LeaderEpoch
+    let settings: ShareConfiguration
+    private let memory: MemoryLedger
+    let state: Lock<State> = Lock(State())
+
+    /// What the lock holds.
+    struct State {
+        /// Why it does not serve; nil if it does.
+        var obstacle: ErrorCode? = .coordinatorLoadInProgress
+        var table: ShareStateTable = ShareStateTable()
+        /// The table rests on the records before it.
+        var end: Offset = .zero
+        /// Bytes of the table when the log was read.
+        var loadedByteCount: Int = 0
+        var upkeep: Upkeep = Upkeep()
+    }
+
+    init(replica: Replica, epoch: LeaderEpoch, settings: ShareConfiguration, memory: MemoryLedger) {
+        (self.replica, self.epoch, self.settings, self.memory) = (replica, epoch, settings, memory)
+    }
+
+    /// Decides a call and appends its record; the goal is nil if the answer rests on no record.
+    func perform(_ call: ShareStateCall, exists: Bool, now: Timestamp) -> (
+        ShareStateAnswer, CommitGoal?
+    ) {
+        state.withLock { state in
+            if let obstacle = state.obstacle { return (ShareStateAnswer(obstacle), nil) }
+            let (answer, record) = state.table.decide(call, exists: exists)
+            if let record, let refusal = write(record, &state, now: now) { return (refusal, nil) }
+            if call.kind == .initialize { state.upkeep.topicsVersion = nil }
+            return (answer, CommitGoal(state.end, in: replica, epoch: epoch))
+        }
+    }
+
+    /// Appends a record and applies it; a snapshot follows when the key has enough updates.
+    ///
+    /// - Returns: why nothing has changed; nil if it is done.
+    func write(_ record: ShareStateRecord, _ state: inout State, now: Timestamp)
+        -> ShareStateAnswer?
+    {
+        let effect = state.table.effect(of: record, at: state.end)
+        guard memory.mayKeep(effect.growth, in: .shares, isNew: record.kind == .snapshot) else {
+            return .init(
+                .policyViolation, "The memory for share groups is full (strom.memory.state.bytes).")
+        }
+        var batch = RecordBatchBuilder()
+        record.append(to: &batch, now: now)
+        do throws(ReplicaError) {
+            guard let appended = try replica.append(batch, at: state.end, in: epoch, now: now)
+            else {
+                state.end = replica.status.endOffset
+                return .init(.notCoordinator)
+            }
+            state.end = appended.end
+        } catch {
+            return switch error {
+            case .notEnoughReplicas: .init(.coordinatorNotAvailable)
+            case .log(.batchTooLarge), .log(.largerThanSegment):
+                .init(.unknownServerError, "The state is larger than a record may be.")
+            default: .init(.notCoordinator)
+            }
+        }
+        state.table.apply(effect, to: record.key)
+        memory.enter(effect.growth, in: .shares)
+        if let entry = effect.entry, entry.updateCount >= max(settings.updatesPerSnapshot, 1) {
+            // If the log refuses it, the next update tries again.
+            _ = write(entry.snapshot(of: record.key), &state, now: now)
+        }
+        return nil
+    }
+
+    // MARK: Beginning and end
+
+    func serveIfEmpty() -> Bool {
+        let status = replica.status
+        guard status.isOnline, status.startOffset == status.endOffset else { return false }
+        serve(ShareStateTable(), readTo: status.endOffset)
+        return true
+    }
+
+    func load(now: Instant) throws(LoadFailure) {
+        var table = ShareStateTable()
+        let end = try replica.replayRecords { key, value, offset in
+            if let record = try ShareStateRecord(key: key, value: value) {
+                table.apply(table.effect(of: record, at: offset), to: record.key)
+            }
+        }
+        serve(table, readTo: end)
+    }
+
+    private func serve(_ table: ShareStateTable, readTo end: Offset) {
+        state.withLock { state in
+            guard state.obstacle == .coordinatorLoadInProgress else { return }
+            state = State(obstacle: nil, table: table, end: end, loadedByteCount: table.byteCount)
+            memory.enter(table.byteCount, in: .shares)
+            memory.noteLoaded(table.byteCount, in: .shares)
+        }
+    }
+
+    func close() {
+        state.withLock { state in
+            memory.enter(-state.table.byteCount, in: .shares)
+            memory.noteLoaded(-state.loadedByteCount, in: .shares)
+            state = State(obstacle: .notCoordinator)
+        }
+    }
+
+    var isClosed: Bool { state.withLock { $0.obstacle == .notCoordinator } }
+}

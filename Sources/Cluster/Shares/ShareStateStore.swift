@@ -1,0 +1,85 @@
+package import Bytes
+package import KafkaProtocol
+
+/// A partition as one share group consumes it (KIP-932).
+package struct SharePartitionKey: Hashable, Sendable {
+    package let groupID: String
+    package let topicID: Uuid
+    package let partition: Int32
+
+    package init(groupID: String, topicID: Uuid, partition: Int32) {
+        (self.groupID, self.topicID, self.partition) = (groupID, topicID, partition)
+    }
+}
+
+/// How far the delivery of a record has come, numbered as on the wire.
+package enum DeliveryState: Int8, Sendable {
+    case available = 0
+    case acquired = 1
+    case acknowledged = 2
+    /// Given up, and its dead letter is due (KIP-1191).
+    case archiving = 3
+    case archived = 4
+
+    /// Whether the record needs nothing more.
+    package var isFinished: Bool { self == .acknowledged || self == .archived }
+}
+
+/// Adjacent records in the same state; both offsets are included.
+package struct StateBatch: Equatable, Sendable {
+    package var firstOffset: Int64
+    package var lastOffset: Int64
+    package var state: DeliveryState
+    package var deliveryCount: Int16
+
+    package init(firstOffset: Int64, lastOffset: Int64, state: DeliveryState, deliveryCount: Int16)
+    {
+        (self.firstOffset, self.lastOffset) = (firstOffset, lastOffset)
+        (self.state, self.deliveryCount) = (state, deliveryCount)
+    }
+}
+
+/// What is stored of a share partition, or a change of it.
+package struct ShareState: Equatable, Sendable {
+    /// Grows when the state is set anew; writes of an older epoch are refused.
+    package var stateEpoch: Int32
+    /// All records before it are finished; -1 if the group has no position yet, or a write leaves it as it is.
+    package var startOffset: Int64
+    /// How many records from the start offset on are finished; -1 if that is not known.
+    package var deliveryCompleteCount: Int32
+    /// A read gives them in order and without overlaps. A write names only those that changed.
+    package var batches: [StateBatch]
+
+    package init(
+        stateEpoch: Int32 = 0, startOffset: Int64 = -1, deliveryCompleteCount: Int32 = -1,
+        batches: [StateBatch] = []
+    ) {
+        (self.stateEpoch, self.startOffset) = (stateEpoch, startOffset)
+        (self.deliveryCompleteCount, self.batches) = (deliveryCompleteCount, batches)
+    }
+}
+
+/// Keeps the state of share partitions for their leaders.
+///
+/// Any thread may call it, and no call blocks. `then` is called once, on any thread and with no lock held; it must not
+/// wait. After `coordinatorNotAvailable` a write may or may not have taken effect.
+package protocol ShareStateStore: Sendable {
+    /// Replaces the state by a start offset, unless its state epoch is higher.
+    func initialize(
+        _ key: SharePartitionKey, stateEpoch: Int32, startOffset: Int64,
+        then: @escaping @Sendable (ErrorCode) -> Void)
+
+    /// Reads the committed state, and fences the leaders of earlier epochs.
+    ///
+    /// The answer is `invalidRequest` if the group's coordinator has not initialized the state.
+    func read(
+        _ key: SharePartitionKey, leaderEpoch: Int32,
+        then: @escaping @Sendable (ErrorCode, ShareState) -> Void)
+
+    /// Merges a change into the state, and answers when it is committed.
+    ///
+    /// The start offset never goes back, and a finished record stays finished.
+    func write(
+        _ state: ShareState, of key: SharePartitionKey, leaderEpoch: Int32,
+        then: @escaping @Sendable (ErrorCode) -> Void)
+}

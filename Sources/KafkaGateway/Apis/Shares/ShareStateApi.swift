@@ -1,0 +1,121 @@
+import ClusterBroker
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
+import ClusterReplication
+import ClusterShares
+import Configuration
+package import KafkaMessages
+package import KafkaProtocol
+import Security
+import Syscalls
+
+/// InitializeShareGroupState (key 83): sets the state of share partitions anew, for the coordinator of their group.
+package enum InitializeShareGroupState: ShareStateApi {
+    package typealias Request = InitializeShareGroupStateRequest
+    package static let key = ApiKey.initializeShareGroupState
+    package static let versions: ClosedRange<Int16> = 0...0
+}
+
+/// ReadShareGroupState (key 84): tells the leader of partitions their state, and fences earlier leaders.
+package enum ReadShareGroupState: ShareStateApi {
+    package typealias Request = ReadShareGroupStateRequest
+    package static let key = ApiKey.readShareGroupState
+    package static let versions: ClosedRange<Int16> = 0...0
+}
+
+/// WriteShareGroupState (key 85): stores what was acknowledged and released.
+package enum WriteShareGroupState: ShareStateApi {
+    package typealias Request = WriteShareGroupStateRequest
+    package static let key = ApiKey.writeShareGroupState
+    package static let versions: ClosedRange<Int16> = 0...1
+}
+
+/// DeleteShareGroupState (key 86): removes the state of share partitions.
+package enum DeleteShareGroupState: ShareStateApi {
+    package typealias Request = DeleteShareGroupStateRequest
+    package static let key = ApiKey.deleteShareGroupState
+    package static let versions: ClosedRange<Int16> = 0...0
+}
+
+/// ReadShareGroupStateSummary (key 87): tells the start offsets of share partitions.
+package enum ReadShareGroupStateSummary: ShareStateApi {
+    package typealias Request = ReadShareGroupStateSummaryRequest
+    package static let key = ApiKey.readShareGroupStateSummary
+    package static let versions: ClosedRange<Int16> = 0...1
+}
+
+/// An API by which brokers call a share coordinator (KIP-932).
+protocol ShareStateApi: Api where Request: ShareStateRequest {}
+
+extension ShareStateApi {
+    package static func authorize(_ request: inout Request, _ access: Access) -> Refusal<
+        Request.Response
+    >? {
+        guard let code = access.refusal(.cluster) else { return nil }
+        let keys = request.calls.map { $0.key }
+        return .whole(
+            .init(
+                keys.map { _ in ShareStateAnswer(code, "Cluster authorization failed.") }, of: keys)
+        )
+    }
+
+    package static func begin(
+        _ request: Request, frame: inout MutableRawSpan, in context: RequestContext
+    ) -> Outcome {
+        // Kafka answers such a request with no results.
+        let isEmpty = request.groupId.isEmpty || request.topics.contains { $0.partitions.isEmpty }
+        let header = context.replyHeader
+        return AwaitedStates.outcome(of: isEmpty ? [] : request.calls, context) {
+            header.reply(Request.Response($0, of: $1))
+        }
+    }
+}
+
+/// Answers of the share coordinator that wait for their records to be committed.
+private struct AwaitedStates: Waiting {
+    typealias Respond = ([ShareStateAnswer], [SharePartitionKey]) -> Reply
+
+    let deadline: Instant
+    let keys: [SharePartitionKey]
+    let results: [(answer: ShareStateAnswer, goal: CommitGoal?)]
+    let respond: Respond
+
+    var watched: [ObjectIdentifier] {
+        results.compactMap { $0.goal.map { ObjectIdentifier($0.replica) } }
+    }
+    var isAwaitedAtStop: Bool { true }
+    var letsProducesBegin: Bool { true }
+    var keptByteCount: Int { 160 * keys.count }
+
+    static func outcome(
+        of calls: [ShareStateCall], _ context: RequestContext, respond: @escaping Respond
+    ) -> Outcome {
+        let (loop, core) = (context.loop, context.broker.core)
+        let image = core.image
+        let results = calls.map { call in
+            let index =
+                image.hasShareGroups && !loop.isStale ? call.key.coordinator(in: image)?.index : nil
+            return core.shareCoordinator.perform(call, at: index, in: image, now: loop.wallTime)
+        }
+        // Only reads answer with batches, and they can be repeated.
+        let batchCount = results.reduce(0) { $0 + $1.answer.state.batches.count }
+        guard batchCount == 0 || context.hasRoom(for: batchCount, each: 64) else { return .close }
+        var awaited = AwaitedStates(
+            deadline: loop.now.advanced(byMilliseconds: loop.configuration.shares.writeTimeoutMs),
+            keys: calls.map { $0.key }, results: results, respond: respond)
+        return awaited.finish(in: loop).map(Outcome.reply) ?? .wait(awaited)
+    }
+
+    mutating func finish(in loop: LoopContext) -> Reply? {
+        if !loop.isDue(deadline),
+            results.contains(where: { $0.goal?.watch(tell: loop.mailbox) == true })
+        {
+            return nil
+        }
+        return respond(
+            results.map {
+                $0.goal?.isReached ?? true ? $0.answer : .init(.coordinatorNotAvailable)
+            }, keys)
+    }
+}
