@@ -92,6 +92,8 @@ extension ApiTable {
         Row(AssignReplicasToDirs.self, needs: [.clusterAction]),
         Row(ListConfigResources.self, needs: [.describeConfigs(.cluster)]),
         Row(DescribeTopicPartitions.self, needs: [.describe(.topic)]),
+        Row(ShareFetch.self, needs: [.read(.group), .read(.topic)]),
+        Row(ShareAcknowledge.self, needs: [.read(.group), .read(.topic)]),
         Row(AddRaftVoter.self, needs: [.alter(.cluster)]),
         Row(RemoveRaftVoter.self, needs: [.alter(.cluster)]),
         Row(UpdateRaftVoter.self, needs: [.clusterAction]),

@@ -36,6 +36,13 @@ struct ClusterCrashTests {
         }
     }
 
+    @Test(arguments: 0..<8 as Range<UInt64>)
+    func `A share group gets each record, and none again that it has accepted`(first: UInt64) {
+        Seeds.run(every: Seeds.areChosen ? 8 : 512, from: first, steps: 40, of: "ClusterCrashTests") { seed in
+            try ClusterWorld(seed: seed, hasQueues: true)
+        }
+    }
+
     @Test(arguments: [false, true], 0..<4 as Range<UInt64>)
     func `The first answer after a kill names the new leader`(ofController: Bool, seed: UInt64)
         throws

@@ -54,7 +54,7 @@ package final class QueueService: Service {
         if let known = partition(key, rules, now: now), known.replica === replica { return known }
         guard surroundings.memory.mayKeep(SharePartition.byteCount(of: key), in: .shares, isNew: true) else { throw .noMemory }
         let isUnclean = broker.image.topics[key.topicID]?.partition(key.partition)?.uncleanEpoch == replica.leaderEpoch
-        let new = SharePartition(key, of: replica, isUnclean: isUnclean, rules, storedIn: broker.shareStates, surroundings)
+        let new = SharePartition(key, of: replica, isUnclean: isUnclean, rules, on: broker, surroundings)
         guard replica.obstacle(inEpoch: new.leaderEpoch) == nil else { throw ShareFailure(.notLeaderOrFollower) }
         return partitions.withLock { partitions in
             if let other = partitions[key], other.replica === replica { return other }

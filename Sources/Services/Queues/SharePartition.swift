@@ -1,8 +1,10 @@
+import ClusterBroker
 package import ClusterMetadata
 package import ClusterReplication
 import ClusterShares
 package import EventLoop
 import KafkaProtocol
+import LogEngine
 package import Syscalls
 import Telemetry
 
@@ -27,6 +29,7 @@ package final class SharePartition: Sendable {
     /// Where the log ended when the first consumer asked.
     let firstEnd: Offset
     let surroundings: QueueSurroundings
+    let commits: CommitWaits
     private let isUnclean: Bool
     private let store: any ShareStateStore
     private let shared: Lock<Shared>
@@ -34,10 +37,10 @@ package final class SharePartition: Sendable {
     /// `isUnclean` says that the leader's election may have lost records.
     init(
         _ key: SharePartitionKey, of replica: Replica, isUnclean: Bool, _ rules: DeliveryRules,
-        storedIn store: any ShareStateStore, _ surroundings: QueueSurroundings
+        on broker: LocalBroker, _ surroundings: QueueSurroundings
     ) {
         (self.key, self.replica, self.isUnclean) = (key, replica, isUnclean)
-        (self.store, self.surroundings) = (store, surroundings)
+        (store, commits, self.surroundings) = (broker.shareStates, broker.commits, surroundings)
         let status = replica.status
         (leaderEpoch, firstEnd) = (status.leaderEpoch, status.highWatermark)
         shared = Lock(Shared(state: SharePartitionState(rules), lastUse: surroundings.clock()))

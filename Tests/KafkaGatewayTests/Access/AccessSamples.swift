@@ -108,6 +108,8 @@ extension AccessSample {
         AccessSample(JoinGroup.self) { $0.groupId = "g" },
         AccessSample(SyncGroup.self) { $0.groupId = "g" },
         AccessSample(Heartbeat.self) { $0.groupId = "g" },
+        AccessSample(ShareFetch.self) { $0.groupId = "g" },
+        AccessSample(ShareAcknowledge.self) { $0.groupId = "g" },
         AccessSample(LeaveGroup.self) { $0.groupId = "g" },
         AccessSample(DescribeGroups.self) { $0.groups = ["g"] },
         AccessSample(DeleteGroups.self) { $0.groupsNames = ["g"] },

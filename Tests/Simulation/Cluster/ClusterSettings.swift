@@ -34,6 +34,20 @@ struct ClusterSettings {
         values["replica.lag.time.max.ms"] = "4000"
     }
 
+    /// Makes locks and members of share groups expire soon, and the log of their state short.
+    mutating func shortenLocks() {
+        let times = ["record.lock.duration": QueueChecker.lockMs, "session.timeout": 3000, "heartbeat.interval": 500]
+        for (name, time) in times {
+            values["group.share.\(name).ms"] = "\(time)"
+            values["group.share.min.\(name).ms"] = "\(time)"
+        }
+        values["group.share.partition.max.record.locks"] = "100"
+        values["share.coordinator.state.topic.num.partitions"] = "2"
+        values["share.coordinator.snapshot.update.records.per.snapshot"] = "20"
+        values["share.coordinator.state.topic.prune.interval.ms"] = "3000"
+        values["share.coordinator.cold.partition.snapshot.interval.ms"] = "3000"
+    }
+
     /// Gives tables a store of their own.
     mutating func nameLake() { values["strom.lake.store"] = "file:///lake" }
 

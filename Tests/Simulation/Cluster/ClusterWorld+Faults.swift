@@ -48,6 +48,7 @@ extension ClusterWorld {
         try beginKeys()
         try registerSchema()
         try changeLake()
+        try changeQueue()
     }
 
     /// Repairs the network and the disks, and has paused processes go on.

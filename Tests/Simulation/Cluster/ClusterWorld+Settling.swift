@@ -26,6 +26,7 @@ extension ClusterWorld {
         try settleKeys()
         try settleSchemas()
         try settleLake()
+        try settleQueue()
         let own = ["__cluster_metadata-0", "\(TopicName.consumerOffsets)-0"]
         for directory in own + recordDirectories + transactionDirectories {
             var logs = EqualLogs(of: directory)

@@ -136,7 +136,7 @@ extension ClusterWorld {
     }
 
     /// The replica of a partition that leads it.
-    private func leader(of partition: TopicPartition) -> Replica? {
+    func leader(of partition: TopicPartition) -> Replica? {
         for life in nodes.compactMap(\.life) {
             guard let topic = life.broker.image.topics[partition.topic] else { continue }
             let replica = life.ledReplica(of: topic.id, partition.partition.rawValue)

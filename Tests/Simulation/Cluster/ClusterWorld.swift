@@ -13,6 +13,7 @@ internal import Syscalls
 /// - `ClusterWorld+RenewedTopic`: a topic that is deleted and created again
 /// - `ClusterWorld+Transactions`: transactional producers
 /// - `ClusterWorld+Groups`: members of groups
+/// - `ClusterWorld+Queues`: a share group
 /// - `ClusterWorld+Keys`: a compacted topic
 /// - `ClusterWorld+Schemas`: clients of the schema registry
 /// - `ClusterWorld+Lake`: the tables of topics
@@ -61,6 +62,8 @@ package final class ClusterWorld: SeededWorld {
     var keys: (topic: SharedTopic, writer: SimulatedKeyWriter)?
     let hasGroups: Bool
     var groups: GroupClients?
+    let hasQueues: Bool
+    var queue: QueueClients?
     let hasTransactions: Bool
     var transactions: TransactionClients?
     /// The producer ids that brokers have given.
@@ -72,8 +75,9 @@ package final class ClusterWorld: SeededWorld {
 
     /// With `hasRegistry` clients also register schemas, and no operator works, whose acts may lose all copies of a log.
     ///
-    /// With `hasLake` the topics of producers and of transactions are tables.
-    package init(seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false) throws {
+    /// With `hasLake` the topics of producers and of transactions are tables; with `hasQueues` a share group reads them.
+    package init(seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false) throws {
+        self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
         random = SeededGenerator(seed: seed)
         let count = random.pick([3, 3, 5])
@@ -83,7 +87,7 @@ package final class ClusterWorld: SeededWorld {
         rates = FaultRates(&random, risksVoters: plan.isEmpty)
         minInsyncReplicas = random.pick([1, 2])
         var workload = SeededGenerator(seed: ~seed)
-        hasTransactions = workload.happens(0.3) || hasLake
+        hasTransactions = workload.happens(0.3) || hasLake || hasQueues
         hasGroups = workload.happens(0.3)
         hasRenewedTopic = workload.happens(0.3)
         let store = workload.happens(0.4) ? SimulatedStore(seed: workload.next()) : nil
@@ -96,6 +100,7 @@ package final class ClusterWorld: SeededWorld {
         var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)
         if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
         if hasLake, store == nil { settings.nameLake() }
+        if hasQueues { settings.shortenLocks() }
         self.settings = settings
         let hasSeveral = plan.contains { $0.needsSeveralDirectories } || random.happens(0.2)
         driftClocks()

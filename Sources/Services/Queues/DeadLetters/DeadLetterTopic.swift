@@ -1,5 +1,6 @@
 import Bytes
 import ClusterBroker
+import ClusterCoordination
 import ClusterMetadata
 import ClusterPeers
 import ClusterReplication
@@ -40,7 +41,7 @@ struct DeadLetterTopic: Sendable {
     }
 
     /// Writes a batch as with acks=all; `done` is called once, on any thread.
-    func write(_ letters: consuming DeadLetterBatch, _ done: @escaping Completion) {
+    func write(_ letters: consuming DeadLetterBatch, _ commits: CommitWaits, _ done: @escaping Completion) {
         var buffer = ByteBuffer()
         let header = letters.finish(into: &buffer)
         guard header.recordCount > 0 else { return done(nil) }
@@ -51,24 +52,16 @@ struct DeadLetterTopic: Sendable {
         do throws(ReplicaError) {
             var frame = buffer.mutableBytes
             let batch = try replica.append(&frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1, now: broker.wallTime)
-            awaitCommit(of: batch, in: replica, until: broker.clock().advanced(byMilliseconds: timeoutMs), done)
+            commits.after(CommitGoal(batch.end, in: replica, epoch: batch.leaderEpoch)) { [index] isCommitted in
+                done(isCommitted ? nil : DeadLetterFault("its partition \(index) does not commit them"))
+            }
         } catch {
             done(DeadLetterFault("its partition \(index) refuses them (\(error))"))
         }
     }
 
-    private var timeoutMs: Int64 { broker.configuration.shares.writeTimeoutMs }
-
-    private func awaitCommit(of batch: AppendedBatch, in replica: Replica, until end: Instant, _ done: @escaping Completion) {
-        switch replica.fate(of: batch, tell: nil) {
-        case .durable: done(nil)
-        case .underWay where broker.clock() < end:
-            broker.later(withinMs: 5) { awaitCommit(of: batch, in: replica, until: end, done) }
-        case .underWay, .lost: done(DeadLetterFault("its partition \(index) does not commit them"))
-        }
-    }
-
     private func send(_ batch: [UInt8], to leader: Int32, _ done: @escaping Completion) {
+        let timeoutMs = broker.configuration.shares.writeTimeoutMs
         var partition = ProduceRequest.TopicData.PartitionData()
         (partition.index, partition.records) = (index, .bytes(batch))
         var data = ProduceRequest.TopicData()

@@ -75,7 +75,7 @@ final class DeadLetterWriter: Sendable {
         let (reached, count, byteCount) = (letters.end, letters.builder.recordCount, letters.builder.byteCount)
         guard reached > due[0].firstOffset else { throw DeadLetterFault("its max.message.bytes is too small") }
         broker.memory.enter(byteCount, in: .shares)
-        topic.write(letters) { [self] fault in
+        topic.write(letters, partition.commits) { [self] fault in
             broker.memory.enter(-byteCount, in: .shares)
             if fault == nil { partition.surroundings.meter.deadLetters.add(count) }
             end(due, of: partition, with: fault.map { .failure($0) } ?? .success(reached), on: broker)
