@@ -82,6 +82,10 @@ package struct AdminPages: Sendable {
             { page in page.write(broker.replicas.all) },
             { page in
                 for service in broker.services { service.writeMetrics(of: broker.core, to: &page) }
+                page.begin(Metrics.groups)
+                for (type, state, count) in broker.lagMeter.groupCounts {
+                    page.sample(type, state, value: Int64(count))
+                }
                 page.write(broker.lagMeter.groupLags(now: now))
             },
             { page in
@@ -302,7 +306,7 @@ extension MetricsPage {
         for (series, lag) in zip(series, lags) { sample(series, value: lag.records) }
         begin(Metrics.groupLagSeconds)
         for (series, lag) in zip(series, lags) {
-            sample(series, number: Double(lag.milliseconds) / 1000)
+            if let age = lag.milliseconds { sample(series, number: Double(age) / 1000) }
         }
     }
 }

@@ -53,12 +53,12 @@ package enum Metrics {
     static let memoryCeiling = Metric(
         "strom_memory_ceiling_bytes", .gauge,
         help:
-            "Upper limit of that memory: strom.memory.bytes. Groups, transactions and metadata have limits of "
+            "Upper limit of that memory: strom.memory.bytes. Groups, transactions, metadata and shares have limits of "
             + "their own.")
     static let memoryStateCeiling = Metric(
         "strom_memory_state_ceiling_bytes", .gauge, by: "account",
         help:
-            "Upper limit for groups, transactions and metadata: each has a share of strom.memory.state.bytes. "
+            "Upper limit for groups, transactions, metadata and shares: each has a part of strom.memory.state.bytes. "
             + "New ones are refused when four fifths are used.")
     static let memoryInFlight = Metric(
         "strom_memory_in_flight_bytes", .gauge,
@@ -151,10 +151,13 @@ package enum Metrics {
     static let highWatermark = Metric(
         "strom_log_high_watermark", .gauge, by: "topic", "partition",
         help: "Offset after the last record that consumers can read.")
+    static let groups = Metric(
+        "strom_groups", .gauge, by: "type", "state", help: "Groups that this broker coordinates.")
     static let groupLagRecords = Metric(
         "strom_group_lag_records", .gauge, by: "group", "topic", "partition",
         help:
-            "Records that the group can read and has not committed. Records that were deleted do not count."
+            "Records that the group can read and has not committed. Records that were deleted do not count. "
+            + "For a share group: records from its start offset on that are not finished."
     )
     static let groupLagSeconds = Metric(
         "strom_group_lag_seconds", .gauge, by: "group", "topic", "partition",
@@ -176,7 +179,7 @@ package enum Metrics {
             underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,
             replicas, offlineReplicas,
             logBytes, logStart, logEnd, highWatermark,
-        ] + services + [groupLagRecords, groupLagSeconds]
+        ] + services + [groups, groupLagRecords, groupLagSeconds]
     }
 
     /// docs/manual/metrics.md: the rows as a page.

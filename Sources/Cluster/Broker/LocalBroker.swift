@@ -64,6 +64,8 @@ package final class LocalBroker: Sendable {
     package let producerIDs: ProducerIDAllocator
     package let commits: CommitWaits
     package let shareStates: ShareStateClient
+    package let shareGroups: ShareGroupDriver
+    package let shareLag: ShareLagMeter
 
     // MARK: What requests use
 
@@ -130,7 +132,10 @@ package final class LocalBroker: Sendable {
         commits = CommitWaits(core)
         shareStates = ShareStateClient(core, commits: commits, topicCreator: topicCreator)
         groupDriver = GroupDriver(core)
-        lagMeter = GroupLagMeter(core)
+        shareGroups = ShareGroupDriver(
+            core, groups: groupDriver, commits: commits, states: shareStates)
+        shareLag = ShareLagMeter(core, states: shareStates)
+        lagMeter = GroupLagMeter(core, shares: shareLag)
         transactionDriver = TransactionDriver(core, producerIDs: producerIDs, commits: commits)
         verifier = TransactionVerifier(core)
 
@@ -148,7 +153,7 @@ package final class LocalBroker: Sendable {
             admission.tasks, fencing.tasks, ControllerTasks.forTokens(core), growth.tasks,
             inSync.tasks, ControllerTasks.forLeaders(core), assignments.tasks,
             elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
-            MissingLogin.tasks(of: core), shareStates.tasks, commits.tasks,
+            MissingLogin.tasks(of: core), shareStates.tasks, shareGroups.tasks, commits.tasks,
         ]
         scheduler = TaskScheduler(
             core, trustedClock: trustedClock, files: Array(files.joined()),

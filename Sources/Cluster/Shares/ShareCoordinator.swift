@@ -27,6 +27,16 @@ package final class ShareCoordinator: Coordinator {
         return partition.perform(call, exists: call.key.exists(in: image), now: now)
     }
 
+    /// The summaries of all share partitions that are coordinated here, committed or not.
+    package var summaries: [(SharePartitionKey, ShareStateAnswer)] {
+        partitions.all.flatMap { partition in
+            let table = partition.state.withLock { $0.table }
+            return table.entries.keys.map {
+                ($0, table.decide(ShareStateCall(.summarize, $0), exists: true).0)
+            }
+        }
+    }
+
     /// Forgets deleted topics and keeps the logs short; `image` gives the image in force.
     package func tidy(image: () -> MetadataImage, now: Instant, wallTime: Timestamp) {
         for partition in partitions.all {

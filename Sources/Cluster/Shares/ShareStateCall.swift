@@ -31,6 +31,9 @@ package struct ShareStateAnswer: Sendable, Equatable {
     package var state: ShareState = ShareState(startOffset: 0)
     package var leaderEpoch: Int32 = 0
 
+    package static let unknownPartition: ShareStateAnswer = .init(
+        .unknownTopicOrPartition, "This server does not host this topic-partition.")
+
     package init(_ code: ErrorCode, _ message: String? = nil) {
         (self.code, self.message) = (code, message)
     }

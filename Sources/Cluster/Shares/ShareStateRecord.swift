@@ -76,3 +76,22 @@ extension ShareStateRecord {
         state.batches.removeAll { !$0.isValid }
     }
 }
+
+/// A record of `__share_group_state` in words; nil for other bytes.
+package func shareStateText(key: [UInt8], value: [UInt8]?) -> String? {
+    let read: ShareStateRecord?
+    if let value {
+        read = try? unsafe ShareStateRecord(key: key.span.bytes, value: value.span.bytes)
+    } else {
+        read = try? unsafe ShareStateRecord(key: key.span.bytes, value: nil)
+    }
+    guard let record = read else { return nil }
+    guard record.kind != .tombstone else { return "tombstone of \(record.key)" }
+    let state = record.state
+    let epoch = record.kind == .snapshot ? "state epoch \(state.stateEpoch), " : ""
+    return
+        "\(record.kind) of \(record.key): \(epoch)leader epoch \(record.leaderEpoch), start \(state.startOffset)"
+        + state.batches.map {
+            ", \($0.firstOffset)-\($0.lastOffset) \($0.state) (\($0.deliveryCount))"
+        }.joined()
+}

@@ -47,7 +47,7 @@ package struct ShareState: Equatable, Sendable {
     package var startOffset: Int64
     /// How many records from the start offset on are finished; -1 if that is not known.
     package var deliveryCompleteCount: Int32
-    /// A read gives them in order and without overlaps. A write names only those that changed.
+    /// A read gives them in order and without overlaps; a write names only those that changed.
     package var batches: [StateBatch]
 
     package init(

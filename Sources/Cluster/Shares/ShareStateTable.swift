@@ -60,12 +60,7 @@ struct ShareStateTable {
     func decide(_ call: ShareStateCall, exists: Bool) -> (ShareStateAnswer, ShareStateRecord?) {
         let (key, entry) = (call.key, entries[call.key])
         if let refusal = Self.refusal(of: call, entry) { return (refusal, nil) }
-        guard exists else {
-            return (
-                .init(.unknownTopicOrPartition, "This server does not host this topic-partition."),
-                nil
-            )
-        }
+        guard exists else { return (.unknownPartition, nil) }
         var answer = ShareStateAnswer(.none)
         var state = call.state
         switch (call.kind, entry) {

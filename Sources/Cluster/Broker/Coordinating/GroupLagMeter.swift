@@ -1,3 +1,4 @@
+import ClusterShares
 import Bytes
 import ClusterGroups
 import ClusterMetadata
@@ -12,21 +13,24 @@ package struct GroupLag: Sendable {
     package let partition: TopicPartition
     /// Records that it could read and has not committed.
     package let records: Int64
-    /// How old the first of them is; 0 where there are none.
-    package let milliseconds: Int64
+    /// How old the first of them is; 0 where there are none, and nil where only another broker can tell.
+    package let milliseconds: Int64?
 }
 
 /// Measures how far groups are behind.
 package final class GroupLagMeter: Sendable {
     private let core: BrokerCore
+    private let shares: ShareLagMeter
     private let lagTimes = Lock(LagTimes())
 
-    init(_ core: BrokerCore) {
+    init(_ core: BrokerCore, shares: ShareLagMeter) {
+        self.shares = shares
         self.core = core
     }
 
     /// The lag of every group that is coordinated here, in every partition that is led here.
     ///
+    /// Share groups follow, with the partitions whose state is coordinated here.
     /// The age of a record takes a look into the log where something has moved since this was asked
     /// last: this is for threads that may wait for a disk.
     package func groupLags(now: Timestamp) -> [GroupLag] {
@@ -34,7 +38,21 @@ package final class GroupLagMeter: Sendable {
         let known = lagTimes.withLock { $0 }
         var times = LagTimes()
         defer { lagTimes.withLock { $0 = times } }
-        return core.groups.positions.compactMap { position in
+        let ofShares: [GroupLag] = shares.coordinatedPositions().compactMap { key, position in
+            guard position.lag >= 0, let topic = image.topics[key.topicID] else { return nil }
+            var time = position.lag == 0 ? now : nil
+            if time == nil, let replica = core.replica(of: topic.id, key.partition) {
+                let next = max(Offset(rawValue: position.startOffset), replica.status.startOffset)
+                time = times.time(at: next, of: replica, knowing: known)
+            }
+            return GroupLag(
+                group: key.groupID,
+                partition: TopicPartition(
+                    topic: topic.name, partition: PartitionIndex(rawValue: key.partition)),
+                records: position.lag, milliseconds: time.map { max(0, now.rawValue - $0.rawValue) }
+            )
+        }
+        let ofOthers: [GroupLag] = core.groups.positions.compactMap { position in
             let index = position.partition.partition.rawValue
             guard let topic = image.topics[position.partition.topic],
                 position.committed.isOf(topic: topic.id),
@@ -48,6 +66,20 @@ package final class GroupLagMeter: Sendable {
             return GroupLag(
                 group: position.group, partition: position.partition, records: records,
                 milliseconds: time.map { max(0, now.rawValue - $0.rawValue) } ?? 0)
+        }
+        return ofOthers + ofShares.sorted { ($0.group, $0.partition) < ($1.group, $1.partition) }
+    }
+
+    /// How many groups this broker coordinates, by type and state.
+    package var groupCounts: [(type: String, state: String, count: Int)] {
+        var counts: [[String]: Int] = [:]
+        for partition in core.groups.all {
+            for group in (try? partition.list()) ?? [] {
+                counts[[group.type, group.state], default: 0] += 1
+            }
+        }
+        return counts.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
+            ($0.key[0], $0.key[1], $0.value)
         }
     }
 }

@@ -76,19 +76,8 @@ package final class ShareStateClient: ShareStateStore {
 
     /// Makes several calls; `then` gets the answers in their order.
     func ask(all calls: [ShareStateCall], then: @escaping @Sendable ([ShareStateAnswer]) -> Void) {
-        guard !calls.isEmpty else { return commits.after(nil) { _ in then([]) } }
-        let gathered = Lock(
-            (answers: calls.map { _ in ShareStateAnswer(.none) }, missing: calls.count))
-        for (index, call) in calls.enumerated() {
-            ask(call) { answer in
-                let all: [ShareStateAnswer]? = gathered.withLock {
-                    $0.answers[index] = answer
-                    $0.missing -= 1
-                    return $0.missing == 0 ? $0.answers : nil
-                }
-                if let all { then(all) }
-            }
-        }
+        let gathering = Gathering(count: calls.count, then: then)
+        for (place, call) in calls.enumerated() { ask(call) { gathering.give($0, at: place) } }
     }
 
     var tasks: [PeriodicTask] {

@@ -49,6 +49,9 @@ package struct PartitionSet: Sendable, Equatable {
         }
     }
 
+    /// Takes all partitions of the topic out.
+    mutating func remove(topic topicID: Uuid) { topics[topicID] = nil }
+
     /// Whether the other has all of these.
     package func isSubset(of other: PartitionSet) -> Bool {
         topics.allSatisfy { $0.value.isSubset(of: other[$0.key]) }

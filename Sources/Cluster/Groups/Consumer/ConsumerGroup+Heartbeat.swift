@@ -124,7 +124,7 @@ extension ConsumerGroup {
     }
 
     /// The place of one who joins, joins again, or takes the place of its old self.
-    private mutating func join(_ request: ConsumerHeartbeat) throws(ConsumerGroupError) -> Int {
+    mutating func join(_ request: ConsumerHeartbeat) throws(ConsumerGroupError) -> Int {
         if let instanceID = request.instanceID, let place = index(ofInstance: instanceID) {
             let old = members[place]
             // One of the classic protocol does not say that it leaves.
@@ -184,7 +184,7 @@ extension ConsumerGroup {
     ///
     /// - Returns: whether the topics to assign to the member are others than before; those of a new pattern are not
     ///   known yet.
-    private mutating func takeIn(_ request: ConsumerHeartbeat, at place: Int) -> Bool {
+    mutating func takeIn(_ request: ConsumerHeartbeat, at place: Int) -> Bool {
         var member = members[place]
         let before = member
         member.instanceID = request.instanceID ?? member.instanceID

@@ -68,9 +68,12 @@ extension ConsumerGroup {
             known.values.map { ($0.id, $0.partitionCount) }, uniquingKeysWith: { first, _ in first }
         )
         let assigned = assignor.assign(subscribers, partitionCounts: counts)
-        for member in members {
-            let target = assigned[member.id] ?? PartitionSet()
-            guard targets[member.id] != target else { continue }
+        setTargets(members.map { assigned[$0.id] ?? PartitionSet() })
+    }
+
+    /// Makes these the targets of the group epoch, in the order of the members.
+    mutating func setTargets(_ assigned: [PartitionSet]) {
+        for (member, target) in zip(members, assigned) where targets[member.id] != target {
             targets[member.id] = target
             records.append(.target(member.id, target))
         }

@@ -9,6 +9,7 @@ package enum CoordinatorRecord {
     case offset(group: String, TopicPartition, CommittedOffset?)
     case classicGroup(String, GroupMetadataValue?)
     case consumerGroup(String, ConsumerGroupRecord)
+    case shareGroup(String, ShareGroupRecord)
 }
 
 // MARK: - Writing
@@ -37,6 +38,8 @@ extension CoordinatorRecord {
             Self.encodeClassicGroup(group, metadata, &key, &value)
         case .consumerGroup(let group, let record):
             Self.encodeConsumerGroup(group, record, &key, &value)
+        case .shareGroup(let group, let record):
+            record.encode(of: group, &key, &value)
         }
     }
 
@@ -133,7 +136,7 @@ extension CoordinatorRecord {
 // MARK: - Reading
 
 extension CoordinatorRecord {
-    /// Reads a record; nil for kinds that this version does not keep (share and streams groups).
+    /// Reads a record; nil for kinds that this version does not keep.
     package init?(key: RawSpan, value: RawSpan?) throws(MalformedMessage) {
         var reader = ByteReader(key, budget: ByteReader.budget(forFrameOf: key.byteCount))
         let type = reader.read(Int16.self)
@@ -148,6 +151,8 @@ extension CoordinatorRecord {
         case GroupMetadataKey.recordType:
             let key = try GroupMetadataKey(from: &reader, version: 0)
             self = .classicGroup(key.group, try Self.read(value, GroupMetadataValue.self))
+        case Self.shareTypes:
+            self = try Self.shareRecord(type, &reader, value)
         default:
             guard let (group, record) = try Self.consumerRecord(type, &reader, value) else {
                 return nil
@@ -194,7 +199,7 @@ extension CoordinatorRecord {
         }
     }
 
-    private static func read<Value: Message>(
+    static func read<Value: Message>(
         _ value: RawSpan?, _: Value.Type
     ) throws(MalformedMessage) -> Value? {
         guard let value else { return nil }

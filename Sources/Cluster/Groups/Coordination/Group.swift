@@ -1,16 +1,27 @@
 import KafkaMessages
 import Syscalls
 
-/// A group of either kind.
+/// A group of any kind.
 enum Group: Sendable {
     case classic(ClassicGroup)
     case consumer(ConsumerGroup)
+    case share(ShareGroup)
+
+    /// Its type and its protocol type, as ListGroups tells them.
+    var kind: (type: String, protocolType: String) {
+        switch self {
+        case .classic(let group): ("classic", group.protocolType ?? "")
+        case .consumer: ("consumer", ConsumerProtocol.type)
+        case .share: (ShareGroup.type, ShareGroup.type)
+        }
+    }
 
     /// Whether nobody is in it.
     var isEmpty: Bool {
         switch self {
         case .classic(let group): group.state == .empty || group.state == .dead
         case .consumer(let group): group.members.isEmpty
+        case .share(let group): group.roster.members.isEmpty
         }
     }
 
@@ -20,6 +31,7 @@ enum Group: Sendable {
         case .classic(let group):
             group.state == .empty && group.protocolType != nil ? group.stateTimestamp : nil
         case .consumer(let group): group.members.isEmpty ? group.emptySince : nil
+        case .share: nil
         }
     }
 
@@ -27,6 +39,7 @@ enum Group: Sendable {
         switch self {
         case .classic(let group): group.state.name
         case .consumer(let group): group.stateName
+        case .share(let group): group.stateName
         }
     }
 
@@ -34,6 +47,7 @@ enum Group: Sendable {
         switch self {
         case .classic(let group): group.nextDeadline
         case .consumer(let group): group.nextDeadline
+        case .share(let group): group.roster.nextDeadline
         }
     }
 
@@ -42,6 +56,7 @@ enum Group: Sendable {
         switch self {
         case .classic(let group): group.subscribedTopics
         case .consumer(let group): group.subscribedTopics
+        case .share: []
         }
     }
 
@@ -50,6 +65,9 @@ enum Group: Sendable {
         switch self {
         case .classic: [.classicGroup(id, nil)]
         case .consumer(let group): group.tombstones.map { .consumerGroup(id, $0) }
+        case .share(let group):
+            [.shareGroup(id, .partitions(nil))]
+                + group.roster.tombstones.map { .shareGroup(id, .roster($0)) }
         }
     }
 }

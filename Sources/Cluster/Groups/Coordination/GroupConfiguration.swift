@@ -5,6 +5,8 @@ import Syscalls
 package struct GroupConfiguration: Sendable {
     package var classic = ClassicGroup.Settings()
     package var consumer = ConsumerGroup.Settings()
+    /// How long a new coordinator waits for the first heartbeat of a member of a share group.
+    var shareSessionTimeoutMs: Int64 = 45_000
     package var offsetMetadataMaxBytes = 4096
     package var offsetsRetentionMs: Int64 = 604_800_000
     package var allowsUpgrade = true
@@ -39,6 +41,7 @@ package struct GroupConfiguration: Sendable {
         consumer.assignors = configuration.groups.consumerAssignors.compactMap {
             PartitionAssignor(rawValue: $0)
         }
+        shareSessionTimeoutMs = configuration.shares.sessionTimeoutMs
         offsetMetadataMaxBytes = configuration.offsets.maxMetadataLength
         offsetsRetentionMs = configuration.offsets.retentionMinutes * 60_000
     }

@@ -48,8 +48,10 @@ package final class GroupCoordinator: Coordinator {
 
     package func follow(_ image: MetadataImage, on node: Int32, _ replicas: Replicas) {
         let (settings, memory, log) = (settings, memory, log)
-        partitions.follow(image, on: node, replicas) { replica, _ in
-            OffsetsPartition(replica: replica, settings: settings, memory: memory, log: log)
+        partitions.follow(image, on: node, replicas) { replica, epoch in
+            OffsetsPartition(
+                replica: replica, epoch: epoch, topicsVersion: image.topicsVersion,
+                settings: settings, memory: memory, log: log)
         }
     }
 

@@ -12,6 +12,7 @@ struct LoadedGroups {
     private(set) var offsets = GroupOffsets()
     private(set) var classic: [String: GroupMetadataValue] = [:]
     private(set) var consumers: [String: ConsumerGroup] = [:]
+    private(set) var shares: [String: ShareGroup] = [:]
 
     /// Takes in the records of a slice.
     ///
@@ -77,6 +78,8 @@ struct LoadedGroups {
             offsets.forget(group, partition)
         case .classicGroup(let id, let value):
             classic[id] = value
+        case .shareGroup(let id, let record):
+            shares.replay(record, of: id)
         case .consumerGroup(let id, .epoch(nil, _)):
             consumers[id] = nil
         case .consumerGroup(let id, let record):

@@ -7,7 +7,7 @@ package struct GroupListing: Sendable {
     package let id: String
     package let protocolType: String
     package let state: String
-    /// `classic` or `consumer`.
+    /// Such as `classic`, `consumer` or `share`.
     package let type: String
 }
 
@@ -16,18 +16,16 @@ extension OffsetsPartition {
     package func list() throws(GroupError) -> [GroupListing] {
         try read { state in
             state.groups.all.map { id, group in
-                switch group {
-                case .classic(let classic):
-                    GroupListing(
-                        id: id, protocolType: classic.protocolType ?? "", state: group.stateName,
-                        type: "classic")
-                case .consumer:
-                    GroupListing(
-                        id: id, protocolType: ConsumerProtocol.type, state: group.stateName,
-                        type: "consumer")
-                }
+                GroupListing(
+                    id: id, protocolType: group.kind.protocolType, state: group.stateName,
+                    type: group.kind.type)
             }
         }
+    }
+
+    /// Whether there is a group of any kind with this id.
+    package func contains(_ id: String) throws(GroupError) -> Bool {
+        try read { $0.groups.contains(id) }
     }
 
     /// A classic group as it is; nil where there is none, or one of another kind.
@@ -52,6 +50,10 @@ extension OffsetsPartition {
             try state.checkService()
             guard let group = state.groups[id] else { throw .groupNotFound }
             guard group.isEmpty else { throw .notEmpty }
+            // The state of a share group goes first.
+            if let share = group.share, share.hasOrder || !share.partitions.names.isEmpty {
+                throw .loading
+            }
             let goal = try writeInParts(state.tombstones(of: id), of: id, now: wallTime)
             state.forget(id)
             updateLedger(&state)

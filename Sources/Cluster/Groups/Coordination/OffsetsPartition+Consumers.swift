@@ -66,10 +66,8 @@ extension OffsetsPartition {
                         return .answered(answer)
                     }
                     return .hasChanges(patterns: group.outdatedPatterns(topics))
-                case .classic(let group):
-                    known = .classic(group)
-                    return .hasChanges(patterns: [])
-                case nil:
+                case let other:
+                    known = other
                     return .hasChanges(patterns: [])
                 }
             }
@@ -86,6 +84,7 @@ extension GroupChange {
     ) throws(GroupError) {
         switch group {
         case .consumer: return
+        case .share: throw .groupNotFound
         case nil:
             group = .consumer(ConsumerGroup(id: id, settings: own))
         case .classic(let classic) where classic.state == .empty:

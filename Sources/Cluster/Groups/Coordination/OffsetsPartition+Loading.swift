@@ -67,6 +67,12 @@ extension OffsetsPartition {
             for id in loaded.offsets.groups where state.groups[id] == nil {
                 state.groups[id] = .classic(ClassicGroup(id: id, settings: settings.classic))
             }
+            // A version without share groups may have given the id of one of Kafka's to another group.
+            for (id, var group) in loaded.shares where state.groups[id] == nil {
+                group.roster.settings.sessionTimeoutMs = settings.shareSessionTimeoutMs
+                group.roster.beginService(now: now)
+                state.groups[id] = .share(group)
+            }
             state.lookForDeadlines()
             updateLedgerAfterLoading(&state)
             state.phase = .serving

@@ -34,6 +34,7 @@ extension OffsetsPartition {
                 let answer = try group.joinClassic(request, topics: topics, now: now)
                 draft.put(&group, orTurnClassic: settings, topics, now, wallTime)
                 return .now(answer)
+            case .share: throw .inconsistentProtocol
             case nil: preconditionFailure("there is a group")
             }
         }
@@ -79,7 +80,7 @@ extension OffsetsPartition {
                 let answer = try group.syncClassic(request, topicName: topics.name, now: now)
                 draft.put(&group)
                 return .now(answer)
-            case nil: throw .unknownMember
+            default: throw .unknownMember
             }
         }
     }
@@ -104,7 +105,9 @@ extension OffsetsPartition {
                     try group.heartbeatClassic(
                         memberID: memberID, instanceID: instanceID, generation: generation,
                         now: now)
-                case nil: throw .unknownMember
+                case let other:
+                    known = other
+                    throw .unknownMember
                 }
             }
         }
@@ -132,7 +135,7 @@ extension OffsetsPartition {
                 let results = group.remove(members, topics: topics, wallTime: wallTime)
                 draft.put(&group, orTurnClassic: settings, topics, now, wallTime)
                 return .now(results.map { $0.mapError(GroupError.init) })
-            case nil:
+            default:
                 return .now(members.map { _ in .failure(.unknownMember) })
             }
         }

@@ -67,6 +67,7 @@ extension Group {
         switch self {
         case .classic(let group): group.byteCount
         case .consumer(let group): group.byteCount
+        case .share(let group): group.roster.byteCount + group.partitions.byteCount
         }
     }
 

@@ -147,6 +147,9 @@ extension OffsetsPartition.State {
             case .consumer(let group):
                 defer { known = .consumer(group) }
                 try group.admitCommit(request, isTransactional: isTransactional)
+            case .share(let group):
+                known = .share(group)
+                throw .groupNotFound
             case nil: preconditionFailure("there is a group")
             }
         }
@@ -158,6 +161,7 @@ extension OffsetsPartition.State {
             guard offsets.hasNone(groupID) else { return [] }
             throw .groupNotFound
         }
+        if case .share = group { throw .groupNotFound }
         guard let topics = group.subscribedTopics else { throw .notEmpty }
         return topics
     }

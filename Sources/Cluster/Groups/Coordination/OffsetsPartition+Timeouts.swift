@@ -39,6 +39,9 @@ extension OffsetsPartition {
         case .consumer(var group):
             group.tick(topics: topics, now: now, wallTime: wallTime)
             draft.put(&group, orTurnClassic: settings, topics, now, wallTime)
+        case .share(var group):
+            group.roster.tick(topics: topics, now: now, wallTime: wallTime)
+            draft.put(&group)
         }
         guard let goal = try? write(draft.records, now: wallTime) else { return [] }
         if case .classic(let left)? = draft.group, left.isBlank, state.offsets.hasNone(id) {
@@ -85,6 +88,8 @@ extension OffsetsPartition.State {
         _ write: ([CoordinatorRecord]) -> Bool
     ) {
         let group = groups[id]
+        // As in Kafka, a share group stays until it is deleted.
+        if case .share = group { return }
         let topicsInUse = group?.isEmpty ?? true ? [] : group?.subscribedTopics
         let gone = offsets[id].filter { partition, committed in
             topicsInUse?.contains(partition.topic) == false && !offsets.isPending(id, partition)

@@ -1,6 +1,6 @@
+package import KafkaProtocol
 import Bytes
 package import ClusterReplication
-import KafkaProtocol
 import LogEngine
 import Syscalls
 import Telemetry
@@ -17,6 +17,7 @@ import Telemetry
 /// - `OffsetsPartition+Changes`: how a step changes a group
 /// - `OffsetsPartition+Turns`: requests that wait for other members
 /// - `OffsetsPartition+Consumers`: KIP-848
+/// - `OffsetsPartition+Shares`: KIP-932
 /// - `OffsetsPartition+Offsets`: commits
 /// - `OffsetsPartition+Transactions`: commits that wait for the end of a transaction
 /// - `OffsetsPartition+Administration`: lists, descriptions, deletions
@@ -24,17 +25,23 @@ import Telemetry
 /// - `OffsetsPartition+Memory`: what groups take, and that it stays within bounds
 package final class OffsetsPartition: Sendable {
     package let replica: Replica
+    /// The epoch in which this broker leads it.
+    package let epoch: LeaderEpoch
     let settings: GroupConfiguration
     let memory: MemoryLedger
     let log: Log
     let state: Lock<State>
 
-    init(replica: Replica, settings: GroupConfiguration, memory: MemoryLedger, log: Log) {
+    init(
+        replica: Replica, epoch: LeaderEpoch, topicsVersion: Int64, settings: GroupConfiguration,
+        memory: MemoryLedger, log: Log
+    ) {
         self.replica = replica
+        self.epoch = epoch
         self.settings = settings
         self.memory = memory
         self.log = log
-        state = Lock(State())
+        state = Lock(State(topicsVersion: topicsVersion))
     }
 
     deinit {
@@ -57,6 +64,8 @@ package final class OffsetsPartition: Sendable {
         var lastTicket: UInt64 = 0
         /// No group has anything to do before.
         var nextDeadline = Instant.distantFuture
+        /// Images from this version of the topics on have all that the share groups know, unless they are deleted.
+        var topicsVersion: Int64 = -1
     }
 
     enum Phase {

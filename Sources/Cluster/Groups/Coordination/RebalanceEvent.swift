@@ -19,8 +19,10 @@ struct RebalanceEvent: Sendable, Equatable {
             guard let message = Self.message(from: before?.classic, to: group) else { return nil }
             self.message = message
             (counter, count, members) = ("generation", group.generation, group.members.count)
-        case .consumer(let group)?:
-            guard group.epoch != before?.consumer?.epoch ?? 0 else { return nil }
+        case .consumer?, .share?:
+            guard let group = after?.consumer, group.epoch != before?.consumer?.epoch ?? 0 else {
+                return nil
+            }
             message = "the group has a new epoch"
             (counter, count, members) = ("epoch", group.epoch, group.members.count)
         case nil: return nil
@@ -50,6 +52,6 @@ extension Group {
     }
 
     fileprivate var consumer: ConsumerGroup? {
-        if case .consumer(let group) = self { group } else { nil }
+        if case .consumer(let group) = self { group } else { share?.roster }
     }
 }

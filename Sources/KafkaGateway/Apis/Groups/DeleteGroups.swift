@@ -1,9 +1,13 @@
+import Syscalls
+import ClusterBroker
 import ClusterCoordination
 import ClusterGroups
 package import KafkaMessages
 package import KafkaProtocol
 
 /// DeleteGroups (key 42): removes empty groups with their offsets (KIP-229).
+///
+/// The state of share groups is deleted first; a group that keeps some of it stays, and its client tries again.
 package enum DeleteGroups: Api {
     package static let key = ApiKey.deleteGroups
     package static let versions: ClosedRange<Int16> = 0...2
@@ -11,9 +15,42 @@ package enum DeleteGroups: Api {
     package static func begin(
         _ request: DeleteGroupsRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
+        let ids = mentionedOnce(request.groupsNames)
+        let shares: [(id: String, partition: OffsetsPartition)] = ids.compactMap { id in
+            guard let partition = try? context.groups(of: id),
+                (try? partition.shareGroup(id)) != nil
+            else { return nil }
+            return (id, partition)
+        }
+        guard !shares.isEmpty else { return delete(ids, context) }
+        let (driver, answer) = (context.broker.shareGroups, Answer<Bool>(to: context.loop))
+        let gathering = Gathering<Bool>(count: shares.count) { _ in answer.give(true) }
+        for (place, share) in shares.enumerated() {
+            driver.run(.delete(nil), of: share.id, in: share.partition) { _ in
+                gathering.give(true, at: place)
+            }
+        }
+        guard answer.current == nil else { return delete(ids, context) }
+        let awaited = DeletedState(
+            answer: answer, deadline: context.loop.now.advanced(byMilliseconds: driver.timeoutMs))
+        return .wait(DelayedWrite(after: awaited) { _, _ in delete(ids, context) })
+    }
+
+    private struct DeletedState: Prerequisite {
+        let answer: Answer<Bool>
+        let deadline: Instant
+
+        var watched: [ObjectIdentifier] { [ObjectIdentifier(answer)] }
+
+        func proceed(in loop: LoopContext) -> Bool? {
+            loop.isDue(deadline) ? false : answer.current
+        }
+    }
+
+    private static func delete(_ ids: [String], _ context: RequestContext) -> Outcome {
         var response = DeleteGroupsResponse()
         var goals: [AwaitedRecords<DeleteGroupsResponse>.Goal] = []
-        response.results = mentionedOnce(request.groupsNames).map { id in
+        response.results = ids.map { id in
             var row = DeleteGroupsResponse.Results()
             row.groupId = id
             do throws(GroupError) {

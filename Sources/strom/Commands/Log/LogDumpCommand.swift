@@ -1,3 +1,5 @@
+import ClusterMetadata
+import ClusterShares
 internal import ArgumentParser
 import LogEngine
 import SegmentDump
@@ -55,15 +57,17 @@ struct LogDumpCommand: ParsableCommand {
             )
         }
         var output = ByteOutput()
-        var isMetadata = false
+        var (isMetadata, isShareState) = (false, false)
         var damaged = 0
         do {
             try dump.run(place.name) { line in
                 if case .file(let path, _, _) = line {
                     isMetadata = isOfMetadataLog(path, in: place.root)
+                    let folder = "\(place.root)/\(path)".split(separator: "/").dropLast().last
+                    isShareState = folder?.hasPrefix(TopicName.shareGroupState + "-") ?? false
                 }
                 if line.isDamaged { damaged += 1 }
-                let text = printed(line, isMetadata: isMetadata)
+                let text = printed(line, isMetadata: isMetadata, isShareState: isShareState)
                 try output.add(Array(((Output.isTerminal ? text.printable : text) + "\n").utf8))
             }
         } catch let error as Errno {
@@ -74,12 +78,15 @@ struct LogDumpCommand: ParsableCommand {
         return damaged
     }
 
-    /// Metadata is decoded for people only: JSON has each value as it is stored.
-    private func printed(_ line: DumpLine, isMetadata: Bool) -> String {
+    /// Metadata and share state are decoded for people only: JSON has each value as it is stored.
+    private func printed(_ line: DumpLine, isMetadata: Bool, isShareState: Bool) -> String {
         guard !json else { return line.json }
-        guard isMetadata, case .record(let record) = line, let value = record.value,
-            let words = MetadataRecordText(value)
-        else { return line.text }
-        return "    \(record.offset) at \(record.timestamp): \(words.text)"
+        guard case .record(let record) = line else { return line.text }
+        var words: String?
+        if isMetadata, let value = record.value { words = MetadataRecordText(value)?.text }
+        if isShareState, let key = record.key {
+            words = shareStateText(key: key, value: record.value)
+        }
+        return words.map { "    \(record.offset) at \(record.timestamp): \($0)" } ?? line.text
     }
 }

@@ -1,0 +1,131 @@
+import Bytes
+package import ClusterCoordination
+package import KafkaProtocol
+package import Syscalls
+
+extension OffsetsPartition {
+    /// ShareGroupHeartbeat: joins, stays, leaves.
+    ///
+    /// The caller must carry out the order, and then call ``complete(_:for:of:topics:wallTime:)``.
+    package func shareHeartbeat(
+        _ request: ConsumerHeartbeat, of groupID: String, settings own: ShareGroupSettings,
+        topics: TopicDirectory, now: Instant, wallTime: Timestamp
+    ) throws(GroupError) -> Recorded<(answer: ConsumerHeartbeatAnswer, order: ShareStateOrder?)> {
+        let steady: ConsumerHeartbeatAnswer? = touchShare(groupID) { group in
+            guard group.isSettled, group.roster.settings.sessionTimeoutMs == own.sessionTimeoutMs
+            else { return nil }
+            group.use(own)
+            return group.roster.steadyHeartbeat(request, topics: topics, now: now)
+        }
+        if let steady { return Recorded(value: (steady, nil), goal: .zero) }
+        var answer = ConsumerGroup.farewell(request)
+        let step = try changeShare(groupID, creates: request.epoch == 0, topics, wallTime) {
+            group throws(GroupError) in
+            group.use(own)
+            do throws(ConsumerGroupError) {
+                guard request.epoch >= 0 else {
+                    try group.roster.leave(request, topics: topics, now: now, wallTime: wallTime)
+                    return nil
+                }
+                answer = try group.heartbeat(request, topics: topics, now: now)
+                return group.orderMissingState(topics)
+            } catch {
+                throw GroupError(error)
+            }
+        }
+        return Recorded(value: (answer, step.value), goal: step.goal)
+    }
+
+    /// Begins a command, whose order the caller must carry out and complete; nil while another one is under way.
+    package func order(
+        _ command: ShareGroupCommand, of groupID: String, topics: TopicDirectory,
+        wallTime: Timestamp
+    ) throws(GroupError) -> Recorded<ShareStateOrder?> {
+        let creates = if case .reset = command { true } else { false }
+        return try changeShare(groupID, creates: creates, topics, wallTime) {
+            group throws(GroupError) in
+            try group.order(command, topics)
+        }
+    }
+
+    /// Ends an order, which was carried out for the partitions in `done`.
+    ///
+    /// - Returns: the offset that must be committed.
+    package func complete(
+        _ order: ShareStateOrder, for done: PartitionSet, of groupID: String,
+        topics: TopicDirectory,
+        wallTime: Timestamp
+    ) throws(GroupError) -> Offset {
+        // The next order may begin even if the log refuses.
+        defer { _ = touchShare(groupID) { $0.hasOrder = false } }
+        return try changeShare(groupID, creates: false, topics, wallTime) {
+            group throws(GroupError) in
+            group.complete(order, for: done)
+            return nil
+        }.goal
+    }
+
+    /// A share group as it is; nil where there is none, or one of another kind.
+    package func shareGroup(_ id: String) throws(GroupError) -> ShareGroup? {
+        try read { $0.groups[id]?.share }
+    }
+
+    /// Changes a share group where it stands, in what is not written.
+    private func touchShare<Value: Sendable>(_ id: String, _ body: (inout ShareGroup) -> Value?)
+        -> Value?
+    {
+        state.withLock { state in
+            guard state.phase == .serving else { return nil }
+            return state.groups.touch(id) { known -> Value? in
+                guard var group = known?.share else { return nil }
+                known = nil
+                defer { known = .share(group) }
+                return body(&group)
+            }
+        }
+    }
+
+    /// Changes a share group by one step; a refusal changes nothing.
+    private func changeShare(
+        _ id: String, creates: Bool, _ topics: TopicDirectory, _ wallTime: Timestamp,
+        _ body: (inout ShareGroup) throws(GroupError) -> ShareStateOrder?
+    ) throws(GroupError) -> Recorded<ShareStateOrder?> {
+        let reply: GroupReply<ShareStateOrder?> = try change(id, wallTime) {
+            state, draft throws(GroupError) in
+            guard
+                var group = creates && draft.group == nil ? ShareGroup(id: id) : draft.group?.share
+            else {
+                throw .groupNotFound
+            }
+            // An older image may lack a topic that is new, and not deleted.
+            state.topicsVersion = max(state.topicsVersion, topics.version ?? -1)
+            let isCurrent = topics.version ?? .max >= state.topicsVersion
+            for topic in group.partitions.names.keys where isCurrent && topics.name(topic) == nil {
+                group.partitions.forget(topic)
+            }
+            let order = try body(&group)
+            if !isCurrent { group.isSettled = false }
+            draft.put(&group)
+            return .now(order)
+        }
+        guard case .now(let outcome) = reply else {
+            preconditionFailure("a share group waits for nobody")
+        }
+        return outcome
+    }
+}
+
+extension GroupChange {
+    /// Takes a share group's changes over; a new group of which nothing is written is not made.
+    mutating func put(_ group: inout ShareGroup) {
+        records += group.roster.takeRecords().map { .shareGroup(id, .roster($0)) }
+        if group.partitions != before?.share?.partitions ?? SharedPartitions() {
+            records.append(.shareGroup(id, .partitions(group.partitions)))
+        }
+        if before != nil || !records.isEmpty { self.group = .share(group) }
+    }
+}
+
+extension Group {
+    var share: ShareGroup? { if case .share(let group) = self { group } else { nil } }
+}

@@ -1,0 +1,88 @@
+import Bytes
+import Syscalls
+
+/// A share group (KIP-932): several members may have the same partition, and none waits for another to let go.
+///
+/// A pure state machine. Members, sessions and epochs are those of a consumer group, so it keeps them in one.
+///
+/// Source: `ShareGroup` and `GroupMetadataManager` of Kafka 4.2.
+package struct ShareGroup: Sendable {
+    package internal(set) var roster: ConsumerGroup
+    package internal(set) var partitions: SharedPartitions = SharedPartitions()
+    /// Whether a ``ShareStateOrder`` is under way; one at a time, so that none overtakes another.
+    var hasOrder: Bool = false
+    /// Whether all that is subscribed to is initialized and in the targets.
+    var isSettled: Bool = false
+
+    /// What ListGroups tells as its type and its protocol type.
+    static let type: String = "share"
+
+    init(id: String) {
+        roster = ConsumerGroup(id: id, settings: .init())
+    }
+
+    /// The name of its state that ShareGroupDescribe and ListGroups tell.
+    package var stateName: String { roster.members.isEmpty ? "Empty" : "Stable" }
+
+    mutating func use(_ settings: ShareGroupSettings) {
+        roster.settings.sessionTimeoutMs = settings.sessionTimeoutMs
+        roster.settings.heartbeatIntervalMs = settings.heartbeatIntervalMs
+        roster.settings.maxSize = settings.maxSize
+    }
+
+    /// Takes in a member that joins or stays, and gives it its target at once.
+    mutating func heartbeat(
+        _ request: ConsumerHeartbeat, topics: TopicDirectory, now: Instant
+    ) throws(ConsumerGroupError) -> ConsumerHeartbeatAnswer {
+        let place =
+            request.epoch == 0
+            ? try roster.join(request) : try roster.validated(request.memberID, instanceID: nil)
+        let before = roster.members[place]
+        guard [0, before.epoch, before.previousEpoch].contains(request.epoch) else {
+            throw .fencedMemberEpoch
+        }
+        let hasNewSubscription = roster.takeIn(request, at: place)
+        roster.touch(place, now)
+        if roster.refreshSubscriptions(topics) || hasNewSubscription || hasUnassignedPartitions {
+            roster.moveEpoch()
+        }
+        if roster.assignmentEpoch < roster.epoch { computeTargets() }
+        if before.epoch != roster.assignmentEpoch {
+            var member = roster.members[place]
+            (member.previousEpoch, member.epoch) = (before.epoch, roster.assignmentEpoch)
+            member.assigned = roster.targets[member.id] ?? PartitionSet()
+            roster.members[place] = member
+            roster.records.append(.assignment(member.id, member))
+        }
+        let assigned = roster.members[place].assigned
+        // A member in its previous epoch has missed an answer.
+        let isTold =
+            request.topicNames != nil || request.epoch != before.epoch
+            || assigned != before.assigned
+        return ConsumerHeartbeatAnswer(
+            memberID: before.id, epoch: roster.assignmentEpoch,
+            heartbeatIntervalMs: roster.settings.heartbeatIntervalMs,
+            assignment: isTold ? assigned : nil)
+    }
+
+    private var hasUnassignedPartitions: Bool {
+        var assigned = PartitionSet()
+        for target in roster.targets.values {
+            for (id, indexes) in target.topics { assigned.insert(contentsOf: indexes, of: id) }
+        }
+        return partitions.initialized.topics.contains { id, indexes in
+            roster.subscriptions.topicNames[partitions.names[id] ?? ""] != nil
+                && assigned[id] != indexes
+        }
+    }
+
+    private mutating func computeTargets() {
+        let members = roster.members
+        let previous = members.map { roster.targets[$0.id] ?? PartitionSet() }
+        let assignment = SimpleAssignment(of: partitions.initialized, previous: previous) { id in
+            let name = partitions.names[id] ?? ""
+            return members.indices.filter { members[$0].topicNames.contains(name) }
+        }
+        roster.setTargets(assignment.targets)
+    }
+}

@@ -1,0 +1,63 @@
+import Bytes
+import ClusterGroups
+import ClusterMetadata
+package import KafkaMessages
+package import KafkaProtocol
+import Security
+
+/// ShareGroupDescribe (key 77): share groups with their members (KIP-932).
+package enum ShareGroupDescribe: Api {
+    package static let key = ApiKey.shareGroupDescribe
+    package static let versions: ClosedRange<Int16> = 1...1
+
+    package static func begin(
+        _ request: ShareGroupDescribeRequest, frame: inout MutableRawSpan,
+        in context: RequestContext
+    ) -> Outcome {
+        var response = ShareGroupDescribeResponse()
+        response.groups = mentionedOnce(request.groupIds).map { id in
+            do throws(GroupError) {
+                guard let group = try context.shareGroups(of: id).shareGroup(id) else {
+                    throw .groupNotFound
+                }
+                var entry = entry(id, .none)
+                (entry.groupState, entry.assignorName) = (group.stateName, "simple")
+                (entry.groupEpoch, entry.assignmentEpoch) = (
+                    group.roster.epoch, group.roster.assignmentEpoch
+                )
+                entry.members = group.roster.members.map { member($0, context.image) }
+                if request.includeAuthorizedOperations {
+                    entry.authorizedOperations = context.authorizedOperations(on: .group, id)
+                }
+                return entry
+            } catch {
+                return entry(id, error.code, context.message(of: error, aboutShareGroup: id))
+            }
+        }
+        return .reply(context.reply(response))
+    }
+
+    typealias Entry = ShareGroupDescribeResponse.Groups
+
+    static func entry(_ id: String, _ code: ErrorCode, _ message: String? = nil) -> Entry {
+        var entry = Entry()
+        (entry.groupId, entry.errorCode, entry.errorMessage) = (id, code.rawValue, message)
+        return entry
+    }
+
+    private static func member(_ member: ConsumerGroup.Member, _ image: MetadataImage)
+        -> Entry.Members
+    {
+        var entry = Entry.Members()
+        (entry.memberId, entry.memberEpoch, entry.rackId) = (member.id, member.epoch, member.rackID)
+        (entry.clientId, entry.clientHost) = (member.clientID, member.clientHost)
+        entry.subscribedTopicNames = member.topicNames.sorted()
+        for (id, partitions) in member.assigned.sorted {
+            guard let name = image.topics[id]?.name else { continue }
+            var topic = Entry.Members.Assignment.TopicPartitions()
+            (topic.topicId, topic.topicName, topic.partitions) = (id, name, partitions)
+            entry.assignment.topicPartitions.append(topic)
+        }
+        return entry
+    }
+}
