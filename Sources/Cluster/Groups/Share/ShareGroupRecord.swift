@@ -14,8 +14,15 @@ package enum ShareGroupRecord: Sendable, Equatable {
     func encode(of group: String, _ key: inout ByteWriter, _ value: inout ByteWriter) -> Bool {
         let (type, member, message) = parts
         key.write(type)
-        key.string(group, false)
-        if let member { key.string(member, false) }
+        if let member {
+            var name = ConsumerGroupMemberMetadataKey()
+            (name.groupId, name.memberId) = (group, member)
+            name.encode(to: &key, version: 0)
+        } else {
+            var name = ConsumerGroupMetadataKey()
+            name.groupId = group
+            name.encode(to: &key, version: 0)
+        }
         if let message { value.writeVersioned(message, version: 0) }
         return message != nil
     }
@@ -57,20 +64,27 @@ extension CoordinatorRecord {
     static func shareRecord(
         _ type: Int16, _ key: inout ByteReader, _ value: RawSpan?
     ) throws(MalformedMessage) -> CoordinatorRecord {
-        let group: String = key.string(false)
+        let group: String
+        var id = ""
+        switch type {
+        case ShareGroupMemberMetadataKey.recordType,
+            ShareGroupCurrentMemberAssignmentKey.recordType,
+            ShareGroupTargetAssignmentMemberKey.recordType:
+            let name = try ConsumerGroupMemberMetadataKey(from: &key, version: 0)
+            (group, id) = (name.groupId, name.memberId)
+        default: group = try ConsumerGroupMetadataKey(from: &key, version: 0).groupId
+        }
         let record: ShareGroupRecord
         switch type {
         case ShareGroupMemberMetadataKey.recordType:
-            let id: String = key.string(false)
             let value = try read(value, ShareGroupMemberMetadataValue.self)
             record = .roster(.member(id, value.map { ConsumerGroup.Member(id: id, $0) }))
         case ShareGroupCurrentMemberAssignmentKey.recordType:
-            let id: String = key.string(false)
             let value = try read(value, ShareGroupCurrentMemberAssignmentValue.self)
             record = .roster(.assignment(id, value.map { ConsumerGroup.Member(id: id, $0) }))
         case ShareGroupTargetAssignmentMemberKey.recordType:
             let value = try read(value, ConsumerGroupTargetAssignmentMemberValue.self)
-            record = .roster(.target(key.string(false), value.map { PartitionSet($0) }))
+            record = .roster(.target(id, value.map { PartitionSet($0) }))
         case ShareGroupMetadataKey.recordType:
             let value = try read(value, ShareGroupMetadataValue.self)
             record = .roster(
@@ -83,7 +97,6 @@ extension CoordinatorRecord {
             record = .partitions(
                 try read(value, SharedPartitions.Value.self).map { SharedPartitions($0) })
         }
-        guard !key.failed else { throw MalformedMessage() }
         return .shareGroup(group, record)
     }
 }
