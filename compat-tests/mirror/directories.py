@@ -80,7 +80,7 @@ def formatted_users():
 
 
 def grows():
-    """Another node joins after a takeover, though Kafka has finalized features that Strom lacks."""
+    """Another node joins after a takeover, with the features that Kafka has finalized."""
     with Cluster.joined(1) as cluster:
         first = cluster.nodes[0]
         first.end()

@@ -85,6 +85,7 @@ extension ClusterOverview {
                 text:
                     "Manifests get pages, so a new tiered segment no longer moves the whole list. "
             ),
+            (name: SupportedFeature.shareVersion, text: "Share groups can read topics as queues. "),
         ].filter { upgradableFeatures.contains($0.name) }
         guard let first = gains.first else { return [] }
         return [

@@ -25,7 +25,7 @@ extension Draft {
                 add(record)
                 continue
             }
-            setLevel(of: feature.name, to: feature.featureLevel)
+            if !isHeldBack(feature.name) { setLevel(of: feature.name, to: feature.featureLevel) }
         }
         // Kafka's tool chooses only the levels that it knows.
         if !image.features.isEmpty, configuration.membership.upgradesFeatures {
@@ -38,9 +38,18 @@ extension Draft {
     mutating func finalizeFirstLevels() {
         guard image.features.isEmpty else { return }
         for (name, level) in SupportedFeature.finalizedAtBirth
-        where configuration.membership.upgradesFeatures || name != SupportedFeature.clusterVersion {
+        where !isHeldBack(name) {
             setLevel(of: name, to: level)
         }
+    }
+
+    /// Whether a new cluster begins without a feature, so that the previous version can open its data.
+    private func isHeldBack(_ feature: String) -> Bool {
+        !configuration.membership.upgradesFeatures
+            && [
+                SupportedFeature.clusterVersion, SupportedFeature.shareVersion,
+                SupportedFeature.streamsVersion,
+            ].contains(feature)
     }
 
     /// Adds the users of `strom.add.scram`.

@@ -93,6 +93,7 @@ import Testing
             world.broker.image.features == [
                 "metadata.version": 29, "transaction.version": 2,
                 "eligible.leader.replicas.version": 1, "strom.cluster.version": 1,
+                "share.version": 1, "streams.version": 1,
             ])
     }
 
@@ -104,6 +105,7 @@ import Testing
             try finalizedByStart(in: older(brokers: [1])) == [
                 "group.version": 1, "transaction.version": 2,
                 "eligible.leader.replicas.version": 1, "strom.cluster.version": 1,
+                "share.version": 1, "streams.version": 1,
             ])
         #expect(try finalizedByStart(in: older(brokers: [1, 2])) == [:])
     }
@@ -133,6 +135,7 @@ import Testing
         let world = try BrokerWorld { $0.membership.upgradesFeatures = false }
         #expect(world.broker.image.features["metadata.version"] == 29)
         #expect(world.broker.image.clusterVersion == 0)
+        #expect(world.broker.image.features["share.version"] == nil)
         #expect(try update(world, FeatureUpdate("strom.cluster.version", to: 1, .upgrade)) == [nil])
         #expect(world.broker.image.clusterVersion == 1)
     }

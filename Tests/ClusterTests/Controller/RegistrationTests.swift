@@ -96,6 +96,9 @@ import Testing
         let transactions = SupportedFeature(name: "transaction.version", versions: 0...2)
         let eligible = SupportedFeature(name: SupportedFeature.eligibleLeaders, versions: 0...1)
         let own = SupportedFeature(name: SupportedFeature.clusterVersion, versions: 0...1)
+        let newer = ["share.version", "streams.version"].map {
+            SupportedFeature(name: $0, versions: 0...1)
+        }
         let later = SupportedFeature(name: "later.version", versions: 1...2)
         #expect(isInvalid { try world.register(world.registration(2, features: [groups])) })
         for features in [
@@ -107,11 +110,12 @@ import Testing
             ],
         ] {
             #expect(throws: ClusterError.self) {
-                try world.register(world.registration(2, features: features))
+                try world.register(world.registration(2, features: features + newer))
             }
         }
         try world.register(
-            world.registration(2, features: [metadata, groups, transactions, eligible, own]))
+            world.registration(
+                2, features: [metadata, groups, transactions, eligible, own] + newer))
     }
 
     @Test func `a new incarnation takes no lead, and is eligible only where nobody is in sync`()

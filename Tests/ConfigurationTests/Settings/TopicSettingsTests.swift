@@ -2,8 +2,8 @@ import Configuration
 import Testing
 
 struct TopicSettingsTests {
-    @Test func `there are Kafka's 33 keys beside those of Strom and Confluent`() {
-        let others = ["strom.", "confluent."]
+    @Test func `there are Kafka's 33 keys beside those of Strom, Confluent and dead letters`() {
+        let others = ["strom.", "confluent.", "errors.deadletterqueue."]
         #expect(TopicSettings.all.count { !others.contains(where: $0.name.hasPrefix) } == 33)
         #expect(TopicSettings.row("strom.durability") != nil)
     }

@@ -1,3 +1,4 @@
+import ClusterShares
 import Bytes
 import KafkaMessages
 import KafkaProtocol
@@ -28,7 +29,7 @@ struct AccessSample: Sendable, CustomStringConvertible {
         }
     }
 
-    static let all = records + topics + groups + transactions + configs + clusterwide
+    static let all = records + topics + groups + shareGroups + transactions + configs + clusterwide
 }
 
 extension AccessSample {
@@ -131,6 +132,27 @@ extension AccessSample {
         },
         AccessSample(OffsetDelete.self) { $0.groupId = "g" },
     ]
+
+    private static let shareGroups = [
+        AccessSample(ShareGroupHeartbeat.self) {
+            ($0.groupId, $0.subscribedTopicNames) = ("g", ["t"])
+        },
+        AccessSample(ShareGroupDescribe.self) { $0.groupIds = ["g"] },
+        AccessSample(AlterShareGroupOffsets.self) { $0.groupId = "g" },
+        AccessSample(DeleteShareGroupOffsets.self) { $0.groupId = "g" },
+        AccessSample(DescribeShareGroupOffsets.self) { request in
+            request.groups = [.init()]
+            request.groups[0].groupId = "g"
+        },
+        state(InitializeShareGroupState.self), state(ReadShareGroupState.self),
+        state(WriteShareGroupState.self),
+        state(DeleteShareGroupState.self), state(ReadShareGroupStateSummary.self),
+    ]
+
+    private static func state<Asked: ShareStateApi>(_ api: Asked.Type) -> AccessSample {
+        let key = SharePartitionKey(groupID: "g", topicID: .zero, partition: 0)
+        return AccessSample(api) { $0 = Asked.Request([ShareStateCall(.read, key)]) }
+    }
 
     private static let transactions = [
         AccessSample(InitProducerId.self) { $0.transactionalId = "x" },

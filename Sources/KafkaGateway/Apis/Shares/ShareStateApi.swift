@@ -6,44 +6,9 @@ import ClusterReplication
 import ClusterShares
 import Configuration
 package import KafkaMessages
-package import KafkaProtocol
+import KafkaProtocol
 import Security
 import Syscalls
-
-/// InitializeShareGroupState (key 83): sets the state of share partitions anew, for the coordinator of their group.
-package enum InitializeShareGroupState: ShareStateApi {
-    package typealias Request = InitializeShareGroupStateRequest
-    package static let key = ApiKey.initializeShareGroupState
-    package static let versions: ClosedRange<Int16> = 0...0
-}
-
-/// ReadShareGroupState (key 84): tells the leader of partitions their state, and fences earlier leaders.
-package enum ReadShareGroupState: ShareStateApi {
-    package typealias Request = ReadShareGroupStateRequest
-    package static let key = ApiKey.readShareGroupState
-    package static let versions: ClosedRange<Int16> = 0...0
-}
-
-/// WriteShareGroupState (key 85): stores what was acknowledged and released.
-package enum WriteShareGroupState: ShareStateApi {
-    package typealias Request = WriteShareGroupStateRequest
-    package static let key = ApiKey.writeShareGroupState
-    package static let versions: ClosedRange<Int16> = 0...1
-}
-
-/// DeleteShareGroupState (key 86): removes the state of share partitions.
-package enum DeleteShareGroupState: ShareStateApi {
-    package typealias Request = DeleteShareGroupStateRequest
-    package static let key = ApiKey.deleteShareGroupState
-    package static let versions: ClosedRange<Int16> = 0...0
-}
-
-/// ReadShareGroupStateSummary (key 87): tells the start offsets of share partitions.
-package enum ReadShareGroupStateSummary: ShareStateApi {
-    package typealias Request = ReadShareGroupStateSummaryRequest
-    package static let key = ApiKey.readShareGroupStateSummary
-    package static let versions: ClosedRange<Int16> = 0...1
-}
 
 /// An API by which brokers call a share coordinator (KIP-932).
 protocol ShareStateApi: Api where Request: ShareStateRequest {}

@@ -23,7 +23,7 @@ import Testing
 
     private func lag(_ world: CoordinatedWorld) -> (records: Int64, milliseconds: Int64)? {
         world.broker.broker.lagMeter.groupLags(now: world.broker.now).first.map {
-            ($0.records, $0.milliseconds)
+            ($0.records, $0.milliseconds ?? -1)
         }
     }
 

@@ -35,6 +35,14 @@ import Testing
         #expect(response.results.map(\.errorCode) == [0, ErrorCode.groupIdNotFound.rawValue])
     }
 
+    @Test func `a share group goes with its state`() throws {
+        let world = try ApiWorld.withShareState()
+        let response = try world.askShareGroups(DeleteGroups.self) { $0.groupsNames = ["g"] }
+        #expect(response.results.map(\.errorCode) == [0])
+        #expect(try world.storedShareStart() == -1)
+        #expect(try world.ask(ListGroups.self).groups.isEmpty)
+    }
+
     @Test func `a consumer group goes when its members have`() throws {
         let (world, _) = try ApiWorld.withConsumerGroup()
         let delete = { try world.ask(DeleteGroups.self) { $0.groupsNames = ["g"] }.results[0] }
