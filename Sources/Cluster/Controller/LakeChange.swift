@@ -25,7 +25,9 @@ package enum LakeChange: Sendable, Equatable {
             let pointer = LakeTable.Pointer(
                 location: request.location, version: request.version,
                 metadataKey: request.metadataKey,
-                positions: .init(nextOffsets: request.nextOffsets, lastEpochs: request.lastEpochs))
+                positions: .init(
+                    nextOffsets: request.nextOffsets, lastEpochs: request.lastEpochs,
+                    epochEnds: request.epochEnds))
             self = .commit(
                 table: request.tableId, topic: request.topicId, pointer,
                 in: LeaderEpoch(rawValue: request.leaderEpoch))
@@ -50,6 +52,7 @@ package enum LakeChange: Sendable, Equatable {
             request.metadataKey = pointer.metadataKey
             request.nextOffsets = pointer.positions.map(\.nextOffset.rawValue)
             request.lastEpochs = pointer.positions.map(\.lastEpoch.rawValue)
+            request.epochEnds = pointer.positions.epochEnds
         case .drop(let table): (request.action, request.tableId) = (Action.drop.rawValue, table)
         case .forget(let table): (request.action, request.tableId) = (Action.forget.rawValue, table)
         }

@@ -22,9 +22,14 @@ extension Replica {
     package func lagOfTable(among tables: LakeTables) -> Int64 {
         let position = position(among: tables)
         return state.withLock { state in
-            let next = max(state.start(behind: position), state.startOffset)
+            let next = max(state.resumption(of: position).position.nextOffset, state.startOffset)
             return max(state.lastStableOffset.rawValue - next.rawValue, 0)
         }
+    }
+
+    /// Where a table goes on in this log.
+    package func resumption(of position: LakeTable.Position) -> TableResumption {
+        state.withLock { $0.resumption(of: position) }
     }
 
     private func position(among tables: LakeTables) -> LakeTable.Position {
@@ -36,16 +41,11 @@ extension Replica.State {
     /// Retention and compaction leave the records from here on alone, because the topic's table lacks them.
     var heldStart: Offset {
         guard configuration.table != nil, let tablePosition else { return Offset(rawValue: .max) }
-        return start(behind: tablePosition)
+        return resumption(of: tablePosition).position.nextOffset
     }
 
-    /// The position's offset, or where this log parts from the one that the table has read.
-    fileprivate func start(behind position: LakeTable.Position) -> Offset {
-        let parting =
-            position.lastEpoch == .none
-            ? startOffset
-            : log?.epochs.endOffset(for: position.lastEpoch, logEnd: position.nextOffset)?
-                .startOffset
-        return min(position.nextOffset, max(parting ?? position.nextOffset, startOffset))
+    fileprivate func resumption(of position: LakeTable.Position) -> TableResumption {
+        let epochs = log?.epochs.entries ?? [.init(epoch: leaderEpoch, startOffset: .zero)]
+        return TableResumption(of: position, in: epochs, from: startOffset)
     }
 }

@@ -20,6 +20,7 @@ package struct AlterLakeTableRequest: RequestMessage {
     package var metadataKey: String = ""
     package var nextOffsets: [Int64] = []
     package var lastEpochs: [Int32] = []
+    package var epochEnds: String = ""
 
     package init() {}
 
@@ -35,7 +36,13 @@ package struct AlterLakeTableRequest: RequestMessage {
         metadataKey = reader.string(true)
         nextOffsets = reader.int64s(true)
         lastEpochs = reader.int32s(true)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: epochEnds = reader.string(true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -50,6 +57,11 @@ package struct AlterLakeTableRequest: RequestMessage {
         writer.string(metadataKey, true)
         writer.int64s(nextOffsets, true)
         writer.int32s(lastEpochs, true)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !epochEnds.isEmpty {
+            writer.begin(0, &tags)
+            writer.string(epochEnds, true)
+            writer.end(&tags)
+        }
     }
 }

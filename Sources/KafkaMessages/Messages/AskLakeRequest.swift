@@ -48,6 +48,7 @@ package struct AskLakeRequest: RequestMessage {
         package var nextOffset: Int64 = 0
         package var lastEpoch: Int32 = 0
         package var endOffset: Int64 = 0
+        package var epochEnds: String = ""
 
         package init() {}
 
@@ -57,7 +58,13 @@ package struct AskLakeRequest: RequestMessage {
             nextOffset = reader.int64()
             lastEpoch = reader.int32()
             endOffset = reader.int64()
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 0: epochEnds = reader.string(true)
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -66,7 +73,12 @@ package struct AskLakeRequest: RequestMessage {
             writer.int64(nextOffset)
             writer.int32(lastEpoch)
             writer.int64(endOffset)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if !epochEnds.isEmpty {
+                writer.begin(0, &tags)
+                writer.string(epochEnds, true)
+                writer.end(&tags)
+            }
         }
     }
 

@@ -56,6 +56,7 @@ package struct AskLakeResponse: ResponseMessage {
         package var gapStart: Int64 = 0
         package var gapEnd: Int64 = 0
         package var runs: [Int64] = []
+        package var epochEnds: String = ""
 
         package init() {}
 
@@ -71,7 +72,13 @@ package struct AskLakeResponse: ResponseMessage {
             gapStart = reader.int64()
             gapEnd = reader.int64()
             runs = reader.int64s(true)
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 0: epochEnds = reader.string(true)
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -86,7 +93,12 @@ package struct AskLakeResponse: ResponseMessage {
             writer.int64(gapStart)
             writer.int64(gapEnd)
             writer.int64s(runs, true)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if !epochEnds.isEmpty {
+                writer.begin(0, &tags)
+                writer.string(epochEnds, true)
+                writer.end(&tags)
+            }
         }
     }
 

@@ -179,5 +179,6 @@ extension PartitionOrder {
         (self.index, endOffset) = (index, end)
         leaderEpoch = topic.partition(index)?.leaderEpoch.rawValue ?? 0
         (nextOffset, lastEpoch) = (position.nextOffset.rawValue, position.lastEpoch.rawValue)
+        epochEnds = position.epochEnds
     }
 }

@@ -163,12 +163,13 @@ final class LakeBroker {
     }
 
     /// Replaces the pointer as a faulty committer would.
-    func movePointer(to offset: Int64, epoch last: Int32 = 0) throws {
+    func movePointer(to offset: Int64, epoch last: Int32 = 0, ends: String = "") throws {
         let table = try table()
         var pointer = table.pointer
         pointer.version += 1
         pointer.positions[0] = .init(
-            nextOffset: Offset(rawValue: offset), lastEpoch: LeaderEpoch(rawValue: last))
+            nextOffset: Offset(rawValue: offset), lastEpoch: LeaderEpoch(rawValue: last),
+            epochEnds: ends)
         let epoch = try world.replica("t").status.leaderEpoch
         world.broker.core.alterLake(
             .commit(table: table.id, topic: table.topicID, pointer, in: epoch)

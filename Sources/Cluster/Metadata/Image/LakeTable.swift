@@ -1,6 +1,6 @@
 package import Bytes
 package import KafkaMessages
-package import KafkaProtocol
+import KafkaProtocol
 import Telemetry
 
 /// A topic's table, as the metadata log knows it; to replace its ``pointer`` is to commit.
@@ -12,19 +12,6 @@ package struct LakeTable: Sendable, Equatable {
         case inherited
         /// It has no readers any more, and its files are being deleted.
         case dropped
-    }
-
-    /// How far a table has come in one partition.
-    package struct Position: Sendable, Equatable {
-        /// The table has all committed records before it.
-        package var nextOffset: Offset
-        /// The leader epoch of the batch before that offset.
-        package var lastEpoch: LeaderEpoch
-
-        package init(nextOffset: Offset = .zero, lastEpoch: LeaderEpoch = .none) {
-            self.nextOffset = nextOffset
-            self.lastEpoch = lastEpoch
-        }
     }
 
     /// What a commit replaces.
@@ -78,16 +65,7 @@ package struct LakeTable: Sendable, Equatable {
     /// About what it takes, in bytes.
     package var byteCount: Int {
         512 + 2 * name.keptByteCount + pointer.location.keptByteCount
-            + pointer.metadataKey.keptByteCount + 16 * pointer.positions.count
-    }
-}
-
-extension [LakeTable.Position] {
-    /// Joins the two lists of a record or request.
-    package init(nextOffsets: [Int64], lastEpochs: [Int32]) {
-        self = zip(nextOffsets, lastEpochs).map {
-            .init(nextOffset: Offset(rawValue: $0), lastEpoch: LeaderEpoch(rawValue: $1))
-        }
+            + pointer.metadataKey.keptByteCount + pointer.positions.reduce(0) { $0 + $1.byteCount }
     }
 }
 
@@ -99,7 +77,9 @@ extension LakeTable {
             Pointer(
                 location: record.location, version: record.version,
                 metadataKey: record.metadataKey,
-                positions: .init(nextOffsets: record.nextOffsets, lastEpochs: record.lastEpochs)))
+                positions: .init(
+                    nextOffsets: record.nextOffsets, lastEpochs: record.lastEpochs,
+                    epochEnds: record.epochEnds)))
         name = record.name
         state = State(rawValue: record.state) ?? .inherited
     }
@@ -118,5 +98,6 @@ extension LakeTableRecord {
         metadataKey = table.pointer.metadataKey
         nextOffsets = table.pointer.positions.map(\.nextOffset.rawValue)
         lastEpochs = table.pointer.positions.map(\.lastEpoch.rawValue)
+        epochEnds = table.pointer.positions.epochEnds
     }
 }

@@ -18,6 +18,7 @@ package struct LakeTableRecord: TypedMessage {
     package var metadataKey: String = ""
     package var nextOffsets: [Int64] = []
     package var lastEpochs: [Int32] = []
+    package var epochEnds: String = ""
 
     package init() {}
 
@@ -32,7 +33,13 @@ package struct LakeTableRecord: TypedMessage {
         metadataKey = reader.string(true)
         nextOffsets = reader.int64s(true)
         lastEpochs = reader.int32s(true)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: epochEnds = reader.string(true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -46,6 +53,11 @@ package struct LakeTableRecord: TypedMessage {
         writer.string(metadataKey, true)
         writer.int64s(nextOffsets, true)
         writer.int32s(lastEpochs, true)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !epochEnds.isEmpty {
+            writer.begin(0, &tags)
+            writer.string(epochEnds, true)
+            writer.end(&tags)
+        }
     }
 }

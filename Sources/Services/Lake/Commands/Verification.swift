@@ -149,6 +149,14 @@ final class Verification: @unchecked Sendable {
         let end = position.nextOffset.rawValue
         findings.earlyRows += rows.count(
             in: partition, at: end..<Int64.max, since: position.lastEpoch.rawValue)
+        // The table has read these in another log.
+        for left in position.ends
+        where left.epoch >= position.lastEpoch && left.offset.rawValue > end {
+            findings.earlyRows -= rows.count(
+                of: RowRun(
+                    partition: partition, epoch: left.epoch.rawValue, start: end,
+                    end: left.offset.rawValue))
+        }
         compare(offsets.clamped(to: 0..<max(end, 0)), of: partition, in: folder)
     }
 

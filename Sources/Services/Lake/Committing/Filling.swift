@@ -63,7 +63,13 @@ final class Filling: @unchecked Sendable {
         let asksAll = isUrgent && led.table?.outsideName != nil
         lake.survey(led.topic, from: led.table?.pointer) { [self] reports in
             result.fault = reports.lazy.compactMap(\.fault).first
-            goals = reports.filter { $0.fault == nil && (asksAll || $0.nextOffset < $0.endOffset) }
+            goals = reports.filter { report in
+                // A log may be back whose records the table has; then only its offsets must follow.
+                let stored: Int64 =
+                    led.table?.pointer.position(report.index).nextOffset.rawValue ?? .max
+                return report.fault == nil
+                    && (asksAll || min(report.nextOffset, stored) < report.endOffset)
+            }
             starts = reports.map { .init(nextOffset: Offset(rawValue: $0.startOffset)) }
             let known = notes.withLock { $0 }
             let isKnown =

@@ -27,9 +27,7 @@ struct RoundResult: Sendable {
         positions = (0..<Int32(draft.led.topic.partitions.count)).map(pointer.position)
         var gaps: [(String, JSON)] = []
         for report in responses.flatMap(\.partitions).sorted(by: { $0.index < $1.index }) {
-            let position = LakeTable.Position(
-                nextOffset: Offset(rawValue: report.nextOffset),
-                lastEpoch: LeaderEpoch(rawValue: report.lastEpoch))
+            let position = report.position
             hasMoved = hasMoved || position != positions[Int(report.index)]
             positions[Int(report.index)] = position
             if report.isAtEnd || report.fault != nil { ended.insert(report.index) }
@@ -38,6 +36,7 @@ struct RoundResult: Sendable {
             gaps.append(("\(report.index)", .array([JSON(report.gapStart), JSON(report.gapEnd)])))
             counts.lostOffsets &+= report.gapEnd &- report.gapStart
         }
+        positions.forgetOldEpochs()
         change.offsets = positions.map(\.nextOffset.rawValue)
         if !gaps.isEmpty { change.summary[Self.gapsName] = JSON.object(gaps).text }
         for response in responses {

@@ -24,6 +24,7 @@ struct OutsideTable: Sendable {
     /// Some stores of tables take data files only in this folder.
     static let dataFolder: String = "data"
     private static let epochsName: String = "strom.epochs"
+    private static let endsName: String = "strom.epoch.ends"
     /// The property with the version of the pointer behind which the positions have last moved.
     private static let versionName: String = "strom.pointer.version"
 
@@ -42,7 +43,9 @@ struct OutsideTable: Sendable {
         let (offsets, text) = (metadata.offsets, metadata.properties[Self.epochsName] ?? "")
         let epochs: [Int32] = text.split(separator: ",").compactMap { Int32($0) }
         guard !offsets.isEmpty, offsets.count == epochs.count else { return nil }
-        return .init(nextOffsets: offsets, lastEpochs: epochs)
+        return .init(
+            nextOffsets: offsets, lastEpochs: epochs,
+            epochEnds: metadata.properties[Self.endsName] ?? "")
     }
 
     private init(_ name: String, _ loaded: JSON, in catalog: CatalogClient) throws(LakeFault) {
@@ -123,6 +126,8 @@ struct OutsideTable: Sendable {
         }
         draft.properties[Self.epochsName] = positions.map { String($0.lastEpoch.rawValue) }.joined(
             separator: ",")
+        let ends = positions.epochEnds
+        draft.properties[Self.endsName] = ends.isEmpty ? nil : ends
         if positions != self.positions { draft.properties[Self.versionName] = String(version) }
         let next: TableMetadata
         do throws(TableError) {

@@ -1,5 +1,6 @@
 import Bytes
 import ClusterBroker
+import ClusterMetadata
 import ClusterReplication
 import KafkaMessages
 import KafkaProtocol
@@ -22,13 +23,15 @@ struct CommittedRecords {
         case loading
     }
 
-    /// Where the table stands once it has the records that were taken.
-    private(set) var report: PartitionReport
+    /// The report without the position.
+    private var findings: PartitionReport
+    /// Its offset is where the next page begins.
+    private var position: LakeTable.Position
+    /// Whether the table should take that position; it goes back in a log only to read there.
+    private var hasAdvanced: Bool = false
     private let replica: Replica
     private let epoch: LeaderEpoch
     private let end: Offset
-    /// Where the next page begins.
-    private var next: Offset
 
     static let pageBytes = 1 << 20
 
@@ -39,20 +42,18 @@ struct CommittedRecords {
             replica.hasTakenOver(since: epoch)
         else { throw .passing("its leader is not ready") }
         self.replica = replica
-        (next, end) = (Offset(rawValue: order.nextOffset), Offset(rawValue: order.endOffset))
+        end = Offset(rawValue: order.endOffset)
         let status = replica.status
-        report = PartitionReport(of: order)
-        report.startOffset = status.startOffset.rawValue
-        report.endOffset = status.lastStableOffset.rawValue
+        findings = PartitionReport(of: order)
+        position = findings.position
+        findings.startOffset = status.startOffset.rawValue
+        findings.endOffset = status.lastStableOffset.rawValue
     }
 
-    /// Begins at the table's position, or where the log parts from the one that the table has read.
-    ///
-    /// It goes on with a later epoch than the table's last, so no pair of epoch and offset comes twice.
+    /// Begins at the first record of this log that the table lacks; no pair of epoch and offset comes twice.
     init(behind order: PartitionOrder, of topic: Uuid, on broker: BrokerCore) throws(LakeFault) {
         try self.init(order, of: topic, on: broker)
-        let last = LeaderEpoch(rawValue: order.lastEpoch)
-        let earliest = min(next, Offset(rawValue: report.startOffset))
+        let (last, resumption) = (position.lastEpoch, replica.resumption(of: position))
         let known: EpochEnd?
         do throws(ReplicaError) {
             known = try replica.endOffset(forEpoch: last, currentLeaderEpoch: epoch)
@@ -63,21 +64,24 @@ struct CommittedRecords {
         guard last < epoch || known?.endOffset ?? .zero >= next else {
             throw .otherHistory("the table is ahead of its log")
         }
-        if last == .none {
-            // The table has no row of this partition, whose log may have begun anew.
-            next = earliest
-        } else if let known, known.epoch < last, known.endOffset > next {
-            // A second unclean election has brought back records of an epoch that the table has left.
-            _ = try skip(to: known.endOffset)
-        } else if let known, known.endOffset < next {
-            next = max(known.endOffset, earliest)
-        }
+        hasAdvanced = resumption.position.nextOffset > next
+        position = resumption.position
+        if let end = resumption.gapEnd { _ = try skip(to: end) }
+    }
+
+    private var next: Offset { position.nextOffset }
+
+    /// Where the table stands once it has the records that were taken.
+    var report: PartitionReport {
+        var report = findings
+        if hasAdvanced { report.position = position }
+        return report
     }
 
     /// Where the partition begins, where it goes on for the table, and where its stable records end.
     var survey: PartitionReport {
-        var survey = report
-        survey.nextOffset = report.gapEnd > 0 ? report.gapStart : next.rawValue
+        var survey = findings
+        survey.nextOffset = findings.gapEnd > 0 ? findings.gapStart : next.rawValue
         return survey
     }
 
@@ -111,9 +115,10 @@ struct CommittedRecords {
 
     /// Notes offsets that the table cannot get; a report has one gap.
     private mutating func skip(to start: Offset) throws(LakeFault) -> Outcome {
-        guard report.gapEnd == 0 else { throw .passing("its records are being deleted") }
-        (report.gapStart, report.gapEnd) = (next.rawValue, start.rawValue)
-        advance(to: start, behind: LeaderEpoch(rawValue: report.lastEpoch))
+        guard findings.gapEnd == 0 else { throw .passing("its records are being deleted") }
+        (findings.gapStart, findings.gapEnd) = (next.rawValue, start.rawValue)
+        position.move(to: start, behind: position.lastEpoch)
+        hasAdvanced = true
         return .more
     }
 
@@ -127,7 +132,9 @@ struct CommittedRecords {
             let header = batch.header
             place += header.byteCount
             try batch.validate()
-            var (unseen, isWhole) = (next, true)
+            // Epochs that are only in the tier have not counted for the start, and the table may have some of them.
+            let seen = min(position.end(of: header.leaderEpoch) ?? next, header.nextOffset)
+            var (unseen, isWhole) = (max(next, seen), true)
             defer { advance(to: unseen, behind: header.leaderEpoch) }
             if !header.isControl, !aborted.contains(header) {
                 try batch.forEachRecord(taking: hold) { record in
@@ -146,8 +153,8 @@ struct CommittedRecords {
 
     private mutating func advance(to offset: Offset, behind epoch: LeaderEpoch) {
         guard offset > next else { return }
-        next = offset
-        (report.nextOffset, report.lastEpoch) = (offset.rawValue, epoch.rawValue)
+        position.read(to: offset, of: epoch)
+        hasAdvanced = true
     }
 
     private static func bytes(of slice: FileSlice) throws(LakeFault) -> [UInt8] {
@@ -174,7 +181,20 @@ extension PartitionReport {
     init(of order: PartitionOrder, _ fault: LakeFault? = nil) {
         self.init()
         (index, nextOffset, lastEpoch) = (order.index, order.nextOffset, order.lastEpoch)
+        epochEnds = order.epochEnds
         self.fault = fault
+    }
+
+    var position: LakeTable.Position {
+        get {
+            .init(
+                nextOffset: Offset(rawValue: nextOffset),
+                lastEpoch: LeaderEpoch(rawValue: lastEpoch), epochEnds: epochEnds)
+        }
+        set {
+            (nextOffset, lastEpoch) = (newValue.nextOffset.rawValue, newValue.lastEpoch.rawValue)
+            epochEnds = newValue.epochEnds
+        }
     }
 
     /// Why the leader has not come to the end.

@@ -134,7 +134,7 @@ extension MetadataSample {
         MetadataSample(LakeTableRecord.self) {
             ($0.tableId, $0.topicId, $0.topicName, $0.name) = (accessID, topicID, "t", "t__1")
             ($0.state, $0.location, $0.version, $0.metadataKey) = (1, "s3://b/t", 2, "v2")
-            ($0.nextOffsets, $0.lastEpochs) = ([5], [3])
+            ($0.nextOffsets, $0.lastEpochs, $0.epochEnds) = ([5], [3], "0:2 3:5")
         },
         MetadataSample(AccessControlEntryRecord.self) {
             $0.id = accessID

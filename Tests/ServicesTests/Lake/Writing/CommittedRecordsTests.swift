@@ -88,7 +88,26 @@ import Testing
         #expect(try lake.offsets() == [0, 3] && lake.status().lostOffsets == 2)
     }
 
-    @Test func `records that come back with an epoch which the table has left are a gap`() throws {
+    @Test(arguments: [2, 5]) func `an epoch that comes back goes on where the table has left it`(
+        had: Int
+    ) throws {
+        let lake = try LakeBroker()
+        try lake.append(had)
+        lake.pass()
+        if had < 5 { try lake.append(5 - had) }
+        for _ in 0..<2 { try lake.crash() }
+        try lake.movePointer(to: 3, epoch: 1, ends: "0:\(had) 1:3")
+        #expect(
+            try lake.world.replica("t").lagOfTable(among: lake.world.broker.image.lakeTables)
+                == Int64(5 - had))
+        lake.pass()
+        #expect(try lake.offsets() == Array(0..<5) && lake.status().lostOffsets == 0)
+        #expect(try lake.stored().metadata.offsets == [5] && lake.status().nextOffsets == [5])
+    }
+
+    @Test func `records that come back with an epoch which the table has forgotten are a gap`()
+        throws
+    {
         let lake = try LakeBroker()
         try lake.append(2)
         lake.pass()

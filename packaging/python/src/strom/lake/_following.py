@@ -1,7 +1,7 @@
 """The rows of a table in the order of each partition, first the old ones and then those that are added.
 
 A row's place is its partition, leader epoch and offset. It never changes, and new rows come behind all others of their
-partition. So "the rows behind a position" has the same meaning in every snapshot, whatever was merged or has expired.
+partition and epoch. So "the rows behind a position" has the same meaning in every snapshot, whatever was merged or has expired.
 """
 
 from __future__ import annotations
@@ -68,10 +68,8 @@ class Follower:
         for group in self._groups(self._stretches(table, files, position)):
             paths = sorted({path for stretch in group for path in stretch.paths})
             rows = self._source.rows(table, [files[path] for path in paths], self._filter(group))
-            self._position = position = Position(
-                position.table_id, {**position.offsets, **{each.partition: each.last + 1 for each in group}},
-                {**position.epochs, **{each.partition: each.epoch for each in group}}, sequence, committer_of(sequence, table),
-            )
+            position = position.behind((each.partition, each.epoch, each.last) for each in group)
+            self._position = position = position._replace(sequence=sequence, committer=committer_of(sequence, table))
             yield Batch(rows.sort_by([(name, "ascending") for name in PLACE]), position)
         self._snapshot, self._finished = table.metadata.current_snapshot_id, set(files)
 
@@ -102,14 +100,10 @@ class Follower:
 
     def _behind(self, position: Position, places: Any) -> Any:
         arrow, compute = self._source.arrow, self._compute
-        known = list(position.offsets)
-        index = compute.index_in(places[PARTITION], arrow.array(known, arrow.int32()))
-        epoch, offset = (
-            arrow.array([numbers[partition] for partition in known], arrow.int64()).take(index)
-            for numbers in (position.epochs, position.offsets)
-        )
-        goes_on = compute.and_(compute.equal(places[EPOCH], epoch), compute.greater_equal(places[OFFSET], offset))
-        return places.filter(compute.or_(compute.greater(places[EPOCH], epoch), goes_on).fill_null(True))
+        pairs = compute.add(compute.multiply(places[PARTITION].cast(arrow.int64()), 1 << 32), places[EPOCH])
+        distinct = compute.unique(pairs).drop_null()
+        firsts = arrow.array([position.first_unread(*divmod(pair, 1 << 32)) for pair in distinct.to_pylist()], arrow.int64())
+        return places.filter(compute.greater_equal(places[OFFSET], firsts.take(compute.index_in(pairs, distinct))))
 
     def _groups(self, stretches: Sequence[Stretch]) -> Iterator[List[Stretch]]:
         group: List[Stretch] = []

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import json
-from typing import Dict, Mapping, NamedTuple, Optional
+from typing import Dict, Iterable, Mapping, NamedTuple, Optional, Tuple
+
+# More than a table remembers of a partition, so an older epoch gets no new rows.
+MOST_EPOCHS = 100
 
 
 class Position(NamedTuple):
@@ -11,6 +14,7 @@ class Position(NamedTuple):
 
     A consumer can go on at `offsets`. The epochs tell rows apart whose offsets repeat after an unclean election.
     `sequence` is the number of the snapshot that was read, and `committer` tells it from that of a restored backup.
+    `left` has, by partition, the offsets at which other epochs were left: a later election can bring more of their rows.
     """
 
     table_id: str
@@ -18,6 +22,26 @@ class Position(NamedTuple):
     epochs: Mapping[int, int]
     sequence: int = 0
     committer: str = ""
+    left: Mapping[int, Mapping[int, int]] = {}
+
+    def first_unread(self, partition: int, epoch: int) -> Optional[int]:
+        """The offset from which rows of an epoch are new; None if the epoch is older than all that are remembered."""
+        ends = self._ends(partition)
+        return ends.get(epoch, 0) if epoch >= min(ends) else None
+
+    def behind(self, places: Iterable[Tuple[int, int, int]]) -> Position:
+        """The position after rows were read up to each partition, epoch and offset."""
+        offsets, epochs, left = dict(self.offsets), dict(self.epochs), dict(self.left)
+        position = self._replace(offsets=offsets, epochs=epochs, left=left)
+        for partition, epoch, offset in places:
+            others = sorted(end for end in position._ends(partition).items() if end[0] != epoch)
+            offsets[partition], epochs[partition] = offset + 1, epoch
+            if others:
+                left[partition] = dict(others[-MOST_EPOCHS:])
+        return position
+
+    def _ends(self, partition: int) -> Dict[int, int]:
+        return {**self.left.get(partition, {}), self.epochs.get(partition, 0): self.offsets.get(partition, 0)}
 
     def to_properties(self) -> Dict[str, str]:
         """The position as text, to be stored together with the rows."""
@@ -25,6 +49,7 @@ class Position(NamedTuple):
             "strom.table.id": self.table_id,
             "strom.offsets": json.dumps(dict(self.offsets), separators=(",", ":")),
             "strom.epochs": json.dumps(dict(self.epochs), separators=(",", ":")),
+            "strom.epochs.left": json.dumps(dict(self.left), separators=(",", ":")),
             "strom.snapshot": f"{self.sequence}:{self.committer}",
         }
 
@@ -33,9 +58,11 @@ class Position(NamedTuple):
         """The reverse; None if the properties have no position."""
         if "strom.table.id" not in properties:
             return None
-        offsets, epochs = (
-            {int(partition): int(number) for partition, number in json.loads(properties[name]).items()}
-            for name in ("strom.offsets", "strom.epochs")
-        )
+        offsets, epochs = (_numbers(json.loads(properties[name])) for name in ("strom.offsets", "strom.epochs"))
+        left = {int(partition): _numbers(ends) for partition, ends in json.loads(properties.get("strom.epochs.left", "{}")).items()}
         sequence, _, committer = properties.get("strom.snapshot", "0").partition(":")
-        return Position(properties["strom.table.id"], offsets, epochs, int(sequence), committer)
+        return Position(properties["strom.table.id"], offsets, epochs, int(sequence), committer, left)
+
+
+def _numbers(texts: Mapping[str, int]) -> Dict[int, int]:
+    return {int(key): int(number) for key, number in texts.items()}
