@@ -78,6 +78,7 @@ PROCESSES = [
     Part("runbooks", "compat-tests/operator/runbooks"),
     Part("python-package", "compat-tests/packages/python"),
     Part("api-records", f"{PYTHON} compat-tests/api/records {SEED}"),
+    Part("queues", f"{PYTHON} compat-tests/queues/run"),
     Part("cli", "compat-tests/cli/run"),
     Part("schema-commands", f"{PYTHON} compat-tests/schemas/commands"),
     Part("registry", f"{PYTHON} compat-tests/registry/run"),
