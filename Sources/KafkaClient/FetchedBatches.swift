@@ -12,7 +12,7 @@ package struct FetchedBatches: ~Copyable {
     package let isThrottled: Bool
 
     /// From where on a partition is fetched.
-    package struct Position: Sendable {
+    package struct Position: Equatable, Sendable {
         package let partition: PartitionName
         /// Zero if the cluster has no topic ids.
         package let topicID: Uuid

@@ -1,10 +1,10 @@
 import Bytes
 import KafkaMessages
 
-/// What one is told of a group, be it classic or one of KIP-848.
+/// What one is told of a group of any type.
 package struct GroupDescription: Sendable {
     package let id: String
-    /// `classic` or `consumer`.
+    /// `classic`, `consumer`, `share` or `streams`.
     package let type: String
     package let state: String
     package let protocolType: String
@@ -23,10 +23,23 @@ package struct GroupDescription: Sendable {
         package let clientID: String
         package let host: String
         package let epoch: Int32?
-        /// `classic` or `consumer`: what it speaks.
+        /// The type of group whose protocol it speaks.
         package let type: String
         package let assignment: [GroupPartitions]
+        /// Nil outside a streams group.
+        package var tasks: Tasks?
     }
+
+    /// The tasks of a member of a streams group, named as in Kafka Streams: `0_3` is partition 3 of subtopology 0.
+    package struct Tasks: Sendable {
+        /// The instance of the application whose thread the member is.
+        package let process: String
+        package var active: [String] = []
+        package var standby: [String] = []
+        package var warmup: [String] = []
+    }
+
+    package var isShare: Bool { type == "share" }
 
     /// Whether its offsets may be changed from outside.
     package var isEmpty: Bool { members.isEmpty && (state == "Empty" || state == "Dead") }
@@ -81,6 +94,57 @@ extension GroupDescription {
                     GroupPartitions(topic: topic.topicName, partitions: topic.partitions)
                 })
         }
+    }
+
+    /// A share group (KIP-932).
+    init(share group: ShareGroupDescribeResponse.Groups, coordinator: Int32) {
+        let members = group.members.map { member in
+            Member(
+                id: member.memberId, instanceID: nil, clientID: member.clientId,
+                host: Self.host(member.clientHost), epoch: member.memberEpoch, type: "share",
+                assignment: member.assignment.topicPartitions.map {
+                    GroupPartitions(topic: $0.topicName, partitions: $0.partitions)
+                })
+        }
+        self.init(
+            id: group.groupId, type: "share", state: group.groupState, protocolType: "share",
+            assignor: group.assignorName, epoch: group.groupEpoch, coordinator: coordinator,
+            members: members)
+    }
+
+    /// A streams group (KIP-1071); a member has the partitions that its active tasks read.
+    init(streams group: StreamsGroupDescribeResponse.Groups, coordinator: Int32) {
+        func names(_ subtopology: String, _ partitions: [Int32]) -> [String] {
+            partitions.sorted().map { "\(subtopology)_\($0)" }
+        }
+        let members = group.members.map { member in
+            var tasks = Tasks(process: member.processId)
+            var assignment: [GroupPartitions] = []
+            for task in member.assignment.activeTasks {
+                tasks.active += names(task.subtopologyId, task.partitions)
+                for part in group.topology?.subtopologies ?? []
+                where part.subtopologyId == task.subtopologyId {
+                    for topic in part.sourceTopics + part.repartitionSourceTopics.map(\.name) {
+                        assignment.append(
+                            GroupPartitions(topic: topic, partitions: task.partitions))
+                    }
+                }
+            }
+            for task in member.assignment.standbyTasks {
+                tasks.standby += names(task.subtopologyId, task.partitions)
+            }
+            for task in member.assignment.warmupTasks {
+                tasks.warmup += names(task.subtopologyId, task.partitions)
+            }
+            return Member(
+                id: member.memberId, instanceID: member.instanceId, clientID: member.clientId,
+                host: Self.host(member.clientHost), epoch: member.memberEpoch,
+                type: member.isClassic ? "classic" : "streams", assignment: assignment, tasks: tasks
+            )
+        }
+        self.init(
+            id: group.groupId, type: "streams", state: group.groupState, protocolType: "streams",
+            assignor: "", epoch: group.groupEpoch, coordinator: coordinator, members: members)
     }
 
     /// Brokers write `/` before an address.

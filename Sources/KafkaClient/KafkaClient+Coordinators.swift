@@ -5,18 +5,21 @@ import KafkaProtocol
 package enum Coordinated: Int8, Sendable {
     case group = 0
     case transaction = 1
+    /// The key is `group:topic id:partition`.
+    case shareState = 2
 
     /// The noun for error messages.
     fileprivate var noun: String {
         switch self {
         case .group: "group"
         case .transaction: "transactional ID"
+        case .shareState: "share partition"
         }
     }
 }
 
 extension KafkaClient {
-    /// The broker that coordinates a group or a transactional ID.
+    /// The broker that coordinates a key.
     package func coordinator(
         of kind: Coordinated, _ key: String
     ) throws(ClientError) -> Int32 {

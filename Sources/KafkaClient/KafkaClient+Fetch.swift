@@ -96,6 +96,15 @@ package struct FetchedRecords: ~Copyable {
         frame = answer.intoFrame()
     }
 
+    /// The batches of one partition in the answer to a ShareFetch.
+    package init(copying batches: RawSpan, of topic: String, _ partition: Int32) {
+        var copy = ByteBuffer(capacity: batches.byteCount)
+        copy.append(batches)
+        frame = copy
+        (self.topic, self.partition, range) = (topic, partition, 0..<batches.byteCount)
+        (offset, aborted, end) = (.zero, [], Offset(rawValue: -1))
+    }
+
     package var isEmpty: Bool { range.isEmpty }
 
     /// The offsets that the whole batches before `end` cover, with the gaps around them; their bytes; those of the largest.

@@ -2,13 +2,25 @@ import KafkaMessages
 import KafkaProtocol
 
 extension KafkaClient {
-    /// Asks for a group: by the API of KIP-848 first, then by that of classic groups.
+    /// Each type of group has an API of its own, which does not find the others.
+    private static let groupTypes: [String] = ["consumer", "classic", "share", "streams"]
+
+    /// Asks for a group of any type.
     ///
     /// - Throws: `noSuchGroup` where there is none.
     package func describeGroup(_ id: String) throws(ClientError) -> GroupDescription {
         try withCoordinator(of: id) { broker throws(ClientError) in
-            if let group = try describeConsumerGroup(id, at: broker) { return group }
-            return try describeClassicGroup(id, at: broker)
+            for type in Self.groupTypes {
+                for (code, message, group) in try describe([id], as: type, at: broker) {
+                    switch ErrorCode(rawValue: code) {
+                    case .groupIdNotFound, .unsupportedVersion: continue
+                    default: try checkGroup(code, id, message)
+                    }
+                    // Before version 6 this is how DescribeGroups says that there is none.
+                    if group.state != "Dead" { return group }
+                }
+            }
+            throw .noSuchGroup(id)
         }
     }
 
@@ -18,52 +30,48 @@ extension KafkaClient {
     ) throws(ClientError) -> [String: Int] {
         var counts: [String: Int] = [:]
         for group in groups where group.state == "Empty" { counts[group.id] = 0 }
-        let active = groups.filter { counts[$0.id] == nil }
-        for batch in active.filter({ $0.type == "consumer" }).map(\.id).batches {
-            var request = ConsumerGroupDescribeRequest()
-            request.groupIds = batch
-            for group in try ask(request, of: .broker(broker)).groups where group.errorCode == 0 {
-                counts[group.groupId] = group.members.count
-            }
-        }
-        for batch in active.filter({ $0.type == "classic" }).map(\.id).batches {
-            var request = DescribeGroupsRequest()
-            request.groups = batch
-            for group in try ask(request, of: .broker(broker)).groups where group.errorCode == 0 {
-                counts[group.groupId] = group.members.count
+        for type in Self.groupTypes {
+            for batch in groups.filter({ $0.type == type && $0.state != "Empty" }).map(\.id).batches
+            {
+                for (code, _, group) in try describe(batch, as: type, at: broker) where code == 0 {
+                    counts[group.id] = group.members.count
+                }
             }
         }
         return counts
     }
 
-    /// Nil where it is no such group, or the broker knows none.
-    private func describeConsumerGroup(
-        _ id: String, at broker: Int32
-    ) throws(ClientError) -> GroupDescription? {
-        guard try connection(to: .broker(broker)).offers(ConsumerGroupDescribeRequest.self) else {
-            return nil
+    /// Empty if the broker does not know the type.
+    private func describe(
+        _ ids: [String], as type: String, at broker: Int32
+    ) throws(ClientError) -> [(code: Int16, message: String?, group: GroupDescription)] {
+        let node = try connection(to: .broker(broker))
+        switch type {
+        case "classic":
+            var request = DescribeGroupsRequest()
+            request.groups = ids
+            return try ask(request, of: .broker(broker)).groups.map {
+                ($0.errorCode, $0.errorMessage, GroupDescription(classic: $0, coordinator: broker))
+            }
+        case "consumer" where node.offers(ConsumerGroupDescribeRequest.self):
+            var request = ConsumerGroupDescribeRequest()
+            request.groupIds = ids
+            return try ask(request, of: .broker(broker)).groups.map {
+                ($0.errorCode, $0.errorMessage, GroupDescription(consumer: $0, coordinator: broker))
+            }
+        case "share" where node.offers(ShareGroupDescribeRequest.self):
+            var request = ShareGroupDescribeRequest()
+            request.groupIds = ids
+            return try ask(request, of: .broker(broker)).groups.map {
+                ($0.errorCode, $0.errorMessage, GroupDescription(share: $0, coordinator: broker))
+            }
+        case "streams" where node.offers(StreamsGroupDescribeRequest.self):
+            var request = StreamsGroupDescribeRequest()
+            request.groupIds = ids
+            return try ask(request, of: .broker(broker)).groups.map {
+                ($0.errorCode, $0.errorMessage, GroupDescription(streams: $0, coordinator: broker))
+            }
+        default: return []
         }
-        var request = ConsumerGroupDescribeRequest()
-        request.groupIds = [id]
-        guard let group = try ask(request, of: .broker(broker)).groups.first else { return nil }
-        switch ErrorCode(rawValue: group.errorCode) {
-        case .groupIdNotFound, .unsupportedVersion: return nil
-        default: try checkGroup(group.errorCode, id, group.errorMessage)
-        }
-        return GroupDescription(consumer: group, coordinator: broker)
-    }
-
-    private func describeClassicGroup(
-        _ id: String, at broker: Int32
-    ) throws(ClientError) -> GroupDescription {
-        var request = DescribeGroupsRequest()
-        request.groups = [id]
-        guard let group = try ask(request, of: .broker(broker)).groups.first else {
-            throw .noSuchGroup(id)
-        }
-        try checkGroup(group.errorCode, id, group.errorMessage)
-        // Before version 6 this is how a broker says that there is none.
-        guard group.groupState != "Dead" else { throw .noSuchGroup(id) }
-        return GroupDescription(classic: group, coordinator: broker)
     }
 }

@@ -1,13 +1,20 @@
 import KafkaMessages
 package import KafkaProtocol
 
-/// The offset that a group has committed for a partition.
+/// The offset that a group has committed for a partition, or the start offset of a share group.
 package struct CommittedOffset: Equatable, Sendable {
     package let topic: String
     package let partition: Int32
     package let offset: Offset
     /// The text that the consumer stored with the offset.
     package let metadata: String
+    /// How many records from here on a share group is not done with, if its coordinator tells.
+    package var lag: Int64?
+    /// That of the leader which last read the state of a share group.
+    var leaderEpoch: Int32 = -1
+
+    /// The partition that it is for.
+    package var place: PartitionName { PartitionName(topic, partition) }
 
     package init(topic: String, partition: Int32, offset: Offset, metadata: String = "") {
         self.topic = topic
@@ -31,7 +38,9 @@ extension KafkaClient {
     private static let newestByName: Int16 = 9
 
     /// All offsets that a group has committed, by topic and partition.
-    package func committedOffsets(of group: String) throws(ClientError) -> [CommittedOffset] {
+    package func committedOffsets(of group: String, isShare: Bool = false) throws(ClientError)
+        -> [CommittedOffset]
+    {
         var wanted = OffsetFetchRequest.Groups()
         wanted.groupId = group
         wanted.topics = nil
@@ -40,6 +49,7 @@ extension KafkaClient {
         request.topics = nil
         request.groups = [wanted]
         let offsets = try withCoordinator(of: group) { broker throws(ClientError) in
+            if isShare { return try startOffsets(of: group, skippingErrors: true) }
             let response = try ask(request, of: .broker(broker), atMost: Self.newestByName)
             guard let found = response.groups.first else {
                 try checkGroup(response.errorCode, group, nil)
@@ -55,10 +65,16 @@ extension KafkaClient {
 
     /// The offsets of many groups of one coordinator (KIP-709), without the groups that it refuses.
     package func committedOffsets(
-        of groups: [String], at broker: Int32
+        of groups: [GroupListing], at broker: Int32
     ) throws(ClientError) -> [String: [CommittedOffset]] {
         var found: [String: [CommittedOffset]] = [:]
-        for batch in groups.batches {
+        for batch in groups.filter(\.isShare).map(\.id).batches {
+            for group in try describeStartOffsets(of: batch, at: broker) where group.errorCode == 0
+            {
+                found[group.groupId] = group.offsets.filter { $0.offset >= .zero }
+            }
+        }
+        for batch in groups.filter({ !$0.isShare }).map(\.id).batches {
             var request = OffsetFetchRequest()
             request.groups = batch.map { id in
                 var wanted = OffsetFetchRequest.Groups()
@@ -122,8 +138,9 @@ extension KafkaClient {
 
     /// Deletes offsets of a group; the offsets of topics that its members subscribe to cannot be deleted.
     package func deleteOffsets(
-        _ offsets: [CommittedOffset], of group: String
+        _ offsets: [CommittedOffset], of group: String, isShare: Bool
     ) throws(ClientError) {
+        if isShare { return try deleteStartOffsets(offsets, of: group) }
         var request = OffsetDeleteRequest()
         request.groupId = group
         request.topics = offsets.map { PartitionName($0.topic, $0.partition) }.byTopic()

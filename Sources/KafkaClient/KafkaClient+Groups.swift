@@ -4,12 +4,14 @@ import KafkaProtocol
 /// A group as its coordinator lists it.
 package struct GroupListing: Equatable, Sendable {
     package let id: String
-    /// `classic`, `consumer`, `share`; empty if the broker is too old to tell.
+    /// `classic`, `consumer`, `share`, `streams`; empty if the broker is too old to tell.
     package let type: String
     package let state: String
     package let protocolType: String
     /// The broker that coordinates it.
     package let coordinator: Int32
+
+    package var isShare: Bool { type == "share" }
 }
 
 extension KafkaClient {

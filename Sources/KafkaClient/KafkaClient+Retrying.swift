@@ -87,7 +87,7 @@ extension KafkaClient {
     var mayBeDone: Bool { operation?.mayBeDone ?? false }
 
     /// Throws the error that a broker answered with, if it is one.
-    func check(
+    package func check(
         _ code: Int16, _ subject: String, _ message: String?
     ) throws(ClientError) {
         guard code != 0 else { return }

@@ -126,7 +126,7 @@ package final class KafkaClient {
     }
 
     /// Calls `body` with a connection, and closes the connection if it has failed.
-    func using<Result: ~Copyable>(
+    package func using<Result: ~Copyable>(
         _ destination: Destination, _ body: (BrokerConnection) throws(ClientError) -> Result
     ) throws(ClientError) -> Result {
         try using(try connection(to: destination), body)
@@ -223,7 +223,7 @@ package final class KafkaClient {
 
     /// Whether the error can pass by itself: another broker may take over, or a broker that has answered
     /// before may be restarting.
-    func canPass(_ error: ClientError) -> Bool {
+    package func canPass(_ error: ClientError) -> Bool {
         switch error {
         case .notReachable(let address, _), .noSuchAddress(let address, _):
             reached.contains(address) || (!reached.isEmpty && brokers.count > 1)

@@ -38,6 +38,28 @@ struct GroupDescriptionTests {
         #expect(classic("consumer", []).members[0].assignment == [])
     }
 
+    @Test func `a member of a streams group reads the sources of its active tasks`() {
+        var part = StreamsGroupDescribeResponse.Groups.Topology.Subtopologies()
+        (part.subtopologyId, part.sourceTopics, part.repartitionSourceTopics) = (
+            "1", ["t"], [.init()]
+        )
+        part.repartitionSourceTopics[0].name = "r"
+        var tasks = StreamsGroupDescribeResponse.Groups.Members().assignment
+        (tasks.activeTasks, tasks.standbyTasks) = ([.init()], [.init()])
+        (tasks.activeTasks[0].subtopologyId, tasks.activeTasks[0].partitions) = ("1", [2, 0])
+        (tasks.standbyTasks[0].subtopologyId, tasks.standbyTasks[0].partitions) = ("1", [1])
+        var group = StreamsGroupDescribeResponse.Groups()
+        group.members = [.init()]
+        group.members[0].assignment = tasks
+        group.topology = .init()
+        group.topology?.subtopologies = [part]
+        let member = GroupDescription(streams: group, coordinator: 1).members[0]
+        #expect(
+            member.assignment == ["t", "r"].map { GroupPartitions(topic: $0, partitions: [0, 2]) })
+        #expect(member.tasks?.active == ["1_0", "1_2"])
+        #expect(member.tasks?.standby == ["1_1"])
+    }
+
     @Test func `a group of KIP-848 tells its epoch and who speaks what`() {
         var topic = ConsumerGroupDescribeResponse.Groups.Members.Assignment.TopicPartitions()
         topic.topicName = "t"

@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 
 from browser import NARROW, WIDE
 from lib.cluster import until
+from lib.members import share_member, streams_member
 from queries import check_queries
 from shop import Shop, record, tour
 
@@ -117,6 +118,25 @@ def a_group_shows_its_lag_and_trend_and_is_deleted(site, tab):
     tab.sees("rising")
     tab.submit("Delete", {}, "Delete")
     assert site.committed("late", "slow") < 0
+
+
+def a_share_group_shows_its_readers_and_is_reset(site, tab):
+    site.create("jobs", "abcde")
+    site.queue("workers", "jobs")
+    with share_member(site.cluster, "workers", "jobs", "-aa"), share_member(site.cluster, "workers", "jobs"):
+        tab.open("groups/workers")
+        tab.sees(re.compile(r"Lag in records\s+3"))
+        tab.sees("2 members")
+    tab.submit("Reset offsets", {}, "Preview", "Reset")
+    tab.sees(re.compile(r"Lag in records\s+5"))
+
+
+def a_streams_group_shows_its_tasks(site, tab):
+    site.create("sentences", partitions=2)
+    with streams_member(site.cluster, "counting", "sentences"):
+        tab.open("groups/counting")
+        tab.sees("0_0, 0_1")
+        assert not (found := tab.violations()), found
 
 
 def a_schema_gets_a_version_and_shows_the_difference(site, tab):

@@ -36,6 +36,7 @@ TOUR = [
     ("groups", "groups", "fraud-detection"),
     ("group", "groups/billing", "Unread records"),
     ("reset", "groups/warehouse-export", "records again", "Reset offsets", "Preview"),
+    ("queue", "groups/label-printers", "are delivered again", "Reset offsets"),
     ("schemas", "schemas", "Protobuf"),
     ("schema", "schemas/orders-value", "Compared with"),
     ("transactions", "transactions", "checkout-1"),
@@ -84,6 +85,7 @@ class Shop:
         for group, topic, offsets in ("billing", "orders", [1] * 6), ("warehouse-export", "orders", [2] * 6), \
                 ("fraud-detection", "payments", [1] * 3), ("tracking", "shipments", [12]):
             site.commit(group, topic, offsets)
+        site.queue("label-printers", "shipments")
         self.add_access()
         checkout = Producer(site.client | {"transactional.id": "checkout-1", "transaction.timeout.ms": 900_000})
         checkout.init_transactions(120)

@@ -1,6 +1,7 @@
 """Brokers with a console, and Kafka clients that put and check data without it."""
 import contextlib
 import json
+import subprocess
 import tempfile
 import urllib.request
 
@@ -8,9 +9,10 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, To
 
 from lib.api import SERVED, Api
 from lib.cluster import Cluster, until
+from lib.strom import binary
 
 COMMON = [*SERVED, "group.initial.rebalance.delay.ms=0", "remote.log.manager.task.interval.ms=1000",
-          "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3"]
+          "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3", "share.coordinator.state.topic.num.partitions=3"]
 LOGINS = [
     "listeners=SASL_PLAINTEXT://127.0.0.1:0", "sasl.enabled.mechanisms=SCRAM-SHA-512", "super.users=User:admin",
     "sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512", "strom.add.scram=SCRAM-SHA-512=[name=admin,password=admin-secret]",
@@ -71,6 +73,12 @@ class Site(contextlib.ExitStack):
 
     def consumer(self, group, more=None):
         return contextlib.closing(Consumer(self.client | {"group.id": group, "enable.auto.commit": False} | (more or {})))
+
+    def queue(self, group, topic):
+        """Creates a share group at the beginning of a topic."""
+        login = [word for pair in ADMIN.items() if self.user for word in ("--command-property", "=".join(pair))]
+        words = ["group", "reset", group, "--share", "-t", topic, "--to-earliest", "--execute", "-b", self.cluster.bootstrap]
+        subprocess.run([binary(), *words, *login], check=True, stdout=subprocess.DEVNULL, timeout=120)
 
     def commit(self, group, topic, offsets):
         with self.consumer(group) as consumer:

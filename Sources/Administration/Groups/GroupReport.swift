@@ -29,11 +29,10 @@ package struct GroupReport {
         let wait = Wait(limitMs: Self.agesMs) { _ in }
         partitions = positions.map { place, committed in
             var lag = PartitionLag(of: place, committed, in: ranges[place])
-            guard let end = lag.end, let records = lag.records, records == 0 || wait.remainingMs > 0
+            guard let records = lag.records, records == 0 || wait.remainingMs > 0
             else { return lag }
             poll.visitLeaders(of: [place]) { _, _ in
-                lag.milliseconds = try client.age(
-                    of: end - records, before: end, topic: place.topic, place.index)
+                lag.milliseconds = try client.age(of: lag)
             }
             return lag
         }
@@ -44,17 +43,19 @@ package struct GroupReport {
         of group: GroupDescription, by client: KafkaClient
     ) throws(ClientError) -> [(place: PartitionName, committed: CommittedOffset?)] {
         var committed: [PartitionName: CommittedOffset] = [:]
-        for offset in try client.committedOffsets(of: group.id) { committed[offset.place] = offset }
+        for offset in try client.committedOffsets(of: group.id, isShare: group.isShare) {
+            committed[offset.place] = offset
+        }
         return Set(committed.keys).union(owners(group).keys).sorted().map { ($0, committed[$0]) }
     }
 
-    /// The member that each partition is assigned to.
-    package static func owners(_ group: GroupDescription) -> [PartitionName: String] {
-        var owners: [PartitionName: String] = [:]
+    /// The members that each partition is assigned to; only a share group has several.
+    package static func owners(_ group: GroupDescription) -> [PartitionName: [String]] {
+        var owners: [PartitionName: [String]] = [:]
         for member in group.members {
             for topic in member.assignment {
                 for partition in topic.partitions {
-                    owners[PartitionName(topic.topic, partition)] = member.id
+                    owners[PartitionName(topic.topic, partition), default: []].append(member.id)
                 }
             }
         }
@@ -84,11 +85,11 @@ package struct GroupReport {
                 "partitions",
                 .array(
                     partitions.map { lag in
-                        let owner = owners[PartitionName(lag.topic, lag.partition)]
-                        return .object(
-                            lag.members + [
-                                ("metadata", .string(lag.metadata)), ("member", JSON(owner)),
-                            ])
+                        let ids = owners[PartitionName(lag.topic, lag.partition)] ?? []
+                        return JSON.object(lag.members).with([
+                            ("metadata", .string(lag.metadata)), ("member", JSON(ids.last)),
+                        ])
+                        .with(group.isShare ? [("members", JSON(names: ids))] : [])
                     })
             ),
             ("members", .array(group.members.map(json(of:)))),
@@ -96,7 +97,7 @@ package struct GroupReport {
     }
 
     private func json(of member: GroupDescription.Member) -> JSON {
-        .object([
+        let json = JSON.object([
             ("member", .string(member.id)), ("instance", JSON(member.instanceID)),
             ("client", .string(member.clientID)), ("host", .string(member.host)),
             ("type", .string(member.type)),
@@ -111,6 +112,12 @@ package struct GroupReport {
                         ])
                     })
             ),
+        ])
+        guard let tasks = member.tasks else { return json }
+        return json.with([
+            ("process", .string(tasks.process)), ("activeTasks", JSON(names: tasks.active)),
+            ("standbyTasks", JSON(names: tasks.standby)),
+            ("warmupTasks", JSON(names: tasks.warmup)),
         ])
     }
 }

@@ -13,7 +13,7 @@ package struct GroupSummary {
         var found: [GroupSummary] = []
         poll.visit { broker in
             var listed = try poll.client.groups(at: broker)
-            var offsets = try poll.client.committedOffsets(of: listed.map(\.id), at: broker)
+            var offsets = try poll.client.committedOffsets(of: listed, at: broker)
             if let topic {
                 offsets = offsets.mapValues { $0.filter { $0.topic == topic } }
                 listed.removeAll { offsets[$0.id]?.isEmpty ?? true }

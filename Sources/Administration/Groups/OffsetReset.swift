@@ -5,13 +5,28 @@ package import Text
 /// Plans and commits new offsets for a group.
 package struct OffsetReset {
     package let group: String
+    /// Whether members keep the offsets from being changed.
+    package let hasMembers: Bool
+    private let isShare: Bool
     private let client: KafkaClient
     private var committed: [PartitionName: Int64] = [:]
 
     /// Asks for the present offsets.
-    package init(of group: String, by client: KafkaClient) throws(ClientError) {
+    ///
+    /// A new group is created by its first offset, as a consumer group unless `asShare` is set.
+    package init(of group: String, mayBeNew: Bool, asShare: Bool = false, by client: KafkaClient)
+        throws
+    {
+        var known: GroupDescription?
+        do {
+            known = try client.describeGroup(group)
+        } catch {
+            guard mayBeNew, case .noSuchGroup = error else { throw error }
+        }
         (self.group, self.client) = (group, client)
-        for offset in try client.committedOffsets(of: group) {
+        (hasMembers, isShare) = (known?.isEmpty == false, known?.isShare ?? asShare)
+        guard isShare || !asShare else { throw Failure("group \(group) is not a share group") }
+        for offset in try client.committedOffsets(of: group, isShare: isShare) {
             committed[offset.place] = offset.offset.rawValue
         }
     }
@@ -31,21 +46,14 @@ package struct OffsetReset {
         var offsets: [PartitionName: Offset] = [:]
         for step in steps { offsets[step.partition] = Offset(rawValue: step.to) }
         do {
-            try client.commit(offsets, for: group)
+            try isShare
+                ? client.setStartOffsets(offsets, of: group) : client.commit(offsets, for: group)
         } catch {
-            if case .refused(.unknownMemberId, _, _) = error { throw Failure.hasMembers(group) }
-            throw error
-        }
-    }
-}
-
-extension KafkaClient {
-    /// Whether members keep a group's offsets from being changed; a new group is created by its first offset.
-    package func hasMembers(_ group: String, mayBeNew: Bool) throws -> Bool {
-        do {
-            return try !describeGroup(group).isEmpty
-        } catch ClientError.noSuchGroup where mayBeNew {
-            return false
+            switch error {
+            case .refused(.unknownMemberId, _, _), .refused(.nonEmptyGroup, _, _):
+                throw Failure.hasMembers(group)
+            default: throw error
+            }
         }
     }
 }

@@ -16,6 +16,8 @@ package struct PartitionLag: Equatable {
     package let end: Int64?
     /// The age of the record that the group reads next; 0 if there is none.
     var milliseconds: Int64?
+    /// The lag of a share group by its coordinator, which knows the records that were acknowledged out of order.
+    private var shareLag: Int64?
 
     init(
         topic: String, partition: Int32, committed: Int64?, metadata: String = "", start: Int64 = 0,
@@ -37,12 +39,13 @@ package struct PartitionLag: Equatable {
             committed: committed?.offset.rawValue,
             metadata: committed?.metadata ?? "", start: range?.lowerBound ?? 0,
             end: range?.upperBound, milliseconds: nil)
+        shareLag = committed?.lag
     }
 
     /// Records that the group can still read.
     package var records: Int64? {
         guard let committed, let end else { return nil }
-        return max(end - max(committed, start), 0)
+        return min(max(end - max(committed, start), 0), shareLag ?? .max)
     }
 
     /// The columns: committed, end, lag, seconds.
@@ -75,17 +78,13 @@ extension KafkaClient {
     package func lag(
         of committed: CommittedOffset?, topic: String, partition: Int32
     ) throws(ClientError) -> PartitionLag {
-        let offset = committed?.offset.rawValue
-        var range: (start: Int64, end: Int64)?
-        var milliseconds: Int64?
+        let place = PartitionName(topic, partition)
+        var lag = PartitionLag(of: place, committed, in: nil)
         do {
-            let start = try self.offset(.beginning, topic: topic, partition: partition).rawValue
-            let end = try self.offset(.end, topic: topic, partition: partition).rawValue
-            range = (start, end)
-            if let offset {
-                milliseconds = try age(
-                    of: max(offset, start), before: end, topic: topic, partition)
-            }
+            let start = try offset(.beginning, topic: topic, partition: partition).rawValue
+            let end = try offset(.end, topic: topic, partition: partition).rawValue
+            lag = PartitionLag(of: place, committed, in: min(start, end)..<end)
+            lag.milliseconds = try age(of: lag)
         } catch {
             // The committed offset is shown all the same.
             switch error {
@@ -93,26 +92,18 @@ extension KafkaClient {
             default: throw error
             }
         }
-        return PartitionLag(
-            topic: topic, partition: partition, committed: offset,
-            metadata: committed?.metadata ?? "", start: range?.start ?? 0, end: range?.end,
-            milliseconds: milliseconds)
+        return lag
     }
 
-    /// Milliseconds since the record at an offset was made, by its timestamp and this machine's clock.
+    /// Milliseconds since the oldest record of a lag was made, by its timestamp and this machine's clock.
     ///
     /// It is what the metric `strom_group_lag_seconds` shows.
-    func age(
-        of offset: Int64, before end: Int64, topic: String, _ partition: Int32
-    ) throws(ClientError) -> Int64? {
-        guard offset < end else { return 0 }
-        let time = try timestamp(at: Offset(rawValue: offset), topic: topic, partition: partition)
+    func age(of lag: PartitionLag) throws(ClientError) -> Int64? {
+        guard let committed = lag.committed, lag.records != 0 else { return lag.records }
+        let time = try timestamp(
+            at: Offset(rawValue: max(committed, lag.start)), topic: lag.topic,
+            partition: lag.partition)
         guard let time, time >= 0 else { return nil }
         return max(Timestamp.now().rawValue - time, 0)
     }
-}
-
-extension CommittedOffset {
-    /// The partition that it is for.
-    package var place: PartitionName { PartitionName(topic, partition) }
 }

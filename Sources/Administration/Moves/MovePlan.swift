@@ -66,8 +66,11 @@ package struct MovePlan {
 extension ClusterLayout {
     /// The brokers that run, and all partitions with their sizes.
     ///
-    /// - Throws: a failure while partitions move: nobody knows yet where they will be.
-    package static func present(by client: KafkaClient) throws -> ClusterLayout {
+    /// - Throws: a failure while partitions move: nobody knows yet where they will be. With `needsAll`, also if the
+    ///   brokers hold a topic that the user may not see.
+    package static func present(by client: KafkaClient, needsAll: Bool = false) throws
+        -> ClusterLayout
+    {
         guard try client.reassignments().isEmpty else {
             throw Failure(
                 "partitions are moving", advice: "`strom topic reassign` shows when they are done.")
@@ -90,6 +93,15 @@ extension ClusterLayout {
                         topic: name.topic, partition: PartitionIndex(rawValue: name.index)),
                     on: partition.replicaNodes, bytes: sizes[name, default: 0])
             }
+        }
+        let unlisted =
+            needsAll ? Set(sizes.keys.map(\.topic)).subtracting(partitions.map(\.name.topic)) : []
+        if !unlisted.isEmpty,
+            try client.metadata(of: Array(unlisted)).topics.contains(where: {
+                $0.errorCode == ErrorCode.topicAuthorizationFailed.rawValue
+            })
+        {
+            throw Failure.hiddenTopics
         }
         return ClusterLayout(
             brokers: running.map { broker in
@@ -149,6 +161,13 @@ extension ClusterLayout {
         next.replicate(times: count) { names.contains(PartitionName($0.name)) }
         return Dictionary(
             uniqueKeysWithValues: next.moves.map { (PartitionName($0.name), $0.replicas) })
+    }
+}
+
+extension Failure {
+    /// Why a user cannot plan moves for a whole cluster.
+    package static var hiddenTopics: Failure {
+        Failure("this plan needs DESCRIBE on all topics", advice: "It would leave out the others.")
     }
 }
 

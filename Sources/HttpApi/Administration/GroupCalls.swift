@@ -51,9 +51,8 @@ enum GroupCalls {
     private static func reset(_ call: ApiCall, executes: Bool) throws -> JSON {
         let (name, body) = try (call.subject(), call.object("to", "value", "topics"))
         let (target, chosen) = try (target(of: body), body["topics"].given?.selections())
-        let hasMembers = try call.client.hasMembers(name, mayBeNew: chosen != nil)
-        if executes, hasMembers { throw ApiError(409, because: .hasMembers(name)) }
-        let reset = try OffsetReset(of: name, by: call.client)
+        let reset = try OffsetReset(of: name, mayBeNew: chosen != nil, by: call.client)
+        if executes, reset.hasMembers { throw ApiError(409, because: .hasMembers(name)) }
         let partitions = try chosen.map(call.partitions) ?? reset.partitions
         try call.hold(rows: partitions.count)
         let steps = try partitions.compactMap { try reset.step(of: $0, to: target) }
@@ -65,7 +64,7 @@ enum GroupCalls {
         if executes { try ApiError.failing(with: 409) { try reset.commit(steps) } }
         return .object([
             ("group", .string(name)), ("executed", .bool(executes)),
-            ("hasMembers", .bool(hasMembers)),
+            ("hasMembers", .bool(reset.hasMembers)),
             ("partitions", .array(steps.map { $0.json.with([("end", JSON($0.end))]) })),
         ])
     }
@@ -83,12 +82,15 @@ enum GroupCalls {
 
     private static func deleteOffsets(_ call: ApiCall) throws -> JSON {
         let chosen = try call.object("topics")["topics"].given?.selections()
-        let name = try call.client.describeGroup(call.subject()).id
+        let group = try call.client.describeGroup(call.subject())
         let wanted = try chosen.map { Set(try call.partitions($0)) }
-        let offsets = try call.client.committedOffsets(of: name).filter {
+        let offsets = try call.client.committedOffsets(of: group.id, isShare: group.isShare).filter
+        {
             wanted?.contains($0.place) ?? true
         }
-        if !offsets.isEmpty { try call.client.deleteOffsets(offsets, of: name) }
+        if !offsets.isEmpty {
+            try call.client.deleteOffsets(offsets, of: group.id, isShare: group.isShare)
+        }
         return .array(offsets.map(\.place.json))
     }
 }

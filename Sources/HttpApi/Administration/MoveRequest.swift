@@ -4,6 +4,7 @@ import ClusterMetadata
 import KafkaClient
 import KafkaMessages
 import Security
+import Text
 
 /// Reads where a call wants partitions to be, and checks that against the cluster.
 struct MoveRequest {
@@ -20,9 +21,7 @@ struct MoveRequest {
             call.request.rights.shows(.describe, onTopic: $0.name)
         }
         guard seesAll || goal == "replicate" || goal == "place" else {
-            throw ApiError(
-                403, "this plan needs DESCRIBE on all topics",
-                advice: "It would leave out the others.")
+            throw ApiError(403, because: .hiddenTopics)
         }
         var layout = try ClusterLayout.present(by: call.client)
         try call.hold(rows: layout.partitions.count)

@@ -14,6 +14,8 @@ package struct PrintedRecord {
     package let headers: [(name: String, value: [UInt8]?)]
     /// The parts that are printed as JSON in the place of their bytes.
     package var decoded: [RecordPart: DecodedPart] = [:]
+    /// How often a share group has handed it out, this time included.
+    package var deliveryCount: Int16?
 
     package init(
         topic: String, partition: Int32, place: RecordPlace, key: [UInt8]?, value: [UInt8]?,
@@ -64,6 +66,8 @@ package struct PrintedRecord {
                 decoded[part]?.members(for: part) ?? [JSON.member(part.rawValue, stored(part))]
         }
         let listed = headers.map { JSON(header: $0.name, $0.value) }
-        return .object(members + [("headers", .array(listed))])
+        members.append(("headers", .array(listed)))
+        if let deliveryCount { members.append(("deliveryCount", .int(Int64(deliveryCount)))) }
+        return .object(members)
     }
 }

@@ -15,7 +15,8 @@ package struct ProducedRecord {
     package let unknownField: String?
 
     private static let contents = ["key", "key64", "value", "value64"]
-    private static let fields = contents + ["topic", "partition", "offset", "timestamp", "headers"]
+    private static let fields =
+        contents + ["topic", "partition", "offset", "timestamp", "headers", "deliveryCount"]
 
     /// A record that has not been anywhere.
     package init(key: [UInt8]?, value: [UInt8]?, headers: [(name: String, value: [UInt8]?)]) {
@@ -31,7 +32,8 @@ package struct ProducedRecord {
 
     /// The same for a line that has been parsed.
     package init?(printed json: JSON) {
-        guard json.names.count == 7, json["offset"]?.integer != nil, json["headers"]?.items != nil,
+        guard json.names.count == (json["deliveryCount"] == nil ? 7 : 8),
+            json["offset"]?.integer != nil, json["headers"]?.items != nil,
             let record = try? ProducedRecord(json), record.unknownField == nil,
             record.topic != nil, record.partition != nil, record.timestamp != nil,
             json["key"] != nil || json["key64"] != nil

@@ -8,6 +8,7 @@ from confluent_kafka import Consumer
 from lib import transactions
 from lib.api import SERVED, Api, quoted
 from lib.cluster import until
+from lib.members import share_member, streams_member
 from lib.strom import Broker
 
 from .tools import column, command, create, fill, includes, reset, write_batch
@@ -134,6 +135,36 @@ def test_a_group_with_members_is_previewed_but_not_changed(api):
             api.post(f"/groups/{kind}/reset", {"to": "latest"}, status=409)
             api.delete(f"/groups/{kind}", status=409)
         until(lambda: api.delete(f"/groups/{kind}"), "the member has left")
+
+
+def test_a_share_group_lags_by_the_records_that_are_not_acknowledged(api):
+    create(api, "jobs", partitions=2)
+    fill(api, "jobs", 6, start=HOUR_AGO)
+    command(api, "group", "reset", "workers", "--share", "-t", "jobs", "--to-earliest", "--execute")
+    with share_member(api.broker, "workers", "jobs", "-aaax") as member:
+        first = api.get("/groups/workers")["partitions"][0]
+        assert includes(first, {"committed": 0, "lag": 2, "members": [member]}) and first["lagSeconds"] >= 3600, first
+        assert includes(api.get("/groups", topic="jobs")["groups"], [{"type": "share", "lag": 2, "members": 1}])
+        api.post("/groups/workers/reset", {"to": "latest"}, status=409)
+        api.post("/groups/workers/delete-offsets", {}, status=409)
+    api.post("/groups/workers/reset", {"to": "shift", "value": 1})
+    assert api.get("/groups/workers")["lag"] == 5
+    api.post("/groups/workers/delete-offsets", {"topics": [{"topic": "jobs", "partitions": [0]}]}, status=400)
+    api.post("/groups/workers/delete-offsets", {"topics": [{"topic": "jobs"}]})
+    assert api.get("/groups/workers")["partitions"] == []
+    api.delete("/groups/workers")
+
+
+def test_a_streams_group_shows_its_tasks(api):
+    create(api, "words")
+    fill(api, "words", 3)
+    reset(api, "counting", "words")
+    with streams_member(api.broker, "counting", "words"):
+        wanted = {"process": "first", "activeTasks": ["0_0"], "standbyTasks": [], "assignment": [{"topic": "words"}]}
+        assert includes(api.get("/groups/counting")["members"], [wanted])
+        assert includes(api.get("/groups", topic="words")["groups"], [{"type": "streams", "lag": 3, "members": 1}])
+        api.delete("/groups/counting", status=409)
+    api.delete("/groups/counting")
 
 
 def test_any_name_works(api):

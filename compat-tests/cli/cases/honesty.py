@@ -10,6 +10,7 @@ import time
 
 from lib import transactions
 from lib.strom import Broker, binary
+from mirror import rights
 
 from .command import case, lines, run, strom, told
 
@@ -252,3 +253,13 @@ def a_transaction_that_is_not_open_is_not_aborted(broker):
     assert "nothing to do" in strom("txn", "abort", "ended", broker=broker)
     after, = told("txn", "describe", "ended", broker=broker)
     assert before["producerEpoch"] == after["producerEpoch"], "its producer is fenced"
+
+
+@case
+def a_drain_is_refused_if_it_would_leave_out_hidden_topics(_):
+    with Broker(rights.PROTECTED) as broker:
+        rights.admin(broker, "produce", "hidden", text="x\n")
+        for resource, words in ("cluster", "needs DESCRIBE on all topics"), ("topics", "cannot leave broker 1"):
+            rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", "describe", *rights.RESOURCES[resource])
+            done = rights.run(broker, "cluster", "drain", "1", user="mover")
+            assert done.returncode == 1 and words in done.stderr, done

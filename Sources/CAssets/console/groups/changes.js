@@ -39,7 +39,7 @@ function consequences({ partitions, hasMembers }) {
 }
 
 /** @param {View} view @param {Api.Group} group */
-export function reset(view, { group, partitions }) {
+export function reset(view, { group, type, partitions }) {
     const route = path`groups/${group}/reset`;
     /** @param {Record<string, string>} values */
     const options = ({ to, time, number, topic, only }) => ({
@@ -54,6 +54,7 @@ export function reset(view, { group, partitions }) {
         verb: "Reset",
         done: "The offsets are reset",
         body: ({ to, topic }) => [
+            type === "share" && notice("info", "Acknowledged records after the new start are delivered again."),
             row(
                 choice("Move to", "to", TARGETS),
                 to === "time" && field("Time", "time", LOCAL_TIME),
@@ -71,12 +72,13 @@ export function reset(view, { group, partitions }) {
 }
 
 /** @param {View} view @param {Api.Group} group */
-export function remove(view, { group, partitions }) {
+export function remove(view, { group, type, partitions }) {
+    const setting = type === "share" ? "share.auto.offset.reset" : "auto.offset.reset";
     confirmLoss(view, {
         title: "Delete the group or its offsets",
         verb: "Delete",
         done: "Deleted",
-        loses: `This deletes how far ${group} has read. Its consumers then begin where their auto.offset.reset says.`,
+        loses: `This deletes how far ${group} has read. Its consumers then begin where their ${setting} says.`,
         more: () => topicChoice(partitions, "All, and the group itself"),
         async act({ topic }) {
             if (topic) return call("POST", path`groups/${group}/delete-offsets`, { body: { topics: [{ topic }] } });

@@ -4,7 +4,7 @@ import { stateOf } from "../groups/list.js";
 import { note, samplesOf, trendOf } from "../groups/trend.js";
 import { path } from "../lib/api.js";
 import { h } from "../lib/dom.js";
-import { count, duration, rounded, UNKNOWN } from "../lib/format.js";
+import { count, duration, plural, rounded, UNKNOWN } from "../lib/format.js";
 import { chart } from "../ui/chart.js";
 import { action, badge, empty, facts, heading, link } from "../ui/parts.js";
 import { table } from "../ui/table.js";
@@ -22,6 +22,10 @@ function unread({ topic, partition, committed, lag }) {
 function render(view, group) {
     const samples = samplesOf(group.group), trend = trendOf(samples);
     const clients = new Map(group.members.map(({ member, client }) => [member, client]));
+    const isShare = group.type === "share";
+    /** @param {Api.GroupPartition} place */
+    const readers = ({ member, members }) =>
+        members && members.length > 1 ? plural(members.length, "member") : member && clients.get(member);
     return [
         heading(group.group, {
             under: "Groups",
@@ -43,13 +47,13 @@ function render(view, group) {
         table(view, "offsets", group.partitions, [
             { title: "Topic", value: (p) => p.topic, cell: (p) => link("topics", p.topic) },
             { title: "Partition", value: (p) => p.partition, format: String },
-            { title: "Committed", value: (p) => p.committed, format: count, classes: "minor" },
+            { title: isShare ? "Start" : "Committed", value: (p) => p.committed, format: count, classes: "minor" },
             { title: "End", value: (p) => p.end, format: count, classes: "minor" },
             { title: "Lag", value: (p) => p.lag, format: count },
             { title: "Behind by", value: (p) => p.lagSeconds, format: age },
-            { title: "Client", value: (p) => p.member && clients.get(p.member), classes: "minor" },
+            { title: "Client", value: readers, classes: "minor" },
             { title: "", cell: unread, classes: "minor" },
-        ], { title: "Offsets", none: empty("No offsets", "They appear when a member commits.") }),
+        ], { title: "Offsets", none: empty("No offsets", `They appear when a member ${isShare ? "acknowledges" : "commits"}.`) }),
         table(view, "members", group.members, [
             { title: "Client", value: (m) => m.client },
             { title: "Host", value: (m) => m.host },
@@ -60,6 +64,13 @@ function render(view, group) {
                 classes: "wrap",
             },
         ], { title: "Members", none: empty("No consumer is running", "The offsets can be reset now.") }),
+        group.members.some((m) => m.activeTasks) && table(view, "tasks", group.members, [
+            { title: "Client", value: (m) => m.client },
+            { title: "Process", value: (m) => m.process, classes: "minor" },
+            { title: "Active", value: (m) => m.activeTasks?.join(", "), classes: "wrap" },
+            { title: "Standby", value: (m) => m.standbyTasks?.join(", "), classes: "wrap" },
+            { title: "Warming up", value: (m) => m.warmupTasks?.join(", "), classes: "minor" },
+        ], { title: "Tasks" }),
     ];
 }
 

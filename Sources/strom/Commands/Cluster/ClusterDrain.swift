@@ -30,7 +30,7 @@ struct ClusterDrain: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        var layout = try ClusterLayout.present(by: client)
+        var layout = try ClusterLayout.present(by: client, needsAll: true)
         try layout.drain(brokers, by: client)
         try plan.run(MovePlan(layout), by: client, asJSON: options.json)
     }

@@ -46,6 +46,7 @@ struct Consume: ParsableCommand {
               strom consume orders --where "amount > 100 and country = 'DE'"
               strom consume orders --fields 'offset, key, customer.name'
               strom consume orders --group billing --follow
+              strom consume jobs --share workers --count 1
               strom consume orders --decode --registry http://localhost:8081
               strom consume --matching 'orders-.*' --isolation-level read_committed
             """)
@@ -63,7 +64,7 @@ struct Consume: ParsableCommand {
         parsing: .unconditional,
         help: ArgumentHelp("Start at this place. (default: beginning)", valueName: "place"),
         transform: { try Place($0) })
-    var from = Place.beginning
+    var from: Place?
 
     @Option(
         parsing: .unconditional, help: ArgumentHelp("Stop before this place.", valueName: "place"),
@@ -91,6 +92,12 @@ struct Consume: ParsableCommand {
             "Join this group: continue where it is, share the partitions with its other members, and commit what was printed. --from applies where the group has no offset.",
             valueName: "group"))
     var group: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Read a queue as a member of this share group, and accept what was printed. --from applies to partitions that are new to the group.",
+            valueName: "group"))
+    var share: String?
 
     @Option(
         help: ArgumentHelp(
@@ -123,7 +130,22 @@ struct Consume: ParsableCommand {
         guard group == nil || (partition.isEmpty && to == nil) else {
             throw ValidationError("--group cannot be used together with --partition or --to.")
         }
+        if share != nil { try validateShare(isolationLevel) }
         _ = try printer()
+    }
+
+    private func validateShare(_ isolation: IsolationLevel) throws {
+        guard share != "" else { throw ValidationError("--share needs the name of a group.") }
+        guard group == nil, partition.isEmpty, to == nil, filtering.condition == nil else {
+            throw ValidationError(
+                "--share cannot be used together with --group, --partition, --to or --where: the group chooses the records."
+            )
+        }
+        guard isolation == .readUncommitted else {
+            throw ValidationError(
+                "With --share, the group has the isolation level: `strom config set --group NAME share.isolation.level=read_committed`."
+            )
+        }
     }
 
     /// How the records are printed.
@@ -163,10 +185,15 @@ struct Consume: ParsableCommand {
         if let matching, !follow, try source.topics(by: client).isEmpty {
             throw Failure.noMatch(matching)
         }
-        if let group = group ?? properties["group.id"] {
-            try run.read(source, as: group, from: from)
+        if let share {
+            try validateShare(run.isolation)
+            let member = QueueMember(client, group: share)
+            try member.begin(source.partitions(by: client), at: from)
+            try QueueRun(self, as: member, decoder: decoder).read(source)
+        } else if let group = group ?? properties["group.id"] {
+            try run.read(source, as: group, from: from ?? .beginning)
         } else {
-            try run.plan(source, from: from, to: to)
+            try run.plan(source, from: from ?? .beginning, to: to)
             follow ? try run.follow(source) : try run.read()
         }
         try decoder?.finish()

@@ -12,7 +12,8 @@ struct GroupDescribe: ParsableCommand {
         abstract: "Show the state, the members and the lag of groups.",
         discussion: """
             LAG is the number of records after the committed offset. SECONDS is the age
-            of the first of them.
+            of the first of them. A share group has a START in the place of that offset,
+            and its lag leaves out the records that are acknowledged.
 
             EXAMPLES
               strom group describe billing

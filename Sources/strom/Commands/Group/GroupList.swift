@@ -23,7 +23,7 @@ struct GroupList: ParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "List only groups of this type (classic, consumer); can be repeated.",
+            "List only groups of this type (classic, consumer, share, streams); can be repeated.",
             valueName: "type"))
     var type: [String] = []
 

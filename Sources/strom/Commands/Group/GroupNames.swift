@@ -17,6 +17,10 @@ struct GroupNames: ParsableArguments {
 
     /// The names; those of all groups of the cluster if that is what is meant.
     func resolved(by client: KafkaClient) throws(ClientError) -> [String] {
-        allGroups ? try client.groups().map(\.id) : names
+        guard allGroups else { return names }
+        // kafka-consumer-groups leaves these types to other tools.
+        return try client.groups().filter {
+            !KafkaOutput.isWanted || !($0.isShare || $0.type == "streams")
+        }.map(\.id)
     }
 }

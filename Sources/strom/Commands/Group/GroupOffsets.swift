@@ -12,7 +12,8 @@ struct GroupOffsets: ParsableCommand {
         discussion: """
             Where a group has no offset, its consumers start at the place that their
             setting auto.offset.reset gives. The offsets of topics that its members
-            subscribe to cannot be deleted.
+            subscribe to cannot be deleted. A share group has start offsets, which are
+            deleted for whole topics while it has no members.
 
             EXAMPLES
               strom group offsets billing
@@ -39,17 +40,20 @@ struct GroupOffsets: ParsableCommand {
     func run() throws {
         let client = try options.client()
         let group = try client.describeGroup(name)
-        let committed = try client.committedOffsets(of: group.id)
+        let committed = try client.committedOffsets(of: group.id, isShare: group.isShare)
         if let missing = topics.missing(in: committed) {
             throw Failure(
                 "group \(name) has no committed offset for \(missing)",
                 advice: "`strom group offsets \(name)` shows all its offsets.")
         }
         let offsets = topics.of(committed)
-        delete ? try delete(offsets, by: client) : try show(offsets, by: client)
+        delete
+            ? try delete(offsets, of: group, by: client) : try show(offsets, of: group, by: client)
     }
 
-    private func show(_ offsets: [CommittedOffset], by client: KafkaClient) throws {
+    private func show(
+        _ offsets: [CommittedOffset], of group: GroupDescription, by client: KafkaClient
+    ) throws {
         var lags: [PartitionLag] = []
         for offset in offsets {
             lags.append(
@@ -61,7 +65,7 @@ struct GroupOffsets: ParsableCommand {
         }
         guard !lags.isEmpty else { return }
         var table = Table(
-            "TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "SECONDS", "METADATA")
+            "TOPIC", "PARTITION", group.offsetHeading, "END", "LAG", "SECONDS", "METADATA")
         for lag in lags {
             let cells = lag.cells
             table.add(
@@ -71,8 +75,10 @@ struct GroupOffsets: ParsableCommand {
         try Output.print(table.lines)
     }
 
-    private func delete(_ offsets: [CommittedOffset], by client: KafkaClient) throws {
-        if !offsets.isEmpty { try client.deleteOffsets(offsets, of: name) }
+    private func delete(
+        _ offsets: [CommittedOffset], of group: GroupDescription, by client: KafkaClient
+    ) throws {
+        if !offsets.isEmpty { try client.deleteOffsets(offsets, of: name, isShare: group.isShare) }
         guard !options.json else {
             return try Output.print(
                 .array(

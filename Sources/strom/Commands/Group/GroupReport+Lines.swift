@@ -1,6 +1,11 @@
 import Administration
 import KafkaClient
 
+extension GroupDescription {
+    /// The name of the column with its offsets.
+    var offsetHeading: String { isShare ? "START" : "COMMITTED" }
+}
+
 extension GroupReport {
     /// For people.
     var lines: [String] {
@@ -15,20 +20,20 @@ extension GroupReport {
             let seconds = milliseconds.map { ", \(PartitionLag.seconds($0)) seconds" } ?? ""
             lines.append("lag          \(records) records\(seconds)")
         }
-        return lines + partitionLines + memberLines
+        return lines + partitionLines + memberLines + taskLines
     }
 
     private var partitionLines: [String] {
         guard !partitions.isEmpty else { return ["no committed offsets"] }
         let owners = Self.owners(group)
         var table = Table(
-            "TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "SECONDS", "MEMBER")
+            "TOPIC", "PARTITION", group.offsetHeading, "END", "LAG", "SECONDS", "MEMBER")
         for lag in partitions {
-            let owner = owners[PartitionName(lag.topic, lag.partition)]
+            let owner = owners[PartitionName(lag.topic, lag.partition)] ?? []
             let cells = lag.cells
             table.add(
                 lag.topic, "\(lag.partition)", cells[0], cells[1], cells[2], cells[3],
-                owner ?? "-")
+                owner.count > 1 && group.isShare ? "\(owner.count) members" : owner.last ?? "-")
         }
         return table.lines
     }
@@ -40,6 +45,17 @@ extension GroupReport {
             table.add(
                 member.id, member.instanceID ?? "-", member.clientID.orDash, member.host.orDash,
                 Self.text(member.assignment).orDash)
+        }
+        return table.lines
+    }
+
+    private var taskLines: [String] {
+        guard group.members.first?.tasks != nil else { return [] }
+        var table = Table("MEMBER", "PROCESS", "ACTIVE", "STANDBY", "WARMUP")
+        for member in group.members {
+            guard let tasks = member.tasks else { continue }
+            let lists = [tasks.active, tasks.standby, tasks.warmup]
+            table.add([member.id, tasks.process] + lists.map { $0.joined(separator: ",").orDash })
         }
         return table.lines
     }

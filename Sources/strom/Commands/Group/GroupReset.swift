@@ -13,7 +13,8 @@ struct GroupReset: ParsableCommand {
         abstract: "Reset the offsets of groups that have no members.",
         discussion: """
             Without --execute it only shows the new offsets. An offset before the first
-            record or after the last one becomes the first or the last one.
+            record or after the last one becomes the first or the last one. A share group
+            delivers all records from the new offset on, also those it had acknowledged.
 
             EXAMPLES
               strom group reset billing --topic orders --to-earliest
@@ -68,6 +69,9 @@ struct GroupReset: ParsableCommand {
     @Flag(help: "Print the new offsets as lines TOPIC,PARTITION,OFFSET, for --from-file.")
     var export = false
 
+    @Flag(help: "If the group does not exist, create it as a share group.")
+    var share = false
+
     @Flag(help: "Commit the new offsets.")
     var execute = false
 
@@ -117,8 +121,11 @@ struct GroupReset: ParsableCommand {
             isExecuted: execute, isSingle: names.count == 1 && !groups.allGroups)
         var json: [JSON] = []
         try Each.of(names) { name in
-            try requireEmpty(name, client)
-            let reset = try OffsetReset(of: name, by: client)
+            // The present offsets can be saved while the group works.
+            let onlySaves = export && !execute
+            let reset = try OffsetReset(
+                of: name, mayBeNew: onlySaves || !topics.allTopics, asShare: share, by: client)
+            if reset.hasMembers, !onlySaves { throw Failure.hasMembers(name) }
             let steps = try plan(reset, target, file, client)
             if execute { try reset.commit(steps) }
             if options.json {
@@ -133,14 +140,6 @@ struct GroupReset: ParsableCommand {
             // One group has always been an object of its own.
             if !report.isSingle { return try Output.print(.array(json)) }
             if let group = json.first { try Output.print(group) }
-        }
-    }
-
-    private func requireEmpty(_ name: String, _ client: KafkaClient) throws {
-        // The present offsets can be saved while the group works.
-        if export, !execute { return }
-        if try client.hasMembers(name, mayBeNew: !topics.allTopics) {
-            throw Failure.hasMembers(name)
         }
     }
 

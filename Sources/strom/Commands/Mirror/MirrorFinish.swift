@@ -54,7 +54,8 @@ struct MirrorFinish: ParsableCommand {
         let gaps =
             source.map { MirroredProtections(source: $0, target: target).gaps(of: names) }
             ?? ["the old cluster does not answer, so its ACLs and quotas are not compared"]
-        try mirror.check(gaps: gaps)
+        let losses = source.map { compareQueues(of: names, $0, target) } ?? []
+        try mirror.check(gaps: gaps + losses)
         try reserveProducerIDs(partitions, target)
         for name in names {
             try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") { () throws(ClientError) in
@@ -62,7 +63,19 @@ struct MirrorFinish: ParsableCommand {
             }
         }
         let aborted = try abortOpenTransactions(partitions, target)
-        try report(names, aborted: aborted, gaps: gaps, users: try? source?.users())
+        try report(names, aborted: aborted, gaps: gaps, losses: losses, users: try? source?.users())
+    }
+
+    /// What the share groups of these topics lack.
+    private func compareQueues(of topics: [String], _ source: KafkaClient, _ target: KafkaClient)
+        -> [String]
+    {
+        do {
+            return MirroredQueues(source: source, target: target, topics: Set(topics), board: nil)
+                .update(try source.groups())
+        } catch {
+            return ["share groups are not compared: \(error.message)"]
+        }
     }
 
     /// The copied topics that are to be opened.
@@ -178,7 +191,7 @@ struct MirrorFinish: ParsableCommand {
     }
 
     private func report(
-        _ topics: [String], aborted: Int, gaps: [String], users: [UserPasswords]?
+        _ topics: [String], aborted: Int, gaps: [String], losses: [String], users: [UserPasswords]?
     ) throws {
         let names = (users ?? []).map(\.name).sorted()
         guard !options.json else {
@@ -188,11 +201,12 @@ struct MirrorFinish: ParsableCommand {
                     ("abortedTransactions", JSON(aborted)),
                     ("usersWithoutPassword", .array(names.map(JSON.string))),
                     ("missingProtections", .array(gaps.map(JSON.string))),
+                    ("missingInShareGroups", JSON(names: losses)),
                 ]))
         }
         var lines = ["\(Count.of(topics.count, "topic")) can be written to"]
         if aborted > 0 { lines.append("\(Count.of(aborted, "open transaction")) aborted") }
-        lines += gaps.map { "warning: \($0)" }
+        lines += (gaps + losses).map { "warning: \($0)" }
         let brokers = options.brokers(try options.properties())
         lines.append("set bootstrap.servers=\(brokers) in all clients, and start them again")
         if !names.isEmpty {

@@ -20,10 +20,13 @@ struct MirrorOptions: ParsableArguments {
     @Option(help: ArgumentHelp("A topic that is not copied; can be repeated.", valueName: "topic"))
     var exclude: [String] = []
 
-    @Flag(help: "Fail if this cluster lacks a protection of the other one, such as an ACL.")
+    @Flag(
+        help:
+            "Fail if this cluster lacks a protection of the other one, such as an ACL, or state of a share group."
+    )
     var strict = false
 
-    /// With --strict, throws if there are ways in which this cluster is more open than the other one.
+    /// With --strict, throws if this cluster is more open than the other one, or a share group lacks something.
     func check(gaps: [String]) throws(Failure) {
         guard strict, !gaps.isEmpty else { return }
         throw Failure(

@@ -13,7 +13,7 @@ struct MirrorRun: ParsableCommand {
         abstract: "Copy topics until it is stopped.",
         discussion: """
             It copies topics with their settings, and records with their offsets,
-            timestamps and headers. Offsets of groups, ACLs and quotas follow.
+            timestamps and headers. Offsets, share groups, ACLs and quotas follow.
             Passwords cannot be read, so users have to be added again. Copied topics
             can be read, but only `strom mirror` writes to them until
             `strom mirror finish`.

@@ -1,7 +1,8 @@
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 
-/// Keeps what stands beside the records equal in both clusters: topics, offsets of groups, ACLs and quotas.
+/// Keeps what stands beside the records equal in both clusters: topics, groups, ACLs and quotas.
 final class MirroredCluster {
     private let options: MirrorOptions
     private let source: KafkaClient
@@ -9,7 +10,7 @@ final class MirroredCluster {
     private let board: MirrorOverview
     private var topics: MirroredTopics
     private let protections: MirroredProtections
-    /// The ways in which the new cluster was more open than the old one at the last update.
+    /// The ways in which the new cluster was more open than the old one at the last update, and what share groups lacked.
     private(set) var gaps: [String] = []
     /// Those of them that only a restart changes.
     private lazy var otherGaps = protections.otherGaps()
@@ -34,23 +35,29 @@ final class MirroredCluster {
     /// Copies what has changed.
     func update() throws {
         board.copy(try topics.update(options, tell))
-        copyGroups()
-        gaps = protections.copy() + otherGaps
+        gaps = copyGroups() + protections.copy() + otherGaps
         gaps.forEach(tell)
     }
 
-    private func copyGroups() {
-        attempt("groups") { () throws(ClientError) in
-            for group in try source.groups() {
-                attempt("offsets of group \(group.id)") { () throws(ClientError) in
-                    try copyOffsets(of: group.id)
-                }
+    /// Returns what share groups lack.
+    private func copyGroups() -> [String] {
+        var groups: [GroupListing] = []
+        attempt("groups") { () throws(ClientError) in groups = try source.groups() }
+        let queues = MirroredQueues(
+            source: source, target: target, topics: Set(board.topics.map(\.name)), board: board)
+        for group in groups where !group.isShare {
+            attempt("offsets of group \(group.id)") { () throws(ClientError) in
+                guard try copyOffsets(of: group.id), group.type == "streams" else { return }
+                queues.updateSettings(of: group.id).forEach(tell)
             }
         }
+        return queues.update(groups)
     }
 
     /// Copies offsets of records that were copied: a consumer must not start behind the end.
-    private func copyOffsets(of group: String) throws(ClientError) {
+    ///
+    /// - Returns: whether the group has any.
+    private func copyOffsets(of group: String) throws(ClientError) -> Bool {
         let originals = try MirrorSide.old.needing("DESCRIBE on group \(group)") {
             () throws(ClientError) in try source.committedOffsets(of: group)
         }
@@ -61,13 +68,14 @@ final class MirroredCluster {
                     offset: min(offset.offset, place.next), metadata: offset.metadata)
             }
         }
-        guard !wanted.isEmpty else { return }
+        guard !wanted.isEmpty else { return false }
         try MirrorSide.new.needing("READ on group \(group) and on its topics") {
             () throws(ClientError) in
             let present = try target.committedOffsets(of: group)
             let missing = wanted.filter { !present.contains($0) }
             if !missing.isEmpty { try target.commit(missing, for: group) }
         }
+        return true
     }
 
     /// Does what is not needed for the records; a failure is told once.

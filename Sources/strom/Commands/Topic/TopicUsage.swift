@@ -37,8 +37,10 @@ struct TopicUsage: Equatable {
                     topic.partitions.reduce(0) { $0 + sizes[$1, default: 0] }
                 })
         }
-        for group in try client.groups() where group.protocolType != "share" {
-            for topic in Set(try client.committedOffsets(of: group.id).map(\.topic)) {
+        for group in try client.groups() {
+            for topic in Set(
+                try client.committedOffsets(of: group.id, isShare: group.isShare).map(\.topic))
+            {
                 usages[topic]?.groups.append(group.id)
             }
         }

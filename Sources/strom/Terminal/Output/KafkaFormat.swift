@@ -13,7 +13,7 @@ struct KafkaFormat {
     private var deserializers: [String: Deserializer] = [:]
 
     private static let fields = [
-        "timestamp", "partition", "offset", "epoch", "headers", "key", "value",
+        "timestamp", "partition", "offset", "delivery", "epoch", "headers", "key", "value",
     ]
 
     /// Reads properties such as `print.key=true`.
@@ -49,6 +49,8 @@ struct KafkaFormat {
             case "timestamp": timestamp(of: record)
             case "partition": Array("Partition:\(record.partition)".utf8)
             case "offset": Array("Offset:\(record.place.offset)".utf8)
+            case "delivery":
+                Array("Delivery:\(record.deliveryCount?.description ?? "NOT_PRESENT")".utf8)
             case "epoch": Array("Epoch:\(record.place.leaderEpoch)".utf8)
             case "headers": headers(of: record)
             case "key": text(.key, of: record)

@@ -8,6 +8,8 @@ import Text
 struct ByteOutput {
     private var bytes: [UInt8] = []
     private static let pieceSize = 1 << 16
+    /// A pipe with any room takes so many bytes without blocking (PIPE_BUF).
+    private static let pipeRoom: Int = 4096
 
     /// Adds bytes as they are.
     mutating func add(_ more: [UInt8]) throws {
@@ -20,17 +22,39 @@ struct ByteOutput {
     /// If the reader has gone away (`| head`) nothing is left to do, and the program ends.
     mutating func flush() throws {
         guard !bytes.isEmpty else { return }
+        guard try Self.write(bytes[...]) else { Process.end(0) }
+        bytes.removeAll(keepingCapacity: true)
+    }
+
+    /// Writes bytes now, and calls `goesOn` several times a second however slow the reader is.
+    ///
+    /// - Returns: false if the reader has gone away, or `goesOn` has said so.
+    static func write(_ bytes: [UInt8], goesOn: (_ isBlocked: Bool) throws -> Bool) throws -> Bool {
+        var rest = bytes[...]
+        while !rest.isEmpty {
+            let output = FileDescriptor(owning: StandardStream.output.rawValue)
+            let isBlocked = (try? output.waitUntilWritable(milliseconds: 200)) == false
+            _ = output.release()
+            guard try goesOn(isBlocked) else { return false }
+            if isBlocked { continue }
+            guard try write(rest.prefix(pipeRoom)) else { return false }
+            rest = rest.dropFirst(pipeRoom)
+        }
+        return true
+    }
+
+    private static func write(_ bytes: ArraySlice<UInt8>) throws -> Bool {
         guard Output.isOpen else {
             throw Failure("cannot write to standard output: it is closed")
         }
         do {
             try unsafe StandardStream.output.write(bytes.span.bytes)
         } catch Errno.brokenPipe {
-            Process.end(0)
+            return false
         } catch {
             throw Failure("cannot write to standard output: \(error)")
         }
-        bytes.removeAll(keepingCapacity: true)
+        return true
     }
 }
 

@@ -1,0 +1,102 @@
+import Configuration
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+
+/// Copies the settings and the state of share groups, or only compares them.
+struct MirroredQueues {
+    let source: KafkaClient
+    let target: KafkaClient
+    /// The topics that are copied; groups that read none of them are left out.
+    let topics: Set<String>
+    /// How far the records are copied; nil to compare, and change nothing.
+    let board: MirrorOverview?
+
+    /// Returns a sentence for each thing that the new cluster lacks afterwards.
+    func update(_ groups: [GroupListing]) -> [String] {
+        var losses: [String] = []
+        for group in groups where group.isShare {
+            do throws(ClientError) {
+                let starts = try MirrorSide.old.needing("DESCRIBE on group \(group.id)") {
+                    () throws(ClientError) in try source.startOffsets(of: group.id)
+                }.filter { topics.contains($0.topic) }
+                guard !starts.isEmpty else { continue }
+                losses += updateSettings(of: group.id)
+                losses += try updateState(of: group.id, starts)
+            } catch {
+                losses.append(
+                    "the state of share group \(group.id) is not copied: \(error.message)")
+            }
+        }
+        return losses
+    }
+
+    /// The same for the settings that a group of any type has of its own.
+    func updateSettings(of group: String) -> [String] {
+        func own(_ config: MirroredSettings.Config) -> String? {
+            config.configSource == ConfigSource.group.rawValue ? config.value : nil
+        }
+        do throws(ClientError) {
+            let originals = try MirrorSide.old.needing("DESCRIBE_CONFIGS on group \(group)") {
+                () throws(ClientError) in try source.configs(of: .group(group))
+            }
+            return try MirrorSide.new.needing("ALTER_CONFIGS on group \(group)") {
+                () throws(ClientError) in
+                let copies = try target.configs(of: .group(group))
+                var changes: [(key: String, value: String?)] = []
+                var losses: [String] = []
+                for original in originals {
+                    let copy = copies.first { $0.name == original.name }
+                    guard own(original) != copy.flatMap(own) else { continue }
+                    if copy == nil || board == nil {
+                        losses.append(
+                            "the setting \(original.name) of group \(group) is not copied")
+                    } else {
+                        changes.append((original.name, own(original)))
+                    }
+                }
+                if !changes.isEmpty { try target.change(.group(group), changes) }
+                return losses
+            }
+        } catch {
+            return ["the settings of group \(group) are not copied: \(error.message)"]
+        }
+    }
+
+    private func updateState(
+        of group: String, _ starts: [CommittedOffset]
+    ) throws(ClientError) -> [String] {
+        let right = "READ on group \(group) and on its topics, and CLUSTER_ACTION on the cluster"
+        let copies = try MirrorSide.new.needing(right) { () throws(ClientError) in
+            try target.startOffsets(of: group)
+        }
+        var (mayRead, differs) = (true, false)
+        for start in starts {
+            var original = QueueState(start: start.offset.rawValue)
+            do throws(ClientError) {
+                if mayRead { original = try source.state(of: group, at: start) }
+            } catch {
+                guard case .refused(.clusterAuthorizationFailed, _, _) = error else { throw error }
+                mayRead = false
+            }
+            let end: Int64? = board == nil ? Int64.max : board?[start.place]?.next.rawValue
+            guard original.start >= 0, let end else { continue }
+            let wanted = original.shortened(before: end)
+            try MirrorSide.new.needing(right) { () throws(ClientError) in
+                if let copy = copies.first(where: { $0.place == start.place }),
+                    try target.state(of: group, at: copy).shortened() == wanted
+                {
+                    return
+                }
+                guard board != nil else { return differs = true }
+                try target.setState(wanted, of: group, in: start.place)
+            }
+        }
+        let stale =
+            "share group \(group) differs in the two clusters: stop its consumers, and run `strom mirror` again"
+        let partial =
+            "share group \(group) keeps only its start offsets, so it will deliver records again that were "
+            + "acknowledged after them: the user needs CLUSTER_ACTION on the old cluster"
+        return (differs ? [stale] : []) + (mayRead ? [] : [partial])
+    }
+}

@@ -1,0 +1,67 @@
+"""`strom mirror` with share groups and streams groups."""
+
+import json
+
+from lib.members import share_member, streams_member
+from lib.strom import Broker
+from mirror.rights import PROTECTED, RESOURCES, admin, mirror, protected_source, rights_of_the_manual, run
+
+
+def deliveries(broker, *more):
+    printed = admin(broker, "consume", "jobs", "--share", "workers", "--json", *more)
+    return [(record["offset"], record["deliveryCount"]) for record in map(json.loads, printed.splitlines())]
+
+
+def with_a_share_group():
+    """A share group keeps its settings, its acknowledged records and its delivery counts, and goes on in the old cluster."""
+    with Broker() as source, Broker() as target:
+        admin(source, "produce", "jobs", text="job\n" * 8)
+        admin(source, "config", "set", "--group", "workers", "share.record.lock.duration.ms=45678")
+        admin(source, "group", "reset", "workers", "--share", "-t", "jobs", "--to-earliest", "--execute")
+        options = "jobs", "--from", source.bootstrap, "--strict"
+        with share_member(source, "workers", "jobs", "a-a-xa"):
+            admin(target, "mirror", "--until-caught-up", *options)
+            assert json.loads(admin(target, "group", "describe", "workers", "--json"))[0]["lag"] == 4
+            assert deliveries(source, "-c", "1") == [(1, 2)]
+        early = run(target, "mirror", "finish", *options)
+        assert early.returncode == 1 and "share group workers differs" in early.stderr, early
+        admin(target, "mirror", "--until-caught-up", *options)
+        assert json.loads(admin(target, "mirror", "finish", "--json", *options))["missingInShareGroups"] == []
+        assert "45678" in admin(target, "config", "describe", "--group", "workers")
+        assert deliveries(target) == deliveries(source) == [(3, 2), (6, 1), (7, 1)]
+
+
+def without_the_right_to_read_state():
+    """Without CLUSTER_ACTION a share group keeps its start offsets; the mirror says so, and fails with --strict."""
+    with protected_source() as source, Broker(PROTECTED) as target:
+        admin(source, "group", "reset", "workers", "--share", "-t", "orders", "--to-offset", "1", "--execute")
+
+        def allow(side, resource, operation):
+            admin(source if side == "old" else target, "acl", "add", "--allow", "mover", "--operation", operation, *RESOURCES[resource])
+
+        for right in *rights_of_the_manual(), ("old", "groups", "DESCRIBE_CONFIGS"), ("new", "groups", "ALTER_CONFIGS"):
+            allow(*right)
+        for words, code in (["--strict"], 1), ([], 0):
+            done = mirror(source, target, "--until-caught-up", *words, user="mover")
+            assert done.returncode == code and "keeps only its start offsets" in done.stderr, done
+        assert admin(target, "consume", "orders", "--share", "workers") == "2\n"
+        allow("old", "cluster", "CLUSTER_ACTION")
+        done = mirror(source, target, "--until-caught-up", "--strict", user="mover")
+        assert done.returncode == 0, done
+
+
+def with_a_streams_group():
+    """A streams group finds its offsets and its settings in the new cluster."""
+    with Broker() as source, Broker() as target:
+        admin(source, "produce", "words", text="a\nb\nc\n")
+        with streams_member(source, "counting", "words"):
+            admin(source, "config", "set", "--group", "counting", "streams.session.timeout.ms=45678")
+        admin(source, "group", "reset", "counting", "-t", "words", "--to-offset", "2", "--execute")
+        admin(target, "mirror", "words", "--until-caught-up", "--from", source.bootstrap)
+        assert "45678" in admin(target, "config", "describe", "--group", "counting")
+        with streams_member(target, "counting", "words"):
+            group, = json.loads(admin(target, "group", "describe", "counting", "--json"))
+            assert (group["type"], group["lag"]) == ("streams", 1), group
+
+
+CASES = [with_a_share_group, without_the_right_to_read_state, with_a_streams_group]
