@@ -45,6 +45,7 @@ let layers = [
     Row("Scheduling", imports: "Syscalls"),
     Row("Telemetry", imports: "Syscalls Encoding Logging"),
     Row("Security", [optimized], imports: "Text Encoding CRE2"),
+    Row("Kerberos", [small], imports: "Security CKerberos"),
     Row("Configuration", [small], imports: "Text Security"),
     Row("TLS", imports: "Text Syscalls Configuration Security COpenSSL Encoding"),
     Row("Web", [small], imports: "Syscalls TLS COpenSSL CCurl"),
@@ -68,10 +69,10 @@ let layers = [
     Row("LogEngine", without: "Tier Dump", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol"),
     Row("LogTier", in: "LogEngine/Tier", [unchecked, small], imports: "Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),
     Row("SegmentDump", in: "LogEngine/Dump", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol LogEngine"),
-    Row("KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security TLS KafkaProtocol KafkaMessages"),
+    Row("KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security Kerberos TLS KafkaProtocol KafkaMessages"),
     Row("ClusterAlerts", in: "Cluster/Alerts", [unchecked, small], imports: "Syscalls Telemetry"),
     Row("ClusterMetadata", in: "Cluster/Metadata", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine CRE2"),
-    Row("ClusterPeers", in: "Cluster/Peers", [unchecked], imports: "Bytes Syscalls Scheduling Security TLS KafkaProtocol KafkaMessages EventLoop"),
+    Row("ClusterPeers", in: "Cluster/Peers", [unchecked], imports: "Bytes Syscalls Scheduling Security Kerberos TLS KafkaProtocol KafkaMessages EventLoop"),
     Row("ClusterController", in: "Cluster/Controller", [unchecked, small], imports: "Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine ClusterMetadata"),
     Row("ClusterReplication", in: "Cluster/Replication", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterAlerts ClusterMetadata ClusterPeers"),
     Row("ClusterRaft", in: "Cluster/Quorum", [unchecked, small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration Raft KafkaProtocol KafkaMessages LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterReplication"),
@@ -80,7 +81,8 @@ let layers = [
     Row("ClusterTransactions", in: "Cluster/Transactions", [unchecked, small], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterReplication ClusterCoordination ClusterGroups"),
     Row("ClusterBroker", in: "Cluster/Broker", [unchecked, small], imports: "Bytes Text Syscalls Scheduling Telemetry Security Configuration Raft KafkaProtocol KafkaMessages EventLoop LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterRaft ClusterCoordination ClusterGroups ClusterTransactions"),
     Row("Tiering", in: "Services/Tiering", [small], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages ObjectStorage LogEngine LogTier ClusterAlerts ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterCoordination ClusterGroups ClusterBroker"),
-    Row("Mirroring", in: "Services/Mirror", [small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterMetadata ClusterReplication ClusterBroker"),
+    Row("Mirroring", in: "Services/Mirror", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterMetadata ClusterReplication ClusterBroker"),
+    Row("OtlpService", in: "Services/Otlp", [unchecked, small], imports: "Bytes Syscalls Scheduling Telemetry Configuration TLS Web SchemaCore Protobuf KafkaProtocol ClusterBroker"),
     Row("SchemaService", in: "Services/Registry", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterReplication ClusterGroups ClusterBroker"),
     Row("LakeService", in: "Services/Lake", [unchecked, small], imports: "Encoding Bytes Text Security Web Syscalls Scheduling Telemetry Configuration SchemaCore SchemaFormats SchemaRegistry KafkaProtocol KafkaMessages ObjectStorage Lake/* LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterBroker SchemaService"),
     Row("Administration", [small], imports: "Encoding Bytes Text Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata LakeService"),
@@ -89,11 +91,11 @@ let layers = [
     Row("RecordScanning", in: "Records/Scanning", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol KafkaClient Administration RecordText"),
     Row("Catalog", in: "Services/Catalog", [small], imports: "Text Encoding Bytes Syscalls Scheduling Telemetry Security Configuration KafkaProtocol ObjectStorage ClusterMetadata ClusterBroker LakeService"),
     Row("Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
-    Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring SchemaService LakeService Authorization"),
+    Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Kerberos Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring OtlpService SchemaService LakeService Authorization"),
     Row("GatewayNetwork", in: "KafkaGateway/Network", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterBroker KafkaGateway"),
     Row("Admin", [small], imports: "Text Syscalls Scheduling Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
     Row("HttpApi", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS Schemas/* KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterBroker SchemaService LakeService Administration Records/* CAssets"),
-    Row("Server", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin HttpApi"),
+    Row("Server", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Kerberos Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin HttpApi"),
 ]
 
 // Each test target, and what it imports beside Swift Testing and Foundation.
@@ -199,10 +201,11 @@ let cLibraries: [Target] = [
     .target(name: "CShims"),
     // RE2 is C++: a shim of ours gives it a C face.
     .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
-    // libmicrohttpd, OpenSSL and libcurl are loaded when a setting asks for them: nothing is linked.
+    // libmicrohttpd, OpenSSL, libcurl and GSSAPI are loaded when a setting asks for them: nothing is linked.
     .target(name: "CHttp"),
     .target(name: "COpenSSL"),
     .target(name: "CCurl"),
+    .target(name: "CKerberos"),
     .target(name: "CAssets", exclude: ["console", "openapi", "list.inc"]),
     // Counts what the microbenchmarks allocate: a program that links it has another malloc.
     .target(name: "CAllocations"),

@@ -16,7 +16,8 @@ package struct AdminPages: Sendable {
     private let disks: [PosixDisk]
     private let version: String
     private let wallTime: @Sendable () -> Timestamp
-    private let started = Timestamp.now()
+    /// When the counters began.
+    package let started: Timestamp = .now()
 
     /// The pages of a broker whose gateway is metered.
     package init(
@@ -74,10 +75,18 @@ package struct AdminPages: Sendable {
     }
 
     private func metrics(_ now: Timestamp) -> HttpAnswer {
-        guard let report = gateway.report() else {
-            return HttpAnswer(503, "an event loop does not respond")
-        }
-        let parts = MetricsParts([
+        parts(now)?.answer() ?? HttpAnswer(503, "an event loop does not respond")
+    }
+
+    /// Begins the page of metrics, and returns what gives its pieces; nil if an event loop does not respond.
+    package func metricsPieces() -> (@Sendable () -> [UInt8]?)? {
+        guard let parts = parts(wallTime()) else { return nil }
+        return { parts.nextPiece() }
+    }
+
+    private func parts(_ now: Timestamp) -> MetricsParts? {
+        guard let report = gateway.report() else { return nil }
+        return MetricsParts([
             { page in writeBroker(report, to: &page) },
             { page in page.write(broker.replicas.all) },
             { page in
@@ -88,7 +97,6 @@ package struct AdminPages: Sendable {
                 if broker.configuration.hasKafkaMetrics { page.writeKafkaNames(broker, report) }
             },
         ])
-        return parts.answer()
     }
 
     private func writeBroker(_ report: GatewayReport, to page: inout MetricsPage) {

@@ -22,7 +22,8 @@ final class MetricsParts: Sendable {
             rest: parts.withLock { $0.isEmpty } ? nil : rest)
     }
 
-    private func nextPiece() -> [UInt8]? {
+    /// Whole metrics; nil after the last.
+    func nextPiece() -> [UInt8]? {
         var page = MetricsPage()
         while page.bytes.count < Self.pieceBytes, let part = parts.withLock({ $0.popFirst() }) {
             part(&page)

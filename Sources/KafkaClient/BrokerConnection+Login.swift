@@ -1,5 +1,6 @@
 import KafkaMessages
 import KafkaProtocol
+import Kerberos
 import Security
 import Syscalls
 
@@ -17,7 +18,7 @@ extension BrokerConnection {
     /// Logs in; until then a SASL listener answers nothing else.
     func logIn(_ login: ClientLogin) throws(ClientError) {
         try choose(login.mechanism)
-        var client = SaslClient(login, random: RandomBytes.bytes(24))
+        var client = try begin(login)
         var next: [UInt8]? = client.first
         while let token = next {
             var request = SaslAuthenticateRequest()
@@ -38,6 +39,21 @@ extension BrokerConnection {
                     address: address.description,
                     reason: "the broker is not trusted: \(error.reason)")
             }
+        }
+    }
+
+    private func begin(_ login: ClientLogin) throws(ClientError) -> SaslClient {
+        guard let kerberos = login.kerberos else {
+            return SaslClient(login, random: RandomBytes.bytes(24))
+        }
+        do throws(KerberosError) {
+            return try SaslClient.kerberos(kerberos, at: address.host)
+        } catch {
+            throw .loginFailed(
+                address: address.description,
+                reason:
+                    "there is no Kerberos ticket for \(kerberos.service)/\(address.host): \(error.reason)"
+            )
         }
     }
 

@@ -18,9 +18,17 @@ extension ApiTable {
     }
 
     /// What ApiVersions tells a connection; only Strom's nodes and commands hear of Strom's own APIs.
-    func announced(to connection: ConnectionInfo) -> [ApiVersionsResponse.ApiKeys] {
+    ///
+    /// Clients begin to push metrics when they hear of those APIs, so that needs a collector.
+    func announced(to connection: ConnectionInfo, in loop: LoopContext) -> [ApiVersionsResponse
+        .ApiKeys]
+    {
         let (audience, isStrom) = (connection.audience, connection.isFromStrom)
-        return rows.filter { $0.isAnnounced(to: audience) && (isStrom || !$0.key.isOwn) }.map {
+        let hidden: [ApiKey] =
+            loop.hasCollector ? [] : [.getTelemetrySubscriptions, .pushTelemetry]
+        return rows.filter {
+            $0.isAnnounced(to: audience) && (isStrom || !$0.key.isOwn) && !hidden.contains($0.key)
+        }.map {
             row in
             var entry = ApiVersionsResponse.ApiKeys()
             entry.apiKey = row.key.rawValue

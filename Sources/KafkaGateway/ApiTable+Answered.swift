@@ -89,6 +89,8 @@ extension ApiTable {
         Row(ConsumerGroupHeartbeat.self, needs: [.read(.group), .describe(.topic)]),
         Row(ConsumerGroupDescribe.self, needs: [.describe(.group), .describe(.topic)]),
         Row(ControllerRegistration.self, needs: [.clusterAction]),
+        Row(GetTelemetrySubscriptions.self, needs: []),
+        Row(PushTelemetry.self, needs: []),
         Row(AssignReplicasToDirs.self, needs: [.clusterAction]),
         Row(ListConfigResources.self, needs: [.describeConfigs(.cluster)]),
         Row(DescribeTopicPartitions.self, needs: [.describe(.topic)]),
@@ -128,6 +130,7 @@ extension ApiTable {
 
         Produce is advertised from version 0, because librdkafka before 2.11.1 would otherwise send
         its data uncompressed. The broker accepts it from version 3.
+        The two APIs for [clients' metrics](opentelemetry.md) exist only if the broker has a collector.
         Only brokers and controllers are told of APIs with "–". Keys from 10000 on are Strom's own, and
         only its nodes and commands are told of them. If the broker has an authorizer, a
         request needs the [rights](security.md) in the last column, or those of them that apply to it.

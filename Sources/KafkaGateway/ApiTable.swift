@@ -137,7 +137,7 @@ extension ApiTable {
     private func refusal(in context: RequestContext) -> Reply {
         var response = ApiVersionsResponse()
         response.errorCode = ErrorCode.unsupportedVersion.rawValue
-        response.apiKeys = announced(to: context.connection)
+        response.apiKeys = announced(to: context.connection, in: context.loop)
         return context.replyHeader.reply(response, version: 0)
     }
 

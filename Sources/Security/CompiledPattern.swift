@@ -39,7 +39,7 @@ import CRE2
     package var size: Int { unsafe Int(cre2_size(expression)) }
 
     /// Whether the whole text matches.
-    func matches(_ text: String) -> Bool {
+    package func matches(_ text: String) -> Bool {
         unsafe cre2_matches(expression, text, text.utf8.count) != 0
     }
 

@@ -10,8 +10,12 @@ struct MappingPattern: Sendable {
 
     /// Replaces each match; nil if the pattern does not match the whole text.
     func replace(_ text: String, with replacement: String) -> String? {
+        expression.matches(text) ? substitute(in: text, with: replacement, repeats: true) : nil
+    }
+
+    /// Replaces the first match, or each one.
+    func substitute(in text: String, with replacement: String, repeats: Bool) -> String {
         let bytes = Array(text.utf8)
-        guard expression.matches(text) else { return nil }
         var result: [UInt8] = []
         var copied = 0
         var start = 0
@@ -19,6 +23,7 @@ struct MappingPattern: Sendable {
             result += bytes[copied..<ranges[0].lowerBound]
             result += expanded(Array(replacement.utf8), ranges, bytes)
             copied = ranges[0].upperBound
+            guard repeats else { break }
             // As in Java, an empty match may follow a match that is not empty.
             start = ranges[0].isEmpty ? copied + 1 : copied
         }

@@ -5,6 +5,8 @@ package struct ClientLogin: Equatable, Sendable {
     package let password: String
     /// What a client tells the broker beside its token (KIP-342).
     package var extensions: [String: String] = [:]
+    /// Where the tickets of GSSAPI come from; nil for other mechanisms.
+    package private(set) var kerberos: KerberosLogin?
 
     package init(_ mechanism: SaslMechanism, user: String, password: String) {
         self.mechanism = mechanism
@@ -16,6 +18,12 @@ package struct ClientLogin: Equatable, Sendable {
     package init(token: String, extensions: [String: String] = [:]) {
         self.init(.oauthBearer, user: "", password: token)
         self.extensions = extensions
+    }
+
+    /// A login with a Kerberos ticket.
+    package init(_ kerberos: KerberosLogin) {
+        self.init(.gssapi, user: kerberos.principal, password: "")
+        self.kerberos = kerberos
     }
 }
 
@@ -32,10 +40,21 @@ package struct SaslClient: Sendable {
         case check(ScramClient)
         /// The broker says nothing if it accepts the token.
         case token
+        /// The steps that are left of a login by Kerberos.
+        case kerberos([KerberosStep])
         case complete
     }
 
-    /// Begins a login.
+    /// Answers a token of the broker with the help of the Kerberos library.
+    package typealias KerberosStep = @Sendable ([UInt8]) throws(KerberosError) -> [UInt8]
+
+    /// Begins a login by Kerberos.
+    package init(ticket: [UInt8], then steps: [KerberosStep]) {
+        first = ticket
+        step = .kerberos(steps)
+    }
+
+    /// Begins a login with a password or a token.
     ///
     /// `random` are bytes that were never used before.
     package init(_ login: ClientLogin, random: [UInt8]) {
@@ -70,6 +89,13 @@ package struct SaslClient: Sendable {
             step = .complete
             // The broker explains its refusal first, and refuses after this answer (RFC 7628).
             return token.isEmpty ? nil : [1]
+        case .kerberos(let steps):
+            step = .kerberos(Array(steps.dropFirst()))
+            do throws(KerberosError) {
+                return try steps.first?(token)
+            } catch {
+                throw ScramClient.Mistrust(reason: error.reason)
+            }
         case .complete: return nil
         }
     }

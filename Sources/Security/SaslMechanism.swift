@@ -7,6 +7,8 @@ package enum SaslMechanism: String, CaseIterable, Sendable {
     case scramSHA512 = "SCRAM-SHA-512"
     /// A token of an identity provider (RFC 7628).
     case oauthBearer = "OAUTHBEARER"
+    /// A Kerberos ticket (RFC 4752).
+    case gssapi = "GSSAPI"
 
     /// The class that login configurations name for it.
     package var loginModule: String {
@@ -15,6 +17,7 @@ package enum SaslMechanism: String, CaseIterable, Sendable {
         case .plain: "\(package).plain.PlainLoginModule"
         case .scramSHA256, .scramSHA512: "\(package).scram.ScramLoginModule"
         case .oauthBearer: "\(package).oauthbearer.OAuthBearerLoginModule"
+        case .gssapi: "com.sun.security.auth.module.Krb5LoginModule"
         }
     }
 
@@ -23,7 +26,7 @@ package enum SaslMechanism: String, CaseIterable, Sendable {
         switch self {
         case .scramSHA256: (.sha256, 1)
         case .scramSHA512: (.sha512, 2)
-        case .plain, .oauthBearer: nil
+        case .plain, .oauthBearer, .gssapi: nil
         }
     }
 

@@ -10,6 +10,7 @@ import HttpApi
 import KafkaGateway
 import LogEngine
 import OAuth
+import OtlpService
 import Security
 package import Syscalls
 import TLS
@@ -26,6 +27,7 @@ package struct Broker {
     private var broker: LocalBroker { node.broker }
     private let gateway: Gateway
     private let listeners: [BoundListener]
+    private let pages: AdminPages
     private let admin: AdminListener?
     private let security: SecurityWatch
     private let log: Log
@@ -39,6 +41,7 @@ package struct Broker {
         for note in startup.notes { log.info(note) }
 
         OpenListeners.warn(startup.configuration, log)
+        try Self.checkKeysAndLibraries(startup)
         let watch = StepWatch(waitingFor: "the disks to open the data directories", log)
         defer { watch.end() }
         directories = try DataDirectories(startup, log)
@@ -63,7 +66,7 @@ package struct Broker {
         descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }
         self.gateway = gateway
-        let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
+        pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
         let logins = KafkaLogins(broker, listeners, tokens, startup.logs.log("network"))
         let between =
             listeners.first { $0.name == broker.configuration.brokerListenerName } ?? listeners[0]
@@ -117,6 +120,7 @@ package struct Broker {
         let tasks = BackgroundThreads()
         do throws(Failure) {
             try tasks.begin(for: broker, security, log)
+            try pushMetrics()
         } catch {
             stop(tasks, ["reason": error.sentence])
             throw error
@@ -129,11 +133,22 @@ package struct Broker {
         stop(tasks, ["signal": "\(signal ?? 0)"])
     }
 
+    private func pushMetrics() throws(Failure) {
+        guard broker.configuration.otlp != nil, let service = broker.service(OtlpService.self)
+        else { return }
+        try starting { [pages] () throws(Errno) in
+            try service.start(broker, version: Version.number, since: pages.started) {
+                pages.metricsPieces()
+            }
+        }
+    }
+
     private func stop(_ tasks: BackgroundThreads, _ why: KeyValuePairs<String, String>) {
         Process.notifySupervisor("STOPPING=1")
         log.info("stopping", why)
         Signals.endAtNext()
         while !node.leave() { node.wait() }
+        broker.service(OtlpService.self)?.finish()
         let watch = StepWatch(waitingFor: "the event loops to finish their requests", log)
         defer { watch.end() }
         node.stop {
@@ -152,6 +167,21 @@ package struct Broker {
 // MARK: - The steps of the start
 
 extension Broker {
+    /// Refuses settings for Kerberos and OTLP that cannot work.
+    ///
+    /// OpenTelemetry's variables may be meant for other programs: with them the broker starts, and its pushes fail.
+    private static func checkKeysAndLibraries(_ startup: Startup) throws(Failure) {
+        if let problem = startup.configuration.kerberosProblem {
+            throw Failure(startup.given.explained(problem))
+        }
+        guard let otlp = startup.configuration.otlp, !startup.given.hasOtlpVariables,
+            let problem = Collector.problem(with: otlp)
+        else { return }
+        throw Failure(
+            startup.explained(
+                "metrics cannot be pushed: \(problem)", about: OtlpConfiguration.endpointKey))
+    }
+
     private static func bound(
         _ startup: Startup, _ log: Log
     ) throws(Failure) -> [BoundListener] {
@@ -306,7 +336,8 @@ extension Broker {
         return try starting { () throws(Errno) in
             try Gateway(
                 .answered, configuration: configuration, memory: broker.memory,
-                isMetered: !configuration.admin.listeners.isEmpty, listeners: listeners,
+                isMetered: !configuration.admin.listeners.isEmpty || configuration.otlp != nil,
+                listeners: listeners,
                 published: PublishedPort(startup.publishedPort, of: listeners[0].name),
                 log: log
             ) { mailbox in

@@ -39,6 +39,10 @@ struct LoginRules: Sendable {
                 obstacles.append("the certificates of the listener \(name) need \(remedy)")
             } else if !security.requiresLogin {
                 ways.append(Way(listener: name, needsCertificate: true, sasl: nil))
+            } else if configuration.logins[name]?.mechanisms == [.gssapi] {
+                obstacles.append(
+                    "HTTP takes no Kerberos tickets, so the listener \(name) needs a second mechanism"
+                )
             } else if !takesPasswords {
                 obstacles.append(
                     "the passwords and tokens of the listener \(name) need HTTPS or a loopback address in "

@@ -31,6 +31,7 @@ enum NodePrincipal {
     ) -> Principal? {
         let name = configuration.quorumListenerName
         if let login = configuration.logins[name] {
+            guard login.own?.kerberos == nil else { return login.ownKerberosUser }
             return login.own.flatMap {
                 $0.mechanism == .oauthBearer ? nil : Principal(name: $0.user)
             }

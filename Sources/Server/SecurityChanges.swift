@@ -56,6 +56,7 @@ struct SecurityChanges: Sendable {
                     + "its sasl.jaas.config needs the options username and password"
             }
         }
+        if let problem = wanted.kerberosProblem { return problem.message }
         do {
             try certificates.check(wanted, hasPeers: hasPeers)
             return nil

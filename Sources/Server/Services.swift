@@ -4,6 +4,7 @@ import LakeService
 import LogTier
 import Mirroring
 package import ObjectStorage
+import OtlpService
 import SchemaService
 import Tiering
 
@@ -23,6 +24,7 @@ package enum Services {
             RegistryService.factory,
             LakeService.factory(own: lake, tier: store),
             CatalogService.factory,
+            OtlpService.factory,
         ]
     }
 }

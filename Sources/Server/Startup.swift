@@ -1,4 +1,5 @@
 package import Configuration
+import Kerberos
 import Syscalls
 package import Telemetry
 package import Text
@@ -41,6 +42,11 @@ package struct Startup {
         self.host = host
         var given = try Self.given(sources)
         try Self.adoptLogins(&given)
+        if let path = GivenSettings.javaProperty(
+            "java.security.krb5.conf", in: sources.environment["KAFKA_OPTS"] ?? "")
+        {
+            KerberosLibrary.configure(from: path)
+        }
         isJoining = !sources.join.isEmpty
         hasChosenNode = !given.namesNode && !sources.join.isEmpty
         let directory = Self.dataDirectory(of: given)

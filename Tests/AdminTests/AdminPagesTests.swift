@@ -27,6 +27,8 @@ import Testing
             var configuration = BrokerConfiguration()
             configuration.loops = 2
             configuration.hasKafkaMetrics = hasKafkaMetrics
+            let pushing = BrokerLayers(given: ["strom.otlp.endpoint": "http://collector.invalid"])
+            configuration.otlp = try BrokerConfiguration(pushing).otlp
             let settings = configuration
             var environment = BrokerEnvironment(
                 disk: SimulatedDisk(seed: 1), clusterID: "4L6g3nShT-eMCtK--X86sw",

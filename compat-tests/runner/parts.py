@@ -73,6 +73,8 @@ PROCESSES = [
     Part("tier", "compat-tests/tier/run"),
     Part("faults", f"compat-tests/faults/run {SEED}"),
     Part("security", f"compat-tests/security/run --without {STALLED}"),
+    Part("kerberos", f"{PYTHON} compat-tests/kerberos/run"),
+    Part("telemetry", f"{PYTHON} compat-tests/telemetry/run"),
     Part("console", f"{PYTHON} compat-tests/console/run"),
     Part("mirror", "compat-tests/mirror/run"),
     Part("runbooks", "compat-tests/operator/runbooks"),

@@ -9,6 +9,7 @@ final class PeerConnection {
     private enum Phase {
         case connecting
         case negotiating(PeerVersions.Question)
+        case awaitingTicket
         case loggingIn(PeerLogin, PeerVersions)
         case ready(PeerVersions)
         case closed
@@ -25,6 +26,7 @@ final class PeerConnection {
     let addresses: [PeerAddress]
     private let loop: EventLoop
     private let names: PeerNames
+    private let tickets: PeerTickets
     private let clientID: String
     private let check: PeerCheck
     private let security: ConnectionSecurity
@@ -48,12 +50,14 @@ final class PeerConnection {
 
     /// Prepares a connection; `closed` is called once.
     init(
-        to addresses: [PeerAddress], on loop: EventLoop, names: PeerNames, clientID: String,
+        to addresses: [PeerAddress], on loop: EventLoop, names: PeerNames, tickets: PeerTickets,
+        clientID: String,
         check: PeerCheck, security: ConnectionSecurity, closed: @escaping (PeerConnection) -> Void
     ) {
         self.addresses = addresses
         self.loop = loop
         self.names = names
+        self.tickets = tickets
         self.clientID = clientID
         self.check = check
         self.security = security
@@ -120,12 +124,10 @@ final class PeerConnection {
                 let due = loop.now.advanced(byMilliseconds: Self.resolveAgainMs)
                 unconfirmed = (name, address, due)
             }
+            let host = dial?.host?.host ?? ""
             dial = nil
             if let login = security.login {
-                guard !login.password.isEmpty || login.mechanism != .oauthBearer else {
-                    return failLogin("the identity provider has given no token")
-                }
-                ask(PeerLogin(login, versions), versions)
+                begin(login, at: host, versions)
             } else {
                 open(versions)
             }
@@ -151,6 +153,31 @@ final class PeerConnection {
 
     // MARK: Login
 
+    private func begin(_ login: ClientLogin, at host: String, _ versions: PeerVersions) {
+        guard !login.password.isEmpty || login.mechanism != .oauthBearer else {
+            return failLogin("the identity provider has given no token")
+        }
+        guard let kerberos = login.kerberos else {
+            let client = SaslClient(login, random: RandomBytes.bytes(24))
+            return ask(PeerLogin(login.mechanism, client, versions), versions)
+        }
+        phase = .awaitingTicket
+        let (failed, name) = (security.loginFailed, name)
+        tickets.begin(kerberos, at: host, now: loop.now) { [weak self] begun in
+            switch begun {
+            case .success(let client):
+                guard let self, case .awaitingTicket = phase else { return }
+                ask(PeerLogin(.gssapi, client, versions), versions)
+            case .failure(let error):
+                // A silent KDC outlasts the connection.
+                failed(name, error.reason)
+                self?.close(.disconnected)
+            }
+        }
+    }
+
+    private var name: String { addresses.map(\.description).joined(separator: ",") }
+
     private func ask(_ login: PeerLogin, _ versions: PeerVersions) {
         phase = .loggingIn(login, versions)
         lastCorrelationID &+= 1
@@ -173,7 +200,7 @@ final class PeerConnection {
     }
 
     private func failLogin(_ reason: String) {
-        security.loginFailed(addresses.map(\.description).joined(separator: ","), reason)
+        security.loginFailed(name, reason)
         close(.disconnected)
     }
 

@@ -11,7 +11,7 @@ final class PeerDial {
     /// Host names and literal addresses that were not resolved yet.
     private var hosts: ArraySlice<PeerAddress>
     /// The host whose addresses are tried.
-    private var host: PeerAddress?
+    private(set) var host: PeerAddress?
     private var addresses: ArraySlice<SocketAddress> = []
     /// The address that was tried last.
     private var address: SocketAddress?

@@ -1,5 +1,6 @@
 import EventLoop
 import Scheduling
+import Security
 import Syscalls
 
 /// A message to the thread of ``Peers``.
@@ -8,6 +9,8 @@ enum PeerCommand: Sendable {
     case wake(Instant)
     /// The addresses of a name; none if it could not be resolved.
     case resolved(PeerAddress, [SocketAddress])
+    /// The beginning of the login by Kerberos that has this number.
+    case ticket(Int, PeerTickets.Begun)
     case stop
 }
 

@@ -2,7 +2,6 @@ import Bytes
 import KafkaMessages
 import KafkaProtocol
 import Security
-import Syscalls
 
 /// A login to another node, request by request.
 struct PeerLogin {
@@ -21,9 +20,9 @@ struct PeerLogin {
         case failed(String)
     }
 
-    init(_ login: ClientLogin, _ versions: PeerVersions) {
-        mechanism = login.mechanism
-        client = SaslClient(login, random: RandomBytes.bytes(24))
+    init(_ mechanism: SaslMechanism, _ client: SaslClient, _ versions: PeerVersions) {
+        self.mechanism = mechanism
+        self.client = client
         self.versions = versions[SaslAuthenticateRequest.apiKey]
     }
 

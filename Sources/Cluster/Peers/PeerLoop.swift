@@ -16,6 +16,7 @@ final class PeerLoop {
     private let settings: Settings
     private let loop: EventLoop
     private let names: PeerNames
+    private let tickets: PeerTickets
     private var connections: [ConnectionKey: PeerConnection] = [:]
     private var wakeTimer: (time: Instant, token: Timers<() -> Void>.Token)?
 
@@ -35,6 +36,7 @@ final class PeerLoop {
         self.loop = loop
         self.settings = settings
         names = PeerNames(inbox, resolver: settings.resolver)
+        tickets = PeerTickets(inbox)
     }
 
     private func run() {
@@ -50,6 +52,7 @@ final class PeerLoop {
         case .request(let request, let line, let addresses): send(request, line, addresses)
         case .wake(let time): wake(at: time)
         case .resolved(let address, let found): names.finish(address, found)
+        case .ticket(let id, let begun): tickets.finish(id, begun, now: loop.now)
         case .stop: loop.stop()
         }
     }
@@ -57,7 +60,7 @@ final class PeerLoop {
     private func send(_ request: PeerRequest, _ line: ConnectionKey, _ addresses: [PeerAddress]) {
         if let connection = usableConnection(line, addresses) { return connection.send(request) }
         let connection = PeerConnection(
-            to: addresses, on: loop, names: names, clientID: settings.clientID,
+            to: addresses, on: loop, names: names, tickets: tickets, clientID: settings.clientID,
             check: PeerCheck(of: line.end, clusterID: settings.clusterID),
             security: ConnectionSecurity(settings.security, for: line.purpose)
         ) { [weak self] closed in

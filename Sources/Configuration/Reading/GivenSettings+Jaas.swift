@@ -3,8 +3,6 @@ import Text
 
 /// Files with logins in JAAS format, as Java's option `java.security.auth.login.config` names them.
 extension GivenSettings {
-    private static let javaOption = "-Djava.security.auth.login.config="
-
     /// The file with the logins of the listeners; nil if there is none, or no listener requires a login.
     package var jaasFile: String? {
         let texts = ["listeners", "listener.security.protocol.map"].compactMap { values[$0] }
@@ -14,10 +12,18 @@ extension GivenSettings {
 
     /// The setting that is given by Java's options in `KAFKA_OPTS`; nil if they name no file.
     static func jaasFile(inJavaOptions options: String) -> (key: String, value: String)? {
+        javaProperty("java.security.auth.login.config", in: options).map {
+            (SaslConfiguration.fileKey, $0)
+        }
+    }
+
+    /// The path that Java's options give to a system property.
+    package static func javaProperty(_ name: String, in options: String) -> String? {
+        let javaOption = "-D\(name)="
         let words = options.split(whereSeparator: \.isWhitespace)
         guard let option = words.last(where: { $0.hasPrefix(javaOption) }) else { return nil }
         let path = option.dropFirst(javaOption.count).drop { $0 == "=" }
-        return (SaslConfiguration.fileKey, String(path.filter { $0 != "\"" && $0 != "'" }))
+        return String(path.filter { $0 != "\"" && $0 != "'" })
     }
 
     /// Takes the logins of a file for the listeners that have none of their own.
@@ -55,7 +61,9 @@ extension GivenSettings {
         }
         // A section for a listener that this node lacks is judged as the setting for one.
         for (listener, entries) in sections {
-            for entry in entries {
+            let isUsed = used.contains(listener) && protocols[listener]?.requiresLogin == true
+            // A keytab for such a listener keeps nobody out.
+            for entry in entries where isUsed || entry.module != SaslMechanism.gssapi.loginModule {
                 for mechanism in SaslMechanism.allCases where mechanism.loginModule == entry.module
                 {
                     let key = SaslConfiguration.loginKey(mechanism, of: listener)

@@ -11,6 +11,8 @@ package struct GivenSettings: Sendable {
     package private(set) var notes: [String] = []
     /// Ports on which the first listener takes connections too, if they are free.
     package internal(set) var sparePorts: [UInt16] = []
+    /// Whether a variable of OpenTelemetry has given a value.
+    package private(set) var hasOtlpVariables: Bool = false
     var origins: [String: SettingOrigin] = [:]
     /// Every data directory that was given.
     private var directories: [(key: String, value: String, origin: SettingOrigin)] = []
@@ -47,6 +49,7 @@ package struct GivenSettings: Sendable {
         let ranked = environment.map { (rank: rank($0.name), variable: $0) }
         for (_, variable) in ranked.sorted(by: { $0.rank < $1.rank }) { give(variable) }
         for flag in flags { give(flag.key, flag.value, .flag(flag.name)) }
+        adopt(OtlpVariables(environment, beside: values))
         deriveListeners()
         keepSettingsOfListeners()
         noteOtherDirectories()
@@ -61,6 +64,12 @@ package struct GivenSettings: Sendable {
         }
         return places.isEmpty
             ? error.message : "\(places.joined(separator: ", ")): \(error.message)"
+    }
+
+    private mutating func adopt(_ variables: OtlpVariables) {
+        for (key, value, name) in variables.settings { give(key, value, .variable(name)) }
+        warnings += variables.warnings
+        hasOtlpVariables = !variables.settings.isEmpty
     }
 
     /// `STROM_` replaces `KAFKA_`, and that replaces `KAFKA_CFG_`.

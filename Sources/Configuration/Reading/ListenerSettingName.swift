@@ -11,7 +11,7 @@ struct ListenerSettingName: Equatable {
 
     private static let opening = "listener.name."
     private static let mechanisms =
-        SaslMechanism.allCases.map { $0.rawValue.lowercased() } + ["gssapi"]
+        SaslMechanism.allCases.map { $0.rawValue.lowercased() }
 
     /// The one spelling under which the value is looked up.
     var text: String {

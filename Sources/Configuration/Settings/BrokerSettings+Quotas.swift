@@ -47,6 +47,7 @@ extension BrokerSettings {
             "No effect. Interval in seconds of Kafka's older metrics."),
         Setting(
             "telemetry.max.bytes", .int, "1048576", in: .atLeast(1),
-            "No effect yet. Maximum size in bytes of metrics that a client sends in one request."),
+            "Maximum size in bytes of metrics that a client sends in one request, before and after decompression."
+        ),
     ]
 }

@@ -97,13 +97,13 @@ extension BrokerSettings {
         ),
         Setting(
             "sasl.mechanism.inter.broker.protocol", .string, nil, update: .perBroker,
-            "SASL mechanism for connections between brokers. The default is the first enabled mechanism whose login module has a username and a password."
+            "SASL mechanism for connections between brokers. The default is the first enabled mechanism whose login module has a username and a password, or a keytab."
         ),
         Setting(
-            // Kafka's default is GSSAPI, which is not supported.
+            // Kafka's default is GSSAPI, which needs a keytab.
             "sasl.enabled.mechanisms", .list, "SCRAM-SHA-256,SCRAM-SHA-512", in: .distinct,
             update: .perBroker,
-            "SASL mechanisms that clients can use: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER. Kerberos (GSSAPI) is not supported."
+            "SASL mechanisms that clients can use: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and GSSAPI (Kerberos)."
         ),
         Setting(
             "strom.sasl.plain.without.tls", .boolean, "false",
@@ -136,7 +136,8 @@ extension BrokerSettings {
         Setting(
             "sasl.kerberos.principal.to.local.rules", .list, "DEFAULT", in: .distinct,
             update: .perBroker,
-            "No effect yet. Rules that turn a Kerberos principal into a short name."),
+            "Rules that turn a Kerberos principal into the name of a user. The first one that applies counts. DEFAULT takes the first part of a principal of the default realm."
+        ),
         Setting(
             "sasl.jaas.config", .password, nil, in: .login, update: .perBroker,
             "Login module and users in JAAS format, for one listener and one mechanism: listener.name.sasl_ssl.plain.sasl.jaas.config."
@@ -152,7 +153,8 @@ extension BrokerSettings {
             "No effect. Java class for callbacks of logins."),
         Setting(
             "sasl.kerberos.service.name", .string, nil, update: .perBroker,
-            "No effect yet. Kerberos name of the broker's service."),
+            "First part of the Kerberos principals of the other nodes. The default is the option serviceName of the login module, or kafka."
+        ),
         Setting(
             "sasl.kerberos.kinit.cmd", .string, "/usr/bin/kinit", update: .perBroker,
             "No effect. Path of the command kinit."),

@@ -20,6 +20,7 @@ package enum BrokerSettings {
         ("Share groups", shareGroups),
         ("Transactions and producers", transactions),
         ("Quotas and metrics", quotas),
+        ("OpenTelemetry", otlp),
         ("Security", security),
         ("Tiered storage", tier + tiering),
         ("Tables", lake),

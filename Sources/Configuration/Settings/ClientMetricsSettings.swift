@@ -1,19 +1,23 @@
 /// The settings of a subscription to clients' metrics (resource type CLIENT_METRICS, KIP-714): the
 /// one table of them.
 package enum ClientMetricsSettings {
+    /// As in Kafka, no client gets a longer interval.
+    package static let defaultIntervalMs: Int32 = 300_000
+
     /// All rows.
     package static let all: [Setting] = [
         Setting(
-            "interval.ms", .int, "300000", in: .between(100, 3_600_000), update: .clusterWide,
-            "No effect yet. Interval in milliseconds at which matching clients send metrics."),
+            "interval.ms", .int, "\(defaultIntervalMs)", in: .between(100, 3_600_000),
+            update: .clusterWide,
+            "Interval in milliseconds at which matching clients send metrics."),
         Setting(
             "match", .list, "", update: .clusterWide,
-            "No effect yet. Conditions for clients that send metrics, as a list of name=expression. "
+            "Conditions for clients that send metrics, as a list of name=expression. "
                 + "Each expression must match the whole value. Names are \(parts.joined(separator: ", ")). "
                 + "An empty list matches all clients."),
         Setting(
             "metrics", .list, "", update: .clusterWide,
-            "No effect yet. Prefixes of the names of metrics that clients send. * means all metrics."
+            "Prefixes of the names of metrics that clients send. * means all metrics."
         ),
     ]
 
@@ -51,7 +55,7 @@ package enum ClientMetricsSettings {
     }
 
     /// The conditions of `match`; nil for what is none.
-    static func conditions(_ text: String) -> [(part: String, expression: String)?] {
+    package static func conditions(_ text: String) -> [(part: String, expression: String)?] {
         listItems(text).map { item in
             let pair = item.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             guard pair.count == 2 else { return nil }

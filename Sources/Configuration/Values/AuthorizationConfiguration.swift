@@ -42,7 +42,9 @@ extension BrokerConfiguration {
             case .folder?, nil: break
             }
         }
-        if lake.catalog != nil { return true }
+        if lake.catalog != nil || otlp?.headers.isEmpty == false || otlp?.tls.key != nil {
+            return true
+        }
         let names = Set(BrokerSettings.security.map(\.name))
         return layers.given.keys.contains {
             BrokerSettings.row($0).map { names.contains($0.name) } ?? false

@@ -66,9 +66,11 @@ extension BrokerConfiguration {
                     [url], "brokers log in to each other at the listener \(name), and need \(url)")
             }
             let key = SaslConfiguration.loginKey(mechanism, of: name)
+            let options =
+                mechanism == .gssapi ? "useKeyTab, keyTab and principal" : "username and password"
             return .conflict(
                 [key],
-                "\(key) needs the options username and password, because brokers log in to each "
+                "\(key) needs the options \(options), because brokers log in to each "
                     + "other at the listener \(name)")
         }
         return nil

@@ -22,6 +22,7 @@ extension BrokerConfiguration {
         tier = try TierConfiguration(values)
         lake = try LakeConfiguration(values)
         hasKafkaMetrics = values.flag("strom.admin.kafka.metrics")
+        otlp = try OtlpConfiguration(values)
         admin = try AdminConfiguration(values)
         try checkTogether(values)
     }

@@ -38,6 +38,10 @@ package struct BrokerConfiguration: Sendable, Equatable {
     package var admin = AdminConfiguration()
     /// Whether metrics are told under Kafka's names too.
     package var hasKafkaMetrics = false
+    /// Where metrics are pushed; nil for nowhere.
+    package var otlp: OtlpConfiguration?
+    /// The largest push of a client's metrics.
+    package var telemetryMaxBytes: Int
 
     /// Who may do everything; nil where there is no authorizer, and everybody may.
     package var authorization: AuthorizationConfiguration?
@@ -86,6 +90,7 @@ package struct BrokerConfiguration: Sendable, Equatable {
         rack = values.text("broker.rack")
         dataDirectories = listItems(values.text("log.dirs") ?? values.text("log.dir") ?? "")
         loops = values.number("strom.loops")
+        telemetryMaxBytes = values.number("telemetry.max.bytes")
         connections = ConnectionConfiguration(values)
         requests = RequestConfiguration(values)
         memory = MemoryConfiguration(values)

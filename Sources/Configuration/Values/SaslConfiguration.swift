@@ -11,6 +11,8 @@ package struct SaslConfiguration: Sendable, Equatable {
 
     /// How the tokens of OAUTHBEARER are checked; nil if the listener does not offer it.
     package var bearer: BearerConfiguration?
+    /// How the tickets of GSSAPI are checked; nil if the listener does not offer it.
+    package var kerberos: KerberosService?
 
     /// How brokers log in to each other at this listener; nil if that is not set.
     ///
@@ -39,6 +41,9 @@ extension SaslConfiguration {
             bearer = try BearerConfiguration(
                 MechanismSettings(.oauthBearer, of: listener.name, values), options: options ?? [:])
         }
+        if mechanisms.contains(.gssapi) {
+            kerberos = try Self.kerberosService(of: listener, values)
+        }
         try readOwnLogin(of: listener, values)
         for mechanism in mechanisms {
             let limit = Self.sessionMs(mechanism, of: listener, values)
@@ -65,6 +70,7 @@ extension SaslConfiguration {
         result.mechanisms = mechanisms.filter(
             ((try? Self.mechanisms(of: listener, values)) ?? []).contains)
         result.passwords = (try? Self.passwords(of: listener, values)) ?? [:]
+        if kerberos != nil { result.kerberos = try? Self.kerberosService(of: listener, values) }
         if let own, values.layers.broker[Self.loginKey(own.mechanism, of: listener.name)] != nil {
             result.own = nil
         }
@@ -131,7 +137,7 @@ extension SaslConfiguration {
             uniqueKeysWithValues: users.map { (String($0.key.dropFirst(prefix.count)), $0.value) })
     }
 
-    /// Reads the user and the password, or the source of tokens, for the mechanism between brokers.
+    /// Reads the user and the password, the keytab or the source of tokens for the mechanism between brokers.
     ///
     /// Without a mechanism, the first one counts that has them.
     private mutating func readOwnLogin(
@@ -166,6 +172,8 @@ extension SaslConfiguration {
                 let settings = MechanismSettings(mechanism, of: listener.name, values)
                 tokens = try TokenSource(settings, options: options)
                 own = tokens.map { ClientLogin(token: "", extensions: $0.extensions) }
+            } else if mechanism == .gssapi {
+                own = try Self.kerberosLogin(of: listener, values).map { ClientLogin($0) }
             } else if let user = options["username"], let password = options["password"] {
                 own = ClientLogin(mechanism, user: user, password: password)
             }
@@ -174,7 +182,7 @@ extension SaslConfiguration {
     }
 
     /// The setting with the login module of a listener and a mechanism.
-    static func loginKey(_ mechanism: SaslMechanism, of listener: String) -> String {
+    package static func loginKey(_ mechanism: SaslMechanism, of listener: String) -> String {
         let name = "sasl.jaas.config"
         return "\(SettingValues.prefix(of: listener))\(mechanism.rawValue.lowercased()).\(name)"
     }
@@ -183,7 +191,7 @@ extension SaslConfiguration {
     static let fileKey = "strom.sasl.jaas.file"
 
     /// The login module of a mechanism; nil if none is set.
-    private static func login(
+    static func login(
         by mechanism: SaslMechanism, of listener: ListenerEndpoint, _ values: SettingValues
     ) throws(SettingError) -> JaasEntry? {
         let key = loginKey(mechanism, of: listener.name)

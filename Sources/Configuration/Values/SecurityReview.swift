@@ -62,11 +62,16 @@ package struct SecurityReview {
     private static let authorization = [
         "authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found",
     ]
+    /// Kafka's files often have these without using them, so they never stop a start.
+    private static let kerberos = [
+        "sasl.kerberos.service.name", "sasl.kerberos.principal.to.local.rules",
+    ]
     /// The settings that should protect something.
     private static let protections =
         BrokerSettings.security.filter { row in
             !row.summary.hasPrefix("No effect") && !row.name.hasSuffix(".password")
-                && !row.name.hasPrefix("sasl.login.") && !plugins.contains(row.name)
+                && !row.name.hasPrefix("sasl.login.") && !kerberos.contains(row.name)
+                && !plugins.contains(row.name)
         }.map(\.name) + authorization + ["strom.api.read.only", "strom.api.masked.fields"]
 
     /// Settings that name a Java class which decides who gets in, and the classes whose work Strom does itself.
@@ -222,8 +227,13 @@ package struct SecurityReview {
         guard parts.text == name else { return .lost("it is spelled \(parts.text)") }
         if let word = parts.mechanism {
             guard let mechanism = SaslMechanism(rawValue: word.uppercased()) else {
-                let reason = "Strom has no mechanism \(word.uppercased())"
-                return word == "gssapi" ? .harmless(reason) : .lost(reason)
+                return .lost("Strom has no mechanism \(word.uppercased())")
+            }
+            // GSSAPI is Kafka's default, so files have settings for it that nobody uses.
+            if mechanism == .gssapi,
+                configuration.logins[parts.listener]?.mechanisms.contains(.gssapi) != true
+            {
+                return .harmless("sasl.enabled.mechanisms does not have GSSAPI")
             }
             guard Self.isRead(parts.key, for: mechanism) else {
                 return .lost("\(parts.key) cannot be set for the mechanism \(mechanism.rawValue)")
@@ -265,6 +275,9 @@ package struct SecurityReview {
             !names.contains(where: { offers(.oauthBearer, at: $0) })
         {
             return .harmless("sasl.enabled.mechanisms does not have OAUTHBEARER")
+        }
+        if Self.kerberos.contains(key), !names.contains(where: { offers(.gssapi, at: $0) }) {
+            return .harmless("sasl.enabled.mechanisms does not have GSSAPI")
         }
         guard let known = Self.classes[key], let last = value.split(separator: ".").last,
             !known.contains(String(last))
@@ -372,6 +385,7 @@ package struct SecurityReview {
     private static func isRead(_ key: String, for mechanism: SaslMechanism) -> Bool {
         key == "sasl.jaas.config" || key == "connections.max.reauth.ms"
             || key.hasSuffix(".callback.handler.class")
+            || mechanism == .gssapi && key.hasPrefix("sasl.kerberos.")
             || mechanism == .oauthBearer
                 && (key.hasPrefix("sasl.oauthbearer.") || key.hasPrefix("sasl.login."))
     }

@@ -31,6 +31,8 @@ package final class ConnectionInfo {
     package var isForwarded = false
     /// What counts the time of sending, where the last request was of a client whose time is limited.
     package var meter: TimeMeter?
+    /// The clients that push their metrics over this connection.
+    var instances: [ClientInstance] = []
     /// What another broker copies over this connection.
     var copied: CopiedPartitions?
     /// What the client's ApiVersions said of itself (KIP-511); empty before.

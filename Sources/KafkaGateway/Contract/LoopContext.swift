@@ -52,6 +52,8 @@ package final class LoopContext {
     /// SCRAM credentials that this loop has made.
     var derivedCredentials = SaslDerivedCredentials()
     let security: SecurityHooks
+    /// Which metrics clients are to push.
+    private(set) lazy var subscriptions: MetricsSubscriptions = MetricsSubscriptions()
     /// Judges the schemas of records; the first topic that validates starts it.
     private(set) lazy var validator: SchemaValidator? =
         broker.service(RegistryService.self)?.validator(on: broker.core)

@@ -1,4 +1,5 @@
 package import Configuration
+import Encoding
 import KafkaClient
 package import KafkaMessages
 package import Security
@@ -7,7 +8,7 @@ package import TLS
 /// How a broker reaches the cluster that it copies.
 ///
 /// `strom mirror` sends keys, certificates and tokens themselves. So no request makes a broker read a file or ask an
-/// identity provider.
+/// identity provider. With a keytab that it was sent, the broker asks the KDC of its own `krb5.conf`.
 package typealias MirrorSource = DescribeProducersRequest.Mirror.Source
 
 extension MirrorSource {
@@ -17,12 +18,19 @@ extension MirrorSource {
             guard let mechanism = SaslMechanism(rawValue: mechanism) else { return nil }
             var login = ClientLogin(mechanism, user: user, password: password)
             login.extensions = Dictionary(extensions.map { ($0.name, $0.value) }) { $1 }
-            return login
+            guard mechanism == .gssapi else { return login }
+            let keytab = Base64.bytes(password) ?? []
+            return ClientLogin(
+                KerberosLogin(
+                    principal: user, keys: .sent(keytab), service: login.extensions["service"] ?? ""
+                ))
         }
         set {
             mechanism = newValue?.mechanism.rawValue ?? ""
             (user, password) = (newValue?.user ?? "", newValue?.password ?? "")
-            extensions = (newValue?.extensions ?? [:]).map { name, value in
+            if case .sent(let keytab) = newValue?.kerberos?.keys { password = Base64.text(keytab) }
+            let service = newValue?.kerberos.map { ["service": $0.service] }
+            extensions = (service ?? newValue?.extensions ?? [:]).map { name, value in
                 var entry = Extensions()
                 (entry.name, entry.value) = (name, value)
                 return entry

@@ -20,6 +20,7 @@ extension ClientProperties {
         let entry = try loginModule()
         let mechanism = try mechanism(of: entry)
         if mechanism == .oauthBearer { return ClientLogin(token: "") }
+        if mechanism == .gssapi { return ClientLogin(try kerberos(entry)) }
         let user = self["sasl.username"] ?? entry?.options["username"]
         let password = self["sasl.password"] ?? entry?.options["password"]
         guard let user, let password else {
@@ -28,6 +29,22 @@ extension ClientProperties {
                 advice: "Set sasl.username and sasl.password, or sasl.jaas.config.")
         }
         return ClientLogin(mechanism, user: user, password: password)
+    }
+
+    /// Without a login module or a keytab, the tickets are those of `kinit`.
+    private func kerberos(_ entry: JaasEntry?) throws(Failure) -> KerberosLogin {
+        let service = self["sasl.kerberos.service.name"]
+        guard let entry else {
+            let keytab = self["sasl.kerberos.keytab"]
+            return KerberosLogin(
+                principal: self["sasl.kerberos.principal"] ?? "",
+                keys: keytab.map { .keytab($0) } ?? .ticketCache(""), service: service ?? "kafka")
+        }
+        do throws(KerberosError) {
+            return try KerberosLogin(options: entry.options, service: service)
+        } catch {
+            throw Failure("sasl.jaas.config \(error.reason)")
+        }
     }
 
     /// The user and the password for an admin listener, whatever the protocol of the brokers is.

@@ -25,6 +25,10 @@ extension Failure {
             "Name a broker as HOST:PORT with --bootstrap or STROM_BOOTSTRAP."
         case .notReachable:
             "Start a broker with `strom serve`, or name another one with --bootstrap HOST:PORT."
+        case .loginFailed(_, let reason)
+        where ["Kerberos", "mechanism GSSAPI", "keytab"].contains(where: { reason.contains($0) }):
+            "In the file of --command-config, sasl.kerberos.keytab, sasl.kerberos.principal and "
+                + "sasl.kerberos.service.name say how to log in. KRB5_TRACE=/dev/stderr shows each step."
         case .loginFailed:
             "In the file of --command-config, security.protocol, sasl.mechanism, sasl.username and "
                 + "sasl.password say how to log in."

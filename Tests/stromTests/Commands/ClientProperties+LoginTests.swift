@@ -34,7 +34,7 @@ struct ClientPropertiesLoginTests {
     }
 
     @Test(arguments: [
-        [:], ["sasl.mechanism": "GSSAPI"], ["sasl.mechanism": "PLAIN", "sasl.username": "a"],
+        [:], ["sasl.mechanism": "NTLM"], ["sasl.mechanism": "PLAIN", "sasl.username": "a"],
         ["sasl.mechanism": "PLAIN", "sasl.jaas.config": "x"],
     ])
     func `a mistake is reported before anything is sent`(properties: [String: String]) {

@@ -40,7 +40,7 @@ package enum ApiVersions: Api {
 
     private static func response(to context: RequestContext) -> ApiVersionsResponse {
         var response = ApiVersionsResponse()
-        response.apiKeys = ApiTable.answered.announced(to: context.connection)
+        response.apiKeys = ApiTable.answered.announced(to: context.connection, in: context.loop)
         if context.connection.isFromPeer {
             response.incarnation = context.broker.incarnation
         }

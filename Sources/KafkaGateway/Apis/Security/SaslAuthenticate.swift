@@ -44,6 +44,7 @@ package enum SaslAuthenticate: Api {
         do throws(SaslRefusal) {
             let token = unsafe token.withUnsafeBytes { unsafe Array($0) }
             let answer = try context.connection.login?.receive(token, in: context)
+            if context.connection.login?.hasEndedSilently == true { return .silence }
             return .reply(Reply(contents: answer?.token ?? []))
         } catch {
             tell(error, in: context)

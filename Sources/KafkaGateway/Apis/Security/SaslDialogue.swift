@@ -2,6 +2,7 @@ import ClusterMetadata
 import Configuration
 import Encoding
 import KafkaProtocol
+import Kerberos
 import OAuth
 import Security
 import Syscalls
@@ -17,6 +18,8 @@ enum SaslDialogue {
     case bearer
     /// The client has been told why its token is refused, and answers before the login fails (RFC 7628).
     case bearerRefused(SaslRefusal)
+    /// The client sends a Kerberos ticket; nil before its first token.
+    case kerberos(KerberosServer?)
 
     /// The key for the salts of unknown users, until the metadata has one.
     private static let earlySecret = Base64.text(RandomBytes.bytes(24))
@@ -27,6 +30,7 @@ enum SaslDialogue {
         case .plain: self = .plain
         case .scramSHA256, .scramSHA512: self = .scram(mechanism)
         case .oauthBearer: self = .bearer
+        case .gssapi: self = .kerberos(nil)
         }
     }
 
@@ -65,6 +69,31 @@ enum SaslDialogue {
             return .complete(try server.finish(token), identity)
         case .bearer: return try bearer(try BearerLogin(token), in: context)
         case .bearerRefused(let refusal): throw refusal
+        case .kerberos(let server): return try kerberos(token, server, in: context)
+        }
+    }
+
+    /// As in Kafka, the session may outlast the ticket: only `connections.max.reauth.ms` ends it.
+    private func kerberos(_ token: [UInt8], _ begun: KerberosServer?, in context: RequestContext)
+        throws(SaslRefusal) -> Answer
+    {
+        do throws(KerberosError) {
+            guard
+                let service = context.loop.configuration.logins[context.connection.listener]?
+                    .kerberos
+            else {
+                throw KerberosError("the listener has no keytab")
+            }
+            var server = if let begun { begun } else { try KerberosServer(service) }
+            switch try server.answer(token) {
+            case .next(let answer): return .next(answer, .kerberos(server))
+            case .complete(let user):
+                return .complete([], SaslIdentity(mechanism: .gssapi, principal: user))
+            }
+        } catch {
+            throw SaslRefusal(
+                "Authentication failed during authentication due to invalid credentials with SASL mechanism GSSAPI",
+                reason: error.reason)
         }
     }
 

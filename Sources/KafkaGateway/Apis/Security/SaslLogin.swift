@@ -43,6 +43,9 @@ package final class SaslLogin {
     /// Whether a login has succeeded, even if the client is logging in again.
     package var hasSession: Bool { session != nil }
 
+    /// Whether the login has ended with a token of the client, to which the mechanism has no answer.
+    var hasEndedSilently: Bool { isComplete && session?.mechanism == .gssapi }
+
     /// Whether the next frame is a token without a header.
     package var takesBareToken: Bool {
         if case .tokens(_, areBare: true) = phase { true } else { false }

@@ -1,4 +1,4 @@
-import SchemaCore
+package import SchemaCore
 
 /// The low three bits of a tag.
 package enum WireType: UInt8, Sendable, BitwiseCopyable {
@@ -8,29 +8,29 @@ package enum WireType: UInt8, Sendable, BitwiseCopyable {
 /// One field as it is on the wire.
 ///
 /// The default is the zero of every type.
-struct WireField {
-    var number: Int = 0
-    var type: WireType = .varint
+package struct WireField {
+    package var number: Int = 0
+    package var type: WireType = .varint
     /// The value of a number.
-    var bits: UInt64 = 0
+    package var bits: UInt64 = 0
     /// Where the content of a string, a message or a group is.
-    var content: Range<Int> = 0..<0
+    package var content: Range<Int> = 0..<0
 }
 
 /// Reads Protobuf's wire format without a schema.
-struct WireReader {
+package struct WireReader {
     private let bytes: [UInt8]
     private let end: Int
     private(set) var position: Int
 
-    init(_ bytes: [UInt8], _ range: Range<Int>) {
+    package init(_ bytes: [UInt8], _ range: Range<Int>) {
         (self.bytes, position, end) = (bytes, range.lowerBound, range.upperBound)
     }
 
-    var isAtEnd: Bool { position == end }
+    package var isAtEnd: Bool { position == end }
 
     /// The next field; nil at the end.
-    mutating func next() throws(DataError) -> WireField? {
+    package mutating func next() throws(DataError) -> WireField? {
         guard !isAtEnd else { return nil }
         var field = try flatField()
         guard field.type != .groupEnd else { throw DataError("a group ends that has not begun") }
@@ -52,7 +52,7 @@ struct WireReader {
     }
 
     /// A number without a tag.
-    mutating func bits(_ type: WireType) throws(DataError) -> UInt64 {
+    package mutating func bits(_ type: WireType) throws(DataError) -> UInt64 {
         var bits: UInt64 = 0
         guard type == .varint else {
             for index in try take(type == .fixed32 ? 4 : 8).reversed() {

@@ -1,7 +1,7 @@
 /// Writes Protobuf's wire format.
 extension [UInt8] {
     /// A number without a tag.
-    mutating func put(bits: UInt64, as type: WireType) {
+    package mutating func put(bits: UInt64, as type: WireType) {
         var rest = bits
         if type == .varint {
             while rest >= 0x80 {
@@ -16,30 +16,35 @@ extension [UInt8] {
         }
     }
 
-    mutating func put(_ number: Int, bits: UInt64, as type: WireType = .varint) {
+    /// A field with a number.
+    package mutating func put(_ number: Int, bits: UInt64, as type: WireType = .varint) {
         put(tag: number, type)
         put(bits: bits, as: type)
     }
 
-    mutating func put(_ number: Int, integer: Int) {
+    /// A field with a varint.
+    package mutating func put(_ number: Int, integer: Int) {
         put(number, bits: UInt64(truncatingIfNeeded: integer))
     }
 
-    mutating func put(_ number: Int, bytes: [UInt8]) {
+    /// A field with bytes or a message.
+    package mutating func put(_ number: Int, bytes: [UInt8]) {
         put(tag: number, .bytes)
         put(bits: UInt64(bytes.count), as: .varint)
         self += bytes
     }
 
-    mutating func put(_ number: Int, text: String) { put(number, bytes: Array(text.utf8)) }
+    /// A field with a string.
+    package mutating func put(_ number: Int, text: String) { put(number, bytes: Array(text.utf8)) }
 
     /// Begins a field whose content follows, and returns what `end` needs.
-    mutating func begin(_ number: Int, _ type: WireType) -> Int {
+    package mutating func begin(_ number: Int, _ type: WireType) -> Int {
         put(tag: number, type)
         return count
     }
 
-    mutating func end(_ number: Int, _ type: WireType, from start: Int) {
+    /// Ends the field that `begin` has begun.
+    package mutating func end(_ number: Int, _ type: WireType, from start: Int) {
         guard type == .bytes else { return put(tag: number, .groupEnd) }
         var length: [UInt8] = []
         length.put(bits: UInt64(count - start), as: .varint)

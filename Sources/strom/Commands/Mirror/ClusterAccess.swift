@@ -5,6 +5,7 @@ import KafkaClient
 import KafkaMessages
 import Mirroring
 import Security
+import Syscalls
 import Server
 import TLS
 import Text
@@ -60,7 +61,24 @@ struct ClusterAccess: Sendable {
         } catch {
             throw .loginFailed(address: source.brokers, reason: error.reason)
         }
+        if let kerberos = identity.login?.kerberos { source.login = try withKeys(kerberos) }
         return source
+    }
+
+    /// The login with the content of its keytab, since brokers read no file for a request.
+    private func withKeys(_ login: KerberosLogin) throws(ClientError) -> ClientLogin {
+        // In Base64 it must fit into a string of the protocol.
+        guard case .keytab(let path) = login.keys, let keytab = try? FileSystem.contents(of: path),
+            keytab.count <= 24_000
+        else {
+            throw .loginFailed(
+                address: source.brokers,
+                reason:
+                    "the brokers that copy need a readable keytab of at most 24 kB; they cannot use a ticket cache"
+            )
+        }
+        return ClientLogin(
+            KerberosLogin(principal: login.principal, keys: .sent(keytab), service: login.service))
     }
 }
 

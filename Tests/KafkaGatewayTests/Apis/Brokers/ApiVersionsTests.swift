@@ -14,7 +14,9 @@ import Testing
             request.clientSoftwareVersion = "1.7.1"
         }
         #expect(response.errorCode == 0)
-        #expect(response.apiKeys.count == ApiTable.answered.announced(to: world.connection).count)
+        #expect(
+            response.apiKeys.count
+                == ApiTable.answered.announced(to: world.connection, in: world.context).count)
         let produce = response.apiKeys.first { $0.apiKey == 0 }
         #expect(produce?.minVersion == 0)
         #expect(produce?.maxVersion == 13)
@@ -27,7 +29,7 @@ import Testing
 
     @Test func `brokers' own APIs are told to peers, and to those who come to a controller`() throws
     {
-        let world = try ApiWorld()
+        let world = try ApiWorld.withCollector()
         func keys(_ software: String, forControllers: Bool = false) throws -> Set<Int16> {
             let address = world.connection.localAddress
             let connection = ConnectionInfo(

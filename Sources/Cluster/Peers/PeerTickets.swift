@@ -1,0 +1,58 @@
+import Kerberos
+import Scheduling
+import Security
+import Syscalls
+
+/// Gets Kerberos tickets for the thread of ``Peers``.
+///
+/// A KDC may be slow, so each login begins on a thread of its own.
+final class PeerTickets {
+    /// A login with its first token.
+    typealias Begun = Result<SaslClient, KerberosError>
+
+    private let inbox: PeerInbox
+    private var waiting: [(id: Int, host: String, done: (Begun) -> Void)] = []
+    private var lastID: Int = 0
+    /// Nodes connect again at once, and a KDC should not be asked as often.
+    private var failures: [(host: String, error: KerberosError, end: Instant)] = []
+
+    private static let pauseMs: Int64 = 1000
+    private static let mostThreads: Int = 64
+
+    init(_ inbox: PeerInbox) { self.inbox = inbox }
+
+    /// Begins a login at a host; `done` may be called at once.
+    func begin(
+        _ login: KerberosLogin, at host: String, now: Instant, _ done: @escaping (Begun) -> Void
+    ) {
+        failures = failures.filter { now < $0.end }
+        if let failure = failures.first(where: { $0.host == host }) {
+            return done(.failure(failure.error))
+        }
+        guard waiting.count < Self.mostThreads else {
+            return done(.failure(KerberosError("too many logins wait for the KDC")))
+        }
+        lastID += 1
+        waiting.append((lastID, host, done))
+        do throws(Errno) {
+            try ThreadGroup.startDetached(name: "strom-kerberos") { [inbox, lastID] in
+                let begun = Begun { () throws(KerberosError) in
+                    try SaslClient.kerberos(login, at: host)
+                }
+                inbox.postIfRunning(.ticket(lastID, begun))
+            }
+        } catch {
+            finish(lastID, .failure(KerberosError("\(error)")), now: now)
+        }
+    }
+
+    /// Passes on what the other thread has got.
+    func finish(_ id: Int, _ begun: Begun, now: Instant) {
+        guard let place = waiting.firstIndex(where: { $0.id == id }) else { return }
+        let (_, host, done) = waiting.remove(at: place)
+        if case .failure(let error) = begun {
+            failures.append((host, error, now.advanced(byMilliseconds: Self.pauseMs)))
+        }
+        done(begun)
+    }
+}

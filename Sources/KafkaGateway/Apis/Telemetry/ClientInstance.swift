@@ -1,0 +1,90 @@
+import Bytes
+import ClusterBroker
+import Configuration
+import KafkaProtocol
+import Security
+import Syscalls
+
+/// What the broker remembers of a client that pushes metrics: enough to hold it to its interval (N-12).
+///
+/// It belongs to the client's connection. So it ends with that, and nobody can throttle another client by using its id.
+final class ClientInstance {
+    let id: Uuid
+    /// That of the ``MetricsSubscriptions``; after a change the client begins anew.
+    let version: Int
+    var isTerminating: Bool = false
+    var lastError: ErrorCode = .none
+    private var lastRequest: Instant?
+    /// The first push after a subscription may come early, because clients add jitter.
+    private var hasPushed: Bool = false
+
+    /// A client has one instance. One that is forgotten loses nothing.
+    static let mostOnConnection: Int = 4
+
+    init(_ id: Uuid, version: Int) {
+        self.id = id
+        self.version = version
+    }
+
+    /// Whether a request is due; if so, the interval begins again.
+    func admit(isPush: Bool, intervalMs: Int32, now: Instant) -> Bool {
+        let elapsedMs = lastRequest.map { now.milliseconds(since: $0) } ?? .max
+        // Clients count in whole milliseconds, so their interval can be almost one shorter.
+        guard elapsedMs >= intervalMs - 1 || isPush && !hasPushed else { return false }
+        (lastRequest, hasPushed) = (now, isPush)
+        return true
+    }
+}
+
+extension LoopContext {
+    /// Whether clients' metrics go somewhere; if not, their APIs are neither announced nor answered.
+    var hasCollector: Bool { broker.configuration.otlp != nil }
+}
+
+extension RequestContext {
+    /// The client's state, and what it is to push.
+    func clientInstance(_ id: Uuid) -> (ClientInstance, MetricsSubscriptions.Demand) {
+        let demand = loop.subscriptions.demand(of: selectors(of: id), in: image)
+        let version = loop.subscriptions.version
+        if let known = connection.instances.first(where: { $0.id == id && $0.version == version }) {
+            return (known, demand)
+        }
+        let instance = ClientInstance(id, version: version)
+        if connection.instances.count == ClientInstance.mostOnConnection {
+            connection.instances.removeFirst()
+        }
+        connection.instances.append(instance)
+        return (instance, demand)
+    }
+
+    /// The most bytes of a push, compressed or not; a broker with little memory takes less than its setting says.
+    var largestPush: Int {
+        min(loop.configuration.telemetryMaxBytes, loop.memory.largestAnswer / PushTelemetry.copies)
+    }
+
+    /// What the collector is told of the client.
+    func telemetryLabels(of id: Uuid) -> [String: String] {
+        var labels = selectors(of: id)
+        labels["client_id"] = String(
+            decoding: (header.clientID ?? "").utf8.prefix(255), as: UTF8.self)
+        labels["principal"] = connection.principal.description
+        labels["broker_id"] = "\(broker.nodeID)"
+        labels["kafka.cluster.id"] = broker.clusterID
+        labels["service.name"] = "kafka-client"
+        labels["service.instance.id"] = id.description
+        return labels
+    }
+
+    /// What a subscription can match.
+    private func selectors(of id: Uuid) -> [String: String] {
+        let isNamed = !connection.clientSoftwareName.isEmpty
+        return [
+            "client_id": header.clientID ?? "",
+            "client_instance_id": id.description,
+            "client_software_name": isNamed ? connection.clientSoftwareName : "unknown",
+            "client_software_version": isNamed ? connection.clientSoftwareVersion : "unknown",
+            "client_source_address": "\(connection.peerAddress.ip)",
+            "client_source_port": "\(connection.peerAddress.port)",
+        ]
+    }
+}

@@ -1,0 +1,18 @@
+package import Security
+
+extension SaslClient {
+    /// Begins a login by GSSAPI at a host (RFC 4752).
+    ///
+    /// It may wait for a KDC and for a name server. The further steps wait for nobody.
+    package static func kerberos(_ login: KerberosLogin, at host: String) throws(KerberosError)
+        -> SaslClient
+    {
+        let context = try KerberosContext()
+        let confirm: KerberosStep = { proof throws(KerberosError) in try context.confirm(proof) }
+        let choose: KerberosStep = { offer throws(KerberosError) in
+            try context.checkNoLayer(offer)
+            return try context.noLayer()
+        }
+        return SaslClient(ticket: try context.initiate(login, at: host), then: [confirm, choose])
+    }
+}
