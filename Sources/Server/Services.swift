@@ -4,6 +4,7 @@ import LakeService
 import LogTier
 import Mirroring
 package import ObjectStorage
+import OtlpService
 import Queues
 import SchemaService
 import Tiering
@@ -25,6 +26,7 @@ package enum Services {
             RegistryService.factory,
             LakeService.factory(own: lake, tier: store),
             CatalogService.factory,
+            OtlpService.factory,
         ]
     }
 }
