@@ -15,6 +15,14 @@ struct Compilation {
             let schema = try Self.parse(source, in: folder)
             let written = SwiftWriter.files(of: schema, source: source)
             files += written
+            for shared in SwiftWriter.sharedStructs(of: schema) {
+                let known = files.first { $0.path == shared.path }
+                guard known == nil || known?.text == shared.text else {
+                    throw SourceFolder.Failure(
+                        path: source, reason: "the structs with `as=\(shared.typeName)` differ")
+                }
+                if known == nil { files.append(shared) }
+            }
             if case .api(let api) = schema { apis.append(api) }
             names += zip(written, Self.sections(of: schema)).map { ($0.typeName, source, $1) }
         }

@@ -64,7 +64,7 @@ extension Place {
         case .string: "String"
         case .bytes: "[UInt8]"
         case .records: "Records"
-        case .fields: field.name.prefix(1).uppercased() + field.name.dropFirst()
+        case .fields: field.sharedName ?? field.name.prefix(1).uppercased() + field.name.dropFirst()
         }
     }
 

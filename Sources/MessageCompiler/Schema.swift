@@ -53,6 +53,9 @@ struct Field {
     /// The value when it is absent; nil is zero, empty or all defaults, by its type.
     let defaultValue: String?
 
+    /// The name of a struct that several fields share.
+    var sharedName: String?
+
     /// The fields of a struct.
     var children: [Field] = []
 }

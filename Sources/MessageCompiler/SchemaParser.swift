@@ -103,7 +103,7 @@ extension SchemaParser {
             throw failure("no type `\(typeName)`")
         }
         let attributes = try attributes(
-            words.dropFirst(3), known: ["null", "tag", "tagged", "default"])
+            words.dropFirst(3), known: ["null", "tag", "tagged", "default", "as"])
         let tag = attributes["tag"].flatMap { Int($0) }
         let tagged = try versions(attributes["tagged"] ?? "none", of: "tagged")
         guard (tag == nil) == tagged.isEmpty else { throw failure("`tag` goes with `tagged`") }
@@ -111,7 +111,8 @@ extension SchemaParser {
             name: String(words[0]), type: type, isArray: isArray,
             versions: try versions(words[2], of: "versions"),
             nullable: try versions(attributes["null"] ?? "none", of: "null"),
-            tag: tag, tagged: tagged, defaultValue: attributes["default"].map(String.init))
+            tag: tag, tagged: tagged, defaultValue: attributes["default"].map(String.init),
+            sharedName: attributes["as"].map(String.init))
     }
 
     private func attributes(

@@ -97,6 +97,34 @@ struct SwiftWriter {
 // MARK: - Structs
 
 extension SwiftWriter {
+    /// The file of a shared struct, for each field of a file of the schema that names one.
+    static func sharedStructs(of schema: SchemaFile) -> [File] {
+        let messages =
+            switch schema {
+            case .api(let api): [api.request, api.response]
+            case .group(_, let messages): messages
+            }
+        return messages.flatMap {
+            Place.all($0.fields, around: $0.valid, flexible: $0.flexible.intersection($0.valid))
+        }.flatMap(sharedStructs(in:))
+    }
+
+    private static func sharedStructs(in place: Place) -> [File] {
+        let inner = place.children.flatMap(sharedStructs(in:))
+        guard let name = place.field.sharedName else { return inner }
+        var text = SwiftText()
+        text.line("// swift-format-ignore-file")
+        text.line("// Written by MessageCompiler from Schema/.")
+        text.line("package import Bytes")
+        text.line()
+        text.line("/// What the fields with `as=\(name)` hold.")
+        text.block("package struct \(name): Fields, Equatable") { text in
+            body(
+                place.children, around: place.present, place.flexible, isDefaultAsked: false, &text)
+        }
+        return inner + [File(path: "Shared/\(name).swift", text: text.text)]
+    }
+
     /// What stands in a struct: its fields, how it is decoded and encoded, and the structs in it.
     private static func body(
         _ places: [Place], around: Versions, _ flexible: Versions, isDefaultAsked: Bool,
@@ -127,7 +155,7 @@ extension SwiftWriter {
             let questions = places.map(\.differsFromDefault)
             text.line("var holdsDefaults: Bool { !(\(questions.joined(separator: " || "))) }")
         }
-        for place in places where place.field.type == .fields {
+        for place in places where place.field.type == .fields && place.field.sharedName == nil {
             text.line()
             text.line("/// What \(place.field.isArray ? "one of " : "")`\(place.property)` holds.")
             text.block("package struct \(place.elementType): Fields") { text in

@@ -89,8 +89,8 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                 package var subtopologyId: String = ""
                 package var sourceTopics: [String] = []
                 package var repartitionSinkTopics: [String] = []
-                package var stateChangelogTopics: [StateChangelogTopics] = []
-                package var repartitionSourceTopics: [RepartitionSourceTopics] = []
+                package var stateChangelogTopics: [StreamsTopicInfo] = []
+                package var repartitionSourceTopics: [StreamsTopicInfo] = []
 
                 package init() {}
 
@@ -111,98 +111,6 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                     writer.structs(repartitionSourceTopics, true, version)
                     writer.noTags(true)
                 }
-
-                /// What one of `stateChangelogTopics` holds.
-                package struct StateChangelogTopics: Fields {
-                    package var name: String = ""
-                    package var partitions: Int32 = 0
-                    package var replicationFactor: Int16 = 0
-                    package var topicConfigs: [TopicConfigs] = []
-
-                    package init() {}
-
-                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                        name = reader.string(true)
-                        partitions = reader.int32()
-                        replicationFactor = reader.int16()
-                        topicConfigs = reader.structs(true, version)
-                        reader.skipTags(true)
-                    }
-
-                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                        writer.string(name, true)
-                        writer.int32(partitions)
-                        writer.int16(replicationFactor)
-                        writer.structs(topicConfigs, true, version)
-                        writer.noTags(true)
-                    }
-
-                    /// What one of `topicConfigs` holds.
-                    package struct TopicConfigs: Fields {
-                        package var key: String = ""
-                        package var value: String = ""
-
-                        package init() {}
-
-                        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                            key = reader.string(true)
-                            value = reader.string(true)
-                            reader.skipTags(true)
-                        }
-
-                        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                            writer.string(key, true)
-                            writer.string(value, true)
-                            writer.noTags(true)
-                        }
-                    }
-                }
-
-                /// What one of `repartitionSourceTopics` holds.
-                package struct RepartitionSourceTopics: Fields {
-                    package var name: String = ""
-                    package var partitions: Int32 = 0
-                    package var replicationFactor: Int16 = 0
-                    package var topicConfigs: [TopicConfigs] = []
-
-                    package init() {}
-
-                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                        name = reader.string(true)
-                        partitions = reader.int32()
-                        replicationFactor = reader.int16()
-                        topicConfigs = reader.structs(true, version)
-                        reader.skipTags(true)
-                    }
-
-                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                        writer.string(name, true)
-                        writer.int32(partitions)
-                        writer.int16(replicationFactor)
-                        writer.structs(topicConfigs, true, version)
-                        writer.noTags(true)
-                    }
-
-                    /// What one of `topicConfigs` holds.
-                    package struct TopicConfigs: Fields {
-                        package var key: String = ""
-                        package var value: String = ""
-
-                        package init() {}
-
-                        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                            key = reader.string(true)
-                            value = reader.string(true)
-                            reader.skipTags(true)
-                        }
-
-                        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                            writer.string(key, true)
-                            writer.string(value, true)
-                            writer.noTags(true)
-                        }
-                    }
-                }
             }
         }
 
@@ -216,12 +124,12 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
             package var clientHost: String = ""
             package var topologyEpoch: Int32 = 0
             package var processId: String = ""
-            package var userEndpoint: UserEndpoint? = nil
-            package var clientTags: [ClientTags] = []
-            package var taskOffsets: [TaskOffsets] = []
-            package var taskEndOffsets: [TaskEndOffsets] = []
-            package var assignment: Assignment = Assignment()
-            package var targetAssignment: TargetAssignment = TargetAssignment()
+            package var userEndpoint: StreamsEndpoint? = nil
+            package var clientTags: [StreamsKeyValue] = []
+            package var taskOffsets: [StreamsTaskOffset] = []
+            package var taskEndOffsets: [StreamsTaskOffset] = []
+            package var assignment: StreamsAssignment = StreamsAssignment()
+            package var targetAssignment: StreamsAssignment = StreamsAssignment()
             package var isClassic: Bool = false
 
             package init() {}
@@ -239,8 +147,8 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                 clientTags = reader.structs(true, version)
                 taskOffsets = reader.structs(true, version)
                 taskEndOffsets = reader.structs(true, version)
-                assignment = Assignment(fieldsFrom: &reader, version: version)
-                targetAssignment = TargetAssignment(fieldsFrom: &reader, version: version)
+                assignment = StreamsAssignment(fieldsFrom: &reader, version: version)
+                targetAssignment = StreamsAssignment(fieldsFrom: &reader, version: version)
                 isClassic = reader.bool()
                 reader.skipTags(true)
             }
@@ -262,258 +170,6 @@ package struct StreamsGroupDescribeResponse: ResponseMessage {
                 targetAssignment.encode(to: &writer, version: version)
                 writer.bool(isClassic)
                 writer.noTags(true)
-            }
-
-            /// What `userEndpoint` holds.
-            package struct UserEndpoint: Fields {
-                package var host: String = ""
-                package var port: UInt16 = 0
-
-                package init() {}
-
-                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                    host = reader.string(true)
-                    port = reader.uint16()
-                    reader.skipTags(true)
-                }
-
-                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                    writer.string(host, true)
-                    writer.uint16(port)
-                    writer.noTags(true)
-                }
-            }
-
-            /// What one of `clientTags` holds.
-            package struct ClientTags: Fields {
-                package var key: String = ""
-                package var value: String = ""
-
-                package init() {}
-
-                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                    key = reader.string(true)
-                    value = reader.string(true)
-                    reader.skipTags(true)
-                }
-
-                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                    writer.string(key, true)
-                    writer.string(value, true)
-                    writer.noTags(true)
-                }
-            }
-
-            /// What one of `taskOffsets` holds.
-            package struct TaskOffsets: Fields {
-                package var subtopologyId: String = ""
-                package var partition: Int32 = 0
-                package var offset: Int64 = 0
-
-                package init() {}
-
-                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                    subtopologyId = reader.string(true)
-                    partition = reader.int32()
-                    offset = reader.int64()
-                    reader.skipTags(true)
-                }
-
-                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                    writer.string(subtopologyId, true)
-                    writer.int32(partition)
-                    writer.int64(offset)
-                    writer.noTags(true)
-                }
-            }
-
-            /// What one of `taskEndOffsets` holds.
-            package struct TaskEndOffsets: Fields {
-                package var subtopologyId: String = ""
-                package var partition: Int32 = 0
-                package var offset: Int64 = 0
-
-                package init() {}
-
-                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                    subtopologyId = reader.string(true)
-                    partition = reader.int32()
-                    offset = reader.int64()
-                    reader.skipTags(true)
-                }
-
-                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                    writer.string(subtopologyId, true)
-                    writer.int32(partition)
-                    writer.int64(offset)
-                    writer.noTags(true)
-                }
-            }
-
-            /// What `assignment` holds.
-            package struct Assignment: Fields {
-                package var activeTasks: [ActiveTasks] = []
-                package var standbyTasks: [StandbyTasks] = []
-                package var warmupTasks: [WarmupTasks] = []
-
-                package init() {}
-
-                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                    activeTasks = reader.structs(true, version)
-                    standbyTasks = reader.structs(true, version)
-                    warmupTasks = reader.structs(true, version)
-                    reader.skipTags(true)
-                }
-
-                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                    writer.structs(activeTasks, true, version)
-                    writer.structs(standbyTasks, true, version)
-                    writer.structs(warmupTasks, true, version)
-                    writer.noTags(true)
-                }
-
-                /// What one of `activeTasks` holds.
-                package struct ActiveTasks: Fields {
-                    package var subtopologyId: String = ""
-                    package var partitions: [Int32] = []
-
-                    package init() {}
-
-                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                        subtopologyId = reader.string(true)
-                        partitions = reader.int32s(true)
-                        reader.skipTags(true)
-                    }
-
-                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                        writer.string(subtopologyId, true)
-                        writer.int32s(partitions, true)
-                        writer.noTags(true)
-                    }
-                }
-
-                /// What one of `standbyTasks` holds.
-                package struct StandbyTasks: Fields {
-                    package var subtopologyId: String = ""
-                    package var partitions: [Int32] = []
-
-                    package init() {}
-
-                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                        subtopologyId = reader.string(true)
-                        partitions = reader.int32s(true)
-                        reader.skipTags(true)
-                    }
-
-                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                        writer.string(subtopologyId, true)
-                        writer.int32s(partitions, true)
-                        writer.noTags(true)
-                    }
-                }
-
-                /// What one of `warmupTasks` holds.
-                package struct WarmupTasks: Fields {
-                    package var subtopologyId: String = ""
-                    package var partitions: [Int32] = []
-
-                    package init() {}
-
-                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                        subtopologyId = reader.string(true)
-                        partitions = reader.int32s(true)
-                        reader.skipTags(true)
-                    }
-
-                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                        writer.string(subtopologyId, true)
-                        writer.int32s(partitions, true)
-                        writer.noTags(true)
-                    }
-                }
-            }
-
-            /// What `targetAssignment` holds.
-            package struct TargetAssignment: Fields {
-                package var activeTasks: [ActiveTasks] = []
-                package var standbyTasks: [StandbyTasks] = []
-                package var warmupTasks: [WarmupTasks] = []
-
-                package init() {}
-
-                @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                    activeTasks = reader.structs(true, version)
-                    standbyTasks = reader.structs(true, version)
-                    warmupTasks = reader.structs(true, version)
-                    reader.skipTags(true)
-                }
-
-                @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                    writer.structs(activeTasks, true, version)
-                    writer.structs(standbyTasks, true, version)
-                    writer.structs(warmupTasks, true, version)
-                    writer.noTags(true)
-                }
-
-                /// What one of `activeTasks` holds.
-                package struct ActiveTasks: Fields {
-                    package var subtopologyId: String = ""
-                    package var partitions: [Int32] = []
-
-                    package init() {}
-
-                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                        subtopologyId = reader.string(true)
-                        partitions = reader.int32s(true)
-                        reader.skipTags(true)
-                    }
-
-                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                        writer.string(subtopologyId, true)
-                        writer.int32s(partitions, true)
-                        writer.noTags(true)
-                    }
-                }
-
-                /// What one of `standbyTasks` holds.
-                package struct StandbyTasks: Fields {
-                    package var subtopologyId: String = ""
-                    package var partitions: [Int32] = []
-
-                    package init() {}
-
-                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                        subtopologyId = reader.string(true)
-                        partitions = reader.int32s(true)
-                        reader.skipTags(true)
-                    }
-
-                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                        writer.string(subtopologyId, true)
-                        writer.int32s(partitions, true)
-                        writer.noTags(true)
-                    }
-                }
-
-                /// What one of `warmupTasks` holds.
-                package struct WarmupTasks: Fields {
-                    package var subtopologyId: String = ""
-                    package var partitions: [Int32] = []
-
-                    package init() {}
-
-                    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                        subtopologyId = reader.string(true)
-                        partitions = reader.int32s(true)
-                        reader.skipTags(true)
-                    }
-
-                    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                        writer.string(subtopologyId, true)
-                        writer.int32s(partitions, true)
-                        writer.noTags(true)
-                    }
-                }
             }
         }
     }

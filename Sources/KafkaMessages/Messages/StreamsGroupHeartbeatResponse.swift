@@ -17,9 +17,9 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
     package var acceptableRecoveryLag: Int32 = 0
     package var taskOffsetIntervalMs: Int32 = 0
     package var status: [Status]? = []
-    package var activeTasks: [ActiveTasks]? = nil
-    package var standbyTasks: [StandbyTasks]? = nil
-    package var warmupTasks: [WarmupTasks]? = nil
+    package var activeTasks: [StreamsTaskIds]? = nil
+    package var standbyTasks: [StreamsTaskIds]? = nil
+    package var warmupTasks: [StreamsTaskIds]? = nil
     package var endpointInformationEpoch: Int32 = 0
     package var partitionsByUserEndpoint: [PartitionsByUserEndpoint]? = nil
 
@@ -81,76 +81,16 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
         }
     }
 
-    /// What one of `activeTasks` holds.
-    package struct ActiveTasks: Fields {
-        package var subtopologyId: String = ""
-        package var partitions: [Int32] = []
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            subtopologyId = reader.string(true)
-            partitions = reader.int32s(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(subtopologyId, true)
-            writer.int32s(partitions, true)
-            writer.noTags(true)
-        }
-    }
-
-    /// What one of `standbyTasks` holds.
-    package struct StandbyTasks: Fields {
-        package var subtopologyId: String = ""
-        package var partitions: [Int32] = []
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            subtopologyId = reader.string(true)
-            partitions = reader.int32s(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(subtopologyId, true)
-            writer.int32s(partitions, true)
-            writer.noTags(true)
-        }
-    }
-
-    /// What one of `warmupTasks` holds.
-    package struct WarmupTasks: Fields {
-        package var subtopologyId: String = ""
-        package var partitions: [Int32] = []
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            subtopologyId = reader.string(true)
-            partitions = reader.int32s(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(subtopologyId, true)
-            writer.int32s(partitions, true)
-            writer.noTags(true)
-        }
-    }
-
     /// What one of `partitionsByUserEndpoint` holds.
     package struct PartitionsByUserEndpoint: Fields {
-        package var userEndpoint: UserEndpoint = UserEndpoint()
-        package var activePartitions: [ActivePartitions] = []
-        package var standbyPartitions: [StandbyPartitions] = []
+        package var userEndpoint: StreamsEndpoint = StreamsEndpoint()
+        package var activePartitions: [StreamsPartitions] = []
+        package var standbyPartitions: [StreamsPartitions] = []
 
         package init() {}
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            userEndpoint = UserEndpoint(fieldsFrom: &reader, version: version)
+            userEndpoint = StreamsEndpoint(fieldsFrom: &reader, version: version)
             activePartitions = reader.structs(true, version)
             standbyPartitions = reader.structs(true, version)
             reader.skipTags(true)
@@ -161,66 +101,6 @@ package struct StreamsGroupHeartbeatResponse: ResponseMessage {
             writer.structs(activePartitions, true, version)
             writer.structs(standbyPartitions, true, version)
             writer.noTags(true)
-        }
-
-        /// What `userEndpoint` holds.
-        package struct UserEndpoint: Fields {
-            package var host: String = ""
-            package var port: UInt16 = 0
-
-            package init() {}
-
-            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                host = reader.string(true)
-                port = reader.uint16()
-                reader.skipTags(true)
-            }
-
-            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                writer.string(host, true)
-                writer.uint16(port)
-                writer.noTags(true)
-            }
-        }
-
-        /// What one of `activePartitions` holds.
-        package struct ActivePartitions: Fields {
-            package var topic: String = ""
-            package var partitions: [Int32] = []
-
-            package init() {}
-
-            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                topic = reader.string(true)
-                partitions = reader.int32s(true)
-                reader.skipTags(true)
-            }
-
-            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                writer.string(topic, true)
-                writer.int32s(partitions, true)
-                writer.noTags(true)
-            }
-        }
-
-        /// What one of `standbyPartitions` holds.
-        package struct StandbyPartitions: Fields {
-            package var topic: String = ""
-            package var partitions: [Int32] = []
-
-            package init() {}
-
-            @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-                topic = reader.string(true)
-                partitions = reader.int32s(true)
-                reader.skipTags(true)
-            }
-
-            @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-                writer.string(topic, true)
-                writer.int32s(partitions, true)
-                writer.noTags(true)
-            }
         }
     }
 }

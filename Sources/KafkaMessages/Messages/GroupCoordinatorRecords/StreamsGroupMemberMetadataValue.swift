@@ -15,8 +15,8 @@ package struct StreamsGroupMemberMetadataValue: TypedMessage {
     package var rebalanceTimeoutMs: Int32 = -1
     package var topologyEpoch: Int32 = 0
     package var processId: String = ""
-    package var userEndpoint: UserEndpoint? = nil
-    package var clientTags: [ClientTags] = []
+    package var userEndpoint: StreamsEndpoint? = nil
+    package var clientTags: [StreamsKeyValue] = []
 
     package init() {}
 
@@ -44,45 +44,5 @@ package struct StreamsGroupMemberMetadataValue: TypedMessage {
         writer.optionalStruct(userEndpoint, version)
         writer.structs(clientTags, true, version)
         writer.noTags(true)
-    }
-
-    /// What `userEndpoint` holds.
-    package struct UserEndpoint: Fields {
-        package var host: String = ""
-        package var port: UInt16 = 0
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            host = reader.string(true)
-            port = reader.uint16()
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(host, true)
-            writer.uint16(port)
-            writer.noTags(true)
-        }
-    }
-
-    /// What one of `clientTags` holds.
-    package struct ClientTags: Fields {
-        package var key: String = ""
-        package var value: String = ""
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            key = reader.string(true)
-            value = reader.string(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(key, true)
-            writer.string(value, true)
-            writer.noTags(true)
-        }
     }
 }

@@ -11,7 +11,7 @@ package struct StreamsGroupMetadataValue: TypedMessage {
     package var epoch: Int32 = 0
     package var metadataHash: Int64 = 0
     package var validatedTopologyEpoch: Int32 = -1
-    package var lastAssignmentConfigs: [LastAssignmentConfigs]? = nil
+    package var lastAssignmentConfigs: [StreamsKeyValue]? = nil
 
     package init() {}
 
@@ -41,26 +41,6 @@ package struct StreamsGroupMetadataValue: TypedMessage {
             writer.begin(1, &tags)
             writer.optionalStructs(lastAssignmentConfigs, true, nullable: true, version)
             writer.end(&tags)
-        }
-    }
-
-    /// What one of `lastAssignmentConfigs` holds.
-    package struct LastAssignmentConfigs: Fields {
-        package var key: String = ""
-        package var value: String = ""
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            key = reader.string(true)
-            value = reader.string(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(key, true)
-            writer.string(value, true)
-            writer.noTags(true)
         }
     }
 }

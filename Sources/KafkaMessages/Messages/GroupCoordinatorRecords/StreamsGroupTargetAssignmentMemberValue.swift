@@ -8,9 +8,9 @@ package struct StreamsGroupTargetAssignmentMemberValue: TypedMessage {
     package static var versions: ClosedRange<Int16> { 0...0 }
     package static var flexibleFrom: Int16 { 0 }
 
-    package var activeTasks: [ActiveTasks] = []
-    package var standbyTasks: [StandbyTasks] = []
-    package var warmupTasks: [WarmupTasks] = []
+    package var activeTasks: [StreamsTaskIds] = []
+    package var standbyTasks: [StreamsTaskIds] = []
+    package var warmupTasks: [StreamsTaskIds] = []
 
     package init() {}
 
@@ -26,65 +26,5 @@ package struct StreamsGroupTargetAssignmentMemberValue: TypedMessage {
         writer.structs(standbyTasks, true, version)
         writer.structs(warmupTasks, true, version)
         writer.noTags(true)
-    }
-
-    /// What one of `activeTasks` holds.
-    package struct ActiveTasks: Fields {
-        package var subtopologyId: String = ""
-        package var partitions: [Int32] = []
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            subtopologyId = reader.string(true)
-            partitions = reader.int32s(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(subtopologyId, true)
-            writer.int32s(partitions, true)
-            writer.noTags(true)
-        }
-    }
-
-    /// What one of `standbyTasks` holds.
-    package struct StandbyTasks: Fields {
-        package var subtopologyId: String = ""
-        package var partitions: [Int32] = []
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            subtopologyId = reader.string(true)
-            partitions = reader.int32s(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(subtopologyId, true)
-            writer.int32s(partitions, true)
-            writer.noTags(true)
-        }
-    }
-
-    /// What one of `warmupTasks` holds.
-    package struct WarmupTasks: Fields {
-        package var subtopologyId: String = ""
-        package var partitions: [Int32] = []
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            subtopologyId = reader.string(true)
-            partitions = reader.int32s(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.string(subtopologyId, true)
-            writer.int32s(partitions, true)
-            writer.noTags(true)
-        }
     }
 }
