@@ -4,7 +4,7 @@ extension BrokerSettings {
         Setting(
             "group.coordinator.rebalance.protocols", .list, "classic,consumer,streams",
             in: .listOf(["classic", "consumer", "streams", "share"]),
-            "Group protocols that the broker supports. The list must contain classic. streams and share have no effect yet."
+            "Group protocols that the broker supports. The list must contain classic."
         ),
         Setting(
             "group.coordinator.threads", .int, "4", in: .atLeast(1),
@@ -119,36 +119,36 @@ extension BrokerSettings {
         ),
         Setting(
             "group.streams.session.timeout.ms", .int, "45000", in: .atLeast(1),
-            "No effect yet. Time in milliseconds without a heartbeat after which the broker removes a member from a streams group."
+            "Time in milliseconds without a heartbeat after which the broker removes a member from a streams group."
         ),
         Setting(
             "group.streams.min.session.timeout.ms", .int, "45000", in: .atLeast(1),
-            "No effect yet. Minimum session timeout in milliseconds of a streams group."),
+            "Minimum session timeout in milliseconds of a streams group."),
         Setting(
             "group.streams.max.session.timeout.ms", .int, "60000", in: .atLeast(1),
-            "No effect yet. Maximum session timeout in milliseconds of a streams group."),
+            "Maximum session timeout in milliseconds of a streams group."),
         Setting(
             "group.streams.heartbeat.interval.ms", .int, "5000", in: .atLeast(1),
-            "No effect yet. Interval in milliseconds between heartbeats of members of streams groups."
+            "Interval in milliseconds between heartbeats of members of streams groups."
         ),
         Setting(
             "group.streams.min.heartbeat.interval.ms", .int, "5000", in: .atLeast(1),
-            "No effect yet. Minimum heartbeat interval in milliseconds of a streams group."),
+            "Minimum heartbeat interval in milliseconds of a streams group."),
         Setting(
             "group.streams.max.heartbeat.interval.ms", .int, "15000", in: .atLeast(1),
-            "No effect yet. Maximum heartbeat interval in milliseconds of a streams group."),
+            "Maximum heartbeat interval in milliseconds of a streams group."),
         Setting(
             "group.streams.max.size", .int, "2147483647", in: .atLeast(1),
-            "No effect yet. Maximum number of members of a streams group."),
+            "Maximum number of members of a streams group."),
         Setting(
             "group.streams.num.standby.replicas", .int, "0", in: .atLeast(0),
-            "No effect yet. Number of standby replicas of each task of a streams group."),
+            "Number of standby replicas of each task of a streams group."),
         Setting(
             "group.streams.max.standby.replicas", .int, "2", in: .atLeast(0),
-            "No effect yet. Maximum number of standby replicas that a streams group can set."),
+            "Maximum number of standby replicas that a streams group can set."),
         Setting(
             "group.streams.initial.rebalance.delay.ms", .int, "3000", in: .atLeast(0),
-            "No effect yet. Time in milliseconds that the first rebalance of a streams group waits for more members."
+            "Time in milliseconds that the first rebalance of a streams group waits for more members."
         ),
     ]
 }

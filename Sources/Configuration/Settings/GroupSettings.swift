@@ -3,7 +3,7 @@
 /// Each falls back to the broker's setting of the name in ``Setting/synonyms``.
 package enum GroupSettings {
     /// All rows that this broker keeps.
-    package static let all: [Setting] = consumers + shares
+    package static let all: [Setting] = consumers + shares + streams
 
     private static let consumers: [Setting] = [
         Setting(
@@ -35,7 +35,10 @@ package enum GroupSettings {
         for (name, value) in result {
             try check(name, value, broker)
         }
-        try checkOrder("share.heartbeat.interval.ms", "share.session.timeout.ms", result, broker)
+        for kind in ["share", "streams"] {
+            try checkOrder(
+                kind + ".heartbeat.interval.ms", kind + ".session.timeout.ms", result, broker)
+        }
         return result
     }
 
@@ -61,16 +64,26 @@ package enum GroupSettings {
     private static func check(
         _ name: String, _ text: String, _ broker: BrokerLayers
     ) throws(SettingError) {
-        guard let limits = limits[name], let least = bound(limits.least, broker),
-            let most = bound(limits.most, broker), let value = Int64(text)
+        guard let limits = limits[name], let most = bound(limits.most, broker),
+            let value = Int64(text)
         else { return }
+        let least = limits.least.flatMap { bound($0, broker) } ?? 0
         guard value >= least, value <= most else {
             throw .badValue(name, value: text, allowed: "from \(least) to \(most)")
         }
     }
 
     /// The broker's settings that limit the values of a group.
-    private static let limits = [
+    private static let limits: [String: (least: String?, most: String)] = [
+        "streams.num.standby.replicas": (least: nil, most: "group.streams.max.standby.replicas"),
+        "streams.session.timeout.ms": (
+            least: "group.streams.min.session.timeout.ms",
+            most: "group.streams.max.session.timeout.ms"
+        ),
+        "streams.heartbeat.interval.ms": (
+            least: "group.streams.min.heartbeat.interval.ms",
+            most: "group.streams.max.heartbeat.interval.ms"
+        ),
         "share.session.timeout.ms": (
             least: "group.share.min.session.timeout.ms",
             most: "group.share.max.session.timeout.ms"

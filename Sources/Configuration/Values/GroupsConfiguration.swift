@@ -11,6 +11,7 @@ package struct GroupsConfiguration: Sendable, Equatable {
     package var consumerAssignors: [String]
     /// `disabled`, `upgrade`, `downgrade` or `bidirectional`.
     package var consumerMigrationPolicy: String
+    package var streams: StreamsConfiguration
 
     init(_ values: SettingValues) {
         protocols = listItems(values.text("group.coordinator.rebalance.protocols") ?? "")
@@ -24,5 +25,6 @@ package struct GroupsConfiguration: Sendable, Equatable {
         consumerAssignors = listItems(values.text("group.consumer.assignors") ?? "")
         consumerMigrationPolicy = (values.text("group.consumer.migration.policy") ?? "")
             .lowercased()
+        streams = StreamsConfiguration(values)
     }
 }
