@@ -2,8 +2,10 @@ import ClusterBroker
 import ClusterController
 import ClusterMetadata
 import ClusterRaft
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
+import Syscalls
 
 /// UpdateFeatures (key 57): finalizes features of the cluster at other levels (KIP-584).
 ///
@@ -22,46 +24,66 @@ package enum UpdateFeatures: Api {
         _ request: UpdateFeaturesRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         let updates = request.featureUpdates.map { FeatureUpdate($0, version: context.version) }
-        let kraft = SupportedFeature.kraftVersion.name
+        let ofQuorum = updates.filter { $0.feature == SupportedFeature.kraftVersion.name }
+        let others = updates.filter { $0.feature != SupportedFeature.kraftVersion.name }
+        let names = (others + ofQuorum).map(\.feature)
+        let (broker, validateOnly) = (context.broker, request.validateOnly)
         // `kafka-features --release-version` names the quorum's level also if it stays.
-        let present = context.broker.quorum.view.kraftVersion
-        let stays = { (update: FeatureUpdate) in
-            updates.count > 1 && update.feature == kraft && update.level == present
-        }
-        let (kept, changes) = (updates.filter(stays), updates.filter { !stays($0) })
-        if let update = changes.first(where: { $0.feature == kraft }) {
-            return upgradeQuorum(update, isAlone: updates.count == 1, request, in: context)
+        let present = broker.quorum.view.kraftVersion
+        guard let level = ofQuorum.first(where: { $0.level != present })?.level else {
+            return finalize(others, of: names, validateOnly: validateOnly, context)
         }
         do throws(ClusterError) {
+            let trial = try broker.controller.updateFeatures(
+                others, validateOnly: true, members: broker.quorum.members,
+                now: context.loop.wallTime)
+            let checked = response(names, trial.value + ofQuorum.map { _ in nil })
+            guard checked.errorCode == 0 else { return .reply(context.reply(checked)) }
+        } catch {
+            return .reply(context.reply(refusal(error.code, error.message)))
+        }
+        // The quorum goes first: only trying shows whether it can.
+        let upgrade = QuorumUpgrade(
+            answer: Answer(to: context.loop),
+            deadline: context.loop.now.advanced(
+                byMilliseconds: context.loop.configuration.requests.timeoutMs))
+        broker.quorumServer.upgradeQuorum(to: level, validateOnly: validateOnly) {
+            [answer = upgrade.answer] error in
+            answer.give(response(names, others.map { _ in nil } + ofQuorum.map { _ in error }))
+        }
+        var rest = DelayedWrite(after: upgrade) { response, _ in
+            guard response.errorCode == 0 else { return .reply(context.reply(response)) }
+            return finalize(others, of: names, validateOnly: validateOnly, context)
+        }
+        return rest.finish(in: context.loop).map(Outcome.reply) ?? .wait(rest)
+    }
+
+    /// Has the controller change its features, which are the first of `names`.
+    private static func finalize(
+        _ updates: [FeatureUpdate], of names: [String], validateOnly: Bool,
+        _ context: RequestContext
+    ) -> Outcome {
+        do throws(ClusterError) {
             let decision = try context.broker.controller.updateFeatures(
-                changes, validateOnly: request.validateOnly, members: context.broker.quorum.members,
+                updates, validateOnly: validateOnly, members: context.broker.quorum.members,
                 now: context.loop.wallTime)
             return AwaitedImage.outcome(
-                response((changes + kept).map(\.feature), decision.value + kept.map { _ in nil }),
-                at: decision.offset,
+                response(names, decision.value + names.map { _ in nil }), at: decision.offset,
                 late: refusal(.requestTimedOut, nil), in: context)
         } catch {
             return .reply(context.reply(refusal(error.code, error.message)))
         }
     }
 
-    /// Changes `kraft.version`; Kafka's controller also takes it together with other features.
-    private static func upgradeQuorum(
-        _ update: FeatureUpdate, isAlone: Bool, _ request: UpdateFeaturesRequest,
-        in context: RequestContext
-    ) -> Outcome {
-        guard isAlone else {
-            let sentence = "\(update.feature) must be changed by a request of its own."
-            return .reply(context.reply(refusal(.invalidUpdateVersion, sentence)))
-        }
-        return context.awaitQuorum { (answer: Answer<UpdateFeaturesResponse>) in
-            context.broker.quorumServer.upgradeQuorum(
-                to: update.level, validateOnly: request.validateOnly
-            ) {
-                answer.give(response([update.feature], [$0]))
-            }
-        } late: {
-            refusal(.requestTimedOut, nil)
+    /// The change of `kraft.version`, which the quorum makes.
+    private struct QuorumUpgrade: Prerequisite {
+        let answer: Answer<UpdateFeaturesResponse>
+        let deadline: Instant
+
+        var watched: [ObjectIdentifier] { [ObjectIdentifier(answer)] }
+
+        func proceed(in loop: LoopContext) -> UpdateFeaturesResponse? {
+            answer.current ?? (loop.isDue(deadline) ? refusal(.requestTimedOut, nil) : nil)
         }
     }
 
