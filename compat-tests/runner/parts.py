@@ -103,6 +103,7 @@ PROCESSES = [
     Part("monitoring", f"{PYTHON} compat-tests/monitoring/run"),
     Part("runner", f"{PYTHON} -m unittest discover -s compat-tests/runner -t compat-tests"),
     Part("together", "compat-tests/groups/together"),
+    Part("streams", "compat-tests/groups/streams"),
     Part("start", f"{PYTHON} compat-tests/start/run"),
     Part("examples", "compat-tests/examples"),
     Part("control-groups", f"{PYTHON} compat-tests/memory/check-groups"),

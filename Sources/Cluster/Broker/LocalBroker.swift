@@ -49,6 +49,7 @@ package final class LocalBroker: Sendable {
     package let fencing: BrokerFencing
     package let liveness: BrokerLiveness
     package let forwarder: RequestForwarder
+    package let streamsTopics: StreamsTopicRequests
     package let topicCreator: AutoTopicCreator
     let admission: NodeAdmission
     let snapshotter: MetadataSnapshotter
@@ -119,6 +120,7 @@ package final class LocalBroker: Sendable {
         fencing = BrokerFencing(core)
         liveness = BrokerLiveness(core)
         forwarder = RequestForwarder(core)
+        streamsTopics = StreamsTopicRequests(core, forwarder)
         topicCreator = AutoTopicCreator(core)
         quorumServer = QuorumServer(
             core, admission: admission, growth: growth, snapshotter: snapshotter)

@@ -12,14 +12,18 @@ extension RequestContext {
     /// The client hears the answer when it can use what was changed. If nobody can say whether the
     /// controller has done it, the connection ends.
     func forward(_ frame: RawSpan) -> Outcome {
-        let request = RequestForwarder.ForwardedRequest(
+        let answer = Answer<RequestForwarder.ForwardingResult>(to: loop)
+        let deadline = loop.now.advanced(byMilliseconds: loop.configuration.requests.timeoutMs)
+        broker.forwarder.forward(envelope(frame), until: deadline, answer.give)
+        return .wait(ForwardedWait(answer, until: deadline, in: loop))
+    }
+
+    /// A request with the identity of this client.
+    func envelope(_ frame: RawSpan) -> RequestForwarder.ForwardedRequest {
+        RequestForwarder.ForwardedRequest(
             bytes: unsafe frame.withUnsafeBytes { unsafe Array($0) },
             principal: connection.principal, usesToken: connection.usesToken,
             host: connection.requester.address.bytes)
-        let answer = Answer<RequestForwarder.ForwardingResult>(to: loop)
-        let deadline = loop.now.advanced(byMilliseconds: loop.configuration.requests.timeoutMs)
-        broker.forwarder.forward(request, until: deadline, answer.give)
-        return .wait(ForwardedWait(answer, until: deadline, in: loop))
     }
 }
 

@@ -47,7 +47,7 @@ package final class AutoTopicCreator: Sendable {
     /// Clients see the topic when it is there, and ask again until then.
     private func requestTopic(_ topic: NewTopic) {
         guard requestedTopics.withLock({ $0.insert(topic.name).inserted }) else { return }
-        core.member.ask(CreateTopicsRequest(topic), of: core.quorum) { [weak self] result in
+        core.member.ask(CreateTopicsRequest([topic]), of: core.quorum) { [weak self] result in
             guard let self else { return }
             requestedTopics.withLock { names in _ = names.remove(topic.name) }
             guard let answer = (try? result.get())?.topics.first else { return }
@@ -83,7 +83,7 @@ extension BrokerCore {
     package func createSchemasTopic(_ done: @escaping @Sendable (String?) -> Void) {
         let topic = schemasTopic
         guard controller.isActive else {
-            return member.ask(CreateTopicsRequest(topic), of: quorum) { result in
+            return member.ask(CreateTopicsRequest([topic]), of: quorum) { result in
                 guard let answer = (try? result.get())?.topics.first else {
                     return done("the controller does not answer")
                 }
@@ -152,8 +152,13 @@ extension NewTopic {
 }
 
 extension CreateTopicsRequest {
-    fileprivate init(_ topic: NewTopic) {
+    init(_ topics: [NewTopic]) {
         self.init()
+        self.topics = topics.map(Self.entry)
+        timeoutMs = 30_000
+    }
+
+    private static func entry(_ topic: NewTopic) -> Topics {
         var entry = Topics()
         entry.name = topic.name
         entry.numPartitions = topic.partitionCount
@@ -170,7 +175,6 @@ extension CreateTopicsRequest {
             config.value = value
             return config
         }
-        topics = [entry]
-        timeoutMs = 30_000
+        return entry
     }
 }

@@ -1,0 +1,122 @@
+import Configuration
+package import KafkaMessages
+
+/// What members and administrators are told.
+extension StreamsGroup {
+    /// `isChanged` says whether this heartbeat has changed the member's tasks.
+    func answer(
+        _ heartbeat: StreamsHeartbeat, _ member: StreamsMember, isChanged: Bool
+    ) -> StreamsHeartbeat.Answer {
+        var response = StreamsGroupHeartbeatResponse()
+        response.memberId = heartbeat.request.memberId
+        response.memberEpoch = member.progress.epoch
+        response.heartbeatIntervalMs = Int32(clamping: heartbeat.settings.heartbeatIntervalMs)
+        response.status = statuses(of: member)
+        // A member that runs other tasks may have lost an answer. Kafka does not repeat it.
+        let assigned = member.progress.assigned
+        let differs = heartbeat.owned.map { $0.count(in: assigned) < max($0.count, assigned.count) }
+        if isChanged || differs == true {
+            response.activeTasks = assigned.ids(standby: false)
+            response.standbyTasks = assigned.ids(standby: true)
+            response.warmupTasks = []
+        }
+        response.endpointInformationEpoch = endpointEpoch
+        if heartbeat.request.endpointInformationEpoch != endpointEpoch {
+            response.partitionsByUserEndpoint = endpoints
+        }
+        return StreamsHeartbeat.Answer(response: response, missingTopics: plan?.missing ?? [])
+    }
+
+    private func statuses(of member: StreamsMember) -> [StreamsStatus] {
+        var all: [StreamsStatus] = []
+        if let topology, member.profile.topologyEpoch < topology.epoch {
+            let detail =
+                "The member's topology epoch \(member.profile.topologyEpoch) is behind "
+                + "the group's topology epoch \(topology.epoch)."
+            all.append(StreamsStatus(.staleTopology, detail))
+        }
+        if epoch > assignmentEpoch {
+            let detail = "Assignment delayed due to the configured initial rebalance delay."
+            all.append(StreamsStatus(.assignmentDelayed, detail))
+        }
+        if let obstacle = plan?.obstacle { all.append(obstacle) }
+        if let shutdownRequester {
+            let detail =
+                "Streams group member \(shutdownRequester) encountered a fatal error "
+                + "and requested a shutdown for the entire application."
+            all.append(StreamsStatus(.shutdownApplication, detail))
+        }
+        return all
+    }
+
+    /// Where interactive queries find the state of each partition.
+    private var endpoints: [StreamsGroupHeartbeatResponse.PartitionsByUserEndpoint] {
+        sortedMembers.compactMap { _, member in
+            guard let endpoint = member.profile.userEndpoint else { return nil }
+            var entry = StreamsGroupHeartbeatResponse.PartitionsByUserEndpoint()
+            entry.userEndpoint = endpoint
+            entry.activePartitions = inputs(of: member.progress.assigned.ids(standby: false))
+            entry.standbyPartitions = inputs(of: member.progress.assigned.ids(standby: true))
+            return entry
+        }
+    }
+
+    private func inputs(of tasks: [StreamsTaskIds]) -> [StreamsPartitions] {
+        var all: [StreamsPartitions] = []
+        for ids in tasks {
+            guard let plan, let place = plan.topology.places[ids.subtopologyId] else { continue }
+            for name in plan.topology.subtopologies[place].inputs {
+                let count = plan.existing[name] ?? 0
+                var entry = StreamsPartitions()
+                (entry.topic, entry.partitions) = (name, ids.partitions.filter { Int($0) < count })
+                all.append(entry)
+            }
+        }
+        return all
+    }
+
+    /// An entry of StreamsGroupDescribe.
+    package typealias Description = StreamsGroupDescribeResponse.Groups
+
+    /// The group with its topology and its members.
+    package var described: Description {
+        var entry = Description()
+        (entry.groupId, entry.groupState) = (id, stateName)
+        (entry.groupEpoch, entry.assignmentEpoch) = (epoch, assignmentEpoch)
+        entry.topology = topology.map(describe)
+        entry.members = sortedMembers.map { id, member in
+            let profile = member.profile
+            var row = Description.Members()
+            (row.memberId, row.memberEpoch) = (id, member.progress.epoch)
+            (row.clientId, row.clientHost) = (profile.clientId, profile.clientHost)
+            (row.rackId, row.processId) = (profile.rackId, profile.processId)
+            (row.userEndpoint, row.clientTags) = (profile.userEndpoint, profile.clientTags)
+            row.topologyEpoch = profile.topologyEpoch
+            row.assignment = member.progress.assigned.assignment
+            row.targetAssignment = (member.target ?? [:]).assignment
+            return row
+        }
+        return entry
+    }
+
+    /// Internal topics show their partition counts once the topology is ready.
+    private func describe(_ topology: StreamsTopology) -> Description.Topology {
+        let ready = plan?.obstacle == nil ? plan : nil
+        func sized(_ topics: [StreamsTopicInfo]) -> [StreamsTopicInfo] {
+            topics.map { ready?.sized($0) ?? $0 }.sorted { $0.name < $1.name }
+        }
+        var entry = Description.Topology()
+        entry.epoch = topology.epoch
+        let parts = topology.subtopologies.sorted { $0.subtopologyId < $1.subtopologyId }
+        entry.subtopologies = parts.map { part in
+            var row = Description.Topology.Subtopologies()
+            row.subtopologyId = part.subtopologyId
+            row.sourceTopics = part.sourceTopics.sorted()
+            row.repartitionSinkTopics = part.repartitionSinkTopics.sorted()
+            row.repartitionSourceTopics = sized(part.repartitionSourceTopics)
+            row.stateChangelogTopics = sized(part.stateChangelogTopics)
+            return row
+        }
+        return entry
+    }
+}

@@ -1,0 +1,115 @@
+import ClusterBroker
+import ClusterController
+import ClusterCoordination
+import ClusterGroups
+import ClusterMetadata
+import Configuration
+package import KafkaMessages
+package import KafkaProtocol
+
+/// StreamsGroupHeartbeat (key 88): all that a stream thread says to its group (KIP-1071).
+package enum StreamsGroupHeartbeat: Api {
+    package static let key: ApiKey = .streamsGroupHeartbeat
+    package static let versions: ClosedRange<Int16> = 0...0
+
+    package static func begin(
+        _ request: StreamsGroupHeartbeatRequest, frame: inout MutableRawSpan,
+        in context: RequestContext
+    ) -> Outcome {
+        var context = context
+        do throws(GroupError) {
+            try context.requireStreamsProtocol()
+            try request.check()
+            let partition = try context.groups(of: request.groupId)
+            let own = context.image.overrides(of: ConfigResource(.group, request.groupId))
+            let heartbeat = StreamsHeartbeat(
+                request, clientID: context.header.clientID ?? "", clientHost: context.clientHost,
+                settings: context.loop.configuration.groups.streams.overridden(by: own))
+            let outcome = try partition.heartbeat(
+                heartbeat, topics: context.broker.groupDriver.topicDirectory(of: context.image),
+                now: context.loop.now, wallTime: context.loop.wallTime)
+            var answer = outcome.value
+            // To the group, a request that is put off here is one whose answer was lost.
+            guard hasRoom(for: answer.response, context) else { return .close }
+            if let failure = create(answer.missingTopics, of: request.groupId, &context) {
+                answer.explainMissingTopics(failure)
+            }
+            return AwaitedRecords.outcome(
+                answer.response, after: outcome.goal, in: partition.replica,
+                late: StreamsGroupHeartbeatResponse(GroupError.notAvailable.code), context)
+        } catch {
+            var response = StreamsGroupHeartbeatResponse(error.code)
+            response.errorMessage = error.sentence
+            return .reply(context.reply(response))
+        }
+    }
+
+    /// Whether there is room to encode the endpoints, which grow with the group.
+    private static func hasRoom(
+        for response: StreamsGroupHeartbeatResponse, _ context: RequestContext
+    ) -> Bool {
+        var byteCount = 0
+        for entry in response.partitionsByUserEndpoint ?? [] {
+            byteCount += 64 + entry.userEndpoint.host.utf8.count
+            for input in entry.activePartitions + entry.standbyPartitions {
+                byteCount += 64 + input.topic.utf8.count + 8 * input.partitions.count
+            }
+        }
+        return byteCount == 0 || context.hasRoom(for: 1, each: byteCount)
+    }
+
+    /// Creates internal topics with the rights and the quota of the client.
+    ///
+    /// - Returns: why some are not created, as far as that is known.
+    private static func create(
+        _ missing: [StreamsTopicInfo], of groupID: String, _ context: inout RequestContext
+    ) -> String? {
+        guard !missing.isEmpty else { return nil }
+        let topics = missing.map { topic in
+            NewTopic(
+                name: topic.name, partitionCount: topic.partitions,
+                replicationFactor: topic.replicationFactor == 0 ? -1 : topic.replicationFactor,
+                configs: topic.topicConfigs.map { ($0.key, $0.value) })
+        }
+        if let objection = Access(context)?.objection(toCreating: topics) { return objection }
+        guard context.broker.controller.isActive else {
+            return context.broker.streamsTopics.request(
+                topics, of: groupID, clientID: context.header.clientID ?? ""
+            ) { context.envelope($0) }
+        }
+        do throws(ClusterError) {
+            let decision = try context.broker.controller.createTopics(
+                topics, within: context.allowance(strictFrom: 0), now: context.loop.wallTime)
+            context.charge(decision.allowance)
+            return StreamsTopicRequests.failure(
+                of: decision.value.compactMap { name, result in
+                    guard case .failure(let error) = result else { return nil }
+                    return (name, error.code, error.message)
+                })
+        } catch {
+            return StreamsTopicRequests.failure(
+                of: topics.map { ($0.name, error.code, error.message) })
+        }
+    }
+}
+
+extension RequestContext {
+    /// Refuses requests of streams groups while `streams.version` is 0, and if this broker does not offer them.
+    func requireStreamsProtocol() throws(GroupError) {
+        guard image.features[SupportedFeature.streamsVersion, default: 0] >= 1,
+            loop.configuration.groups.protocols.contains("streams")
+        else { throw .unsupportedVersion }
+    }
+}
+
+extension GroupError {
+    /// What comes with the code in the answers of streams groups.
+    var sentence: String? {
+        switch self {
+        case .explained(_, let sentence): sentence
+        case .memoryFull: "The broker has no room for the group (strom.memory.state.bytes)."
+        case .recordsTooLarge: "The group's records exceed max.message.bytes of __consumer_offsets."
+        default: nil
+        }
+    }
+}
