@@ -102,6 +102,10 @@ extension ApiTable {
         Row(WriteShareGroupState.self, needs: [.clusterAction]),
         Row(DeleteShareGroupState.self, needs: [.clusterAction]),
         Row(ReadShareGroupStateSummary.self, needs: [.clusterAction]),
+        Row(
+            StreamsGroupHeartbeat.self,
+            needs: [.read(.group), .describe(.topic), .create(.topic), .create(.cluster)]),
+        Row(StreamsGroupDescribe.self, needs: [.describe(.group), .describe(.topic)]),
         Row(DescribeShareGroupOffsets.self, needs: [.describe(.group), .describe(.topic)]),
         Row(AlterShareGroupOffsets.self, needs: [.read(.group), .read(.topic)]),
         Row(DeleteShareGroupOffsets.self, needs: [.delete(.group), .read(.topic)]),

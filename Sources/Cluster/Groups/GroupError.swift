@@ -1,3 +1,4 @@
+package import KafkaProtocol
 package import LogEngine
 
 /// Why a group refuses a request.
@@ -51,4 +52,6 @@ package enum GroupError: Error, Equatable {
     case unsupportedVersion
     /// The producer in whose transaction it is to be written may not.
     case producer(ProducerStateError)
+    /// A refusal of a streams group, whose sentence tells what only the group knows.
+    case explained(ErrorCode, String)
 }

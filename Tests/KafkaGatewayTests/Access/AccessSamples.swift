@@ -117,6 +117,8 @@ extension AccessSample {
             request.subscribedTopicNames = ["t"]
         },
         AccessSample(FindCoordinator.self) { $0.coordinatorKeys = ["g"] },
+        AccessSample(StreamsGroupHeartbeat.self) { $0.join() },
+        AccessSample(StreamsGroupDescribe.self) { $0.groupIds = ["g"] },
         AccessSample(OffsetCommit.self, version: 9) { request in
             request.groupId = "g"
             var topic = OffsetCommitRequest.Topics()

@@ -215,6 +215,8 @@ def restart():
             thread.c = connect()
             thread.beat()
         found = described(first.c, group)
+        # Kafka shows the partition counts of internal topics again only after the next record.
+        found["Topology"]["Subtopologies"][0]["StateChangelogTopics"][0]["Partitions"] = 0
         return found | {"Members": sorted(found["Members"], key=lambda member: member["MemberId"])}
 
     before = state()

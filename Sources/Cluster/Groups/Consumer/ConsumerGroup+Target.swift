@@ -17,26 +17,9 @@ extension ConsumerGroup {
         forgetUnusedPatterns()
         guard !topics.isKnown(by: topicsVersion) else { return false }
         topicsVersion = topics.version
-        let hash = hash(of: subscribedTopics, topics)
+        let hash = topics.hash(of: subscribedTopics)
         defer { subscriptionHash = hash }
         return hash != subscriptionHash
-    }
-
-    /// FNV-1a over the topics that are there: stable over restarts.
-    private func hash(of names: Set<String>, _ topics: TopicDirectory) -> UInt64 {
-        var hash: UInt64 = 0xCBF2_9CE4_8422_2325
-        func mix(_ value: UInt64) {
-            for shift in stride(from: 0, to: 64, by: 8) {
-                hash = (hash ^ (value >> UInt64(shift) & 0xFF)) &* 0x100_0000_01B3
-            }
-        }
-        for name in names.sorted() {
-            guard let topic = topics.topic(name) else { continue }
-            mix(topic.id.high)
-            mix(topic.id.low)
-            mix(UInt64(topic.partitionCount))
-        }
-        return hash
     }
 
     /// The assignor that most members name; if none names one, the default.
@@ -98,5 +81,24 @@ extension ConsumerGroup {
                 name: member.instanceID ?? member.id, memberID: member.id, topics: topics,
                 target: targets[member.id] ?? PartitionSet())
         }
+    }
+}
+
+extension TopicDirectory {
+    /// FNV-1a over the topics that are there: stable over restarts.
+    func hash(of names: Set<String>) -> UInt64 {
+        var hash: UInt64 = 0xCBF2_9CE4_8422_2325
+        func mix(_ value: UInt64) {
+            for shift in stride(from: 0, to: 64, by: 8) {
+                hash = (hash ^ (value >> UInt64(shift) & 0xFF)) &* 0x100_0000_01B3
+            }
+        }
+        for name in names.sorted() {
+            guard let topic = topic(name) else { continue }
+            mix(topic.id.high)
+            mix(topic.id.low)
+            mix(UInt64(topic.partitionCount))
+        }
+        return hash
     }
 }

@@ -10,6 +10,7 @@ package enum CoordinatorRecord {
     case classicGroup(String, GroupMetadataValue?)
     case consumerGroup(String, ConsumerGroupRecord)
     case shareGroup(String, ShareGroupRecord)
+    case streamsGroup(String, StreamsGroupRecord)
 }
 
 // MARK: - Writing
@@ -39,6 +40,8 @@ extension CoordinatorRecord {
         case .consumerGroup(let group, let record):
             Self.encodeConsumerGroup(group, record, &key, &value)
         case .shareGroup(let group, let record):
+            record.encode(of: group, &key, &value)
+        case .streamsGroup(let group, let record):
             record.encode(of: group, &key, &value)
         }
     }
@@ -154,6 +157,10 @@ extension CoordinatorRecord {
         case Self.shareTypes:
             self = try Self.shareRecord(type, &reader, value)
         default:
+            if let kind = StreamsGroupRecord.Kind(rawValue: type) {
+                self = try StreamsGroupRecord.read(kind, &reader, value)
+                return
+            }
             guard let (group, record) = try Self.consumerRecord(type, &reader, value) else {
                 return nil
             }

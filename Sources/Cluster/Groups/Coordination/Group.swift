@@ -6,6 +6,7 @@ enum Group: Sendable {
     case classic(ClassicGroup)
     case consumer(ConsumerGroup)
     case share(ShareGroup)
+    case streams(StreamsGroup)
 
     /// Its type and its protocol type, as ListGroups tells them.
     var kind: (type: String, protocolType: String) {
@@ -13,6 +14,7 @@ enum Group: Sendable {
         case .classic(let group): ("classic", group.protocolType ?? "")
         case .consumer: ("consumer", ConsumerProtocol.type)
         case .share: (ShareGroup.type, ShareGroup.type)
+        case .streams: (StreamsGroup.type, StreamsGroup.type)
         }
     }
 
@@ -22,6 +24,7 @@ enum Group: Sendable {
         case .classic(let group): group.state == .empty || group.state == .dead
         case .consumer(let group): group.members.isEmpty
         case .share(let group): group.roster.members.isEmpty
+        case .streams(let group): group.members.isEmpty
         }
     }
 
@@ -32,6 +35,7 @@ enum Group: Sendable {
             group.state == .empty && group.protocolType != nil ? group.stateTimestamp : nil
         case .consumer(let group): group.members.isEmpty ? group.emptySince : nil
         case .share: nil
+        case .streams(let group): group.members.isEmpty ? group.emptySince : nil
         }
     }
 
@@ -40,6 +44,7 @@ enum Group: Sendable {
         case .classic(let group): group.state.name
         case .consumer(let group): group.stateName
         case .share(let group): group.stateName
+        case .streams(let group): group.stateName
         }
     }
 
@@ -48,6 +53,7 @@ enum Group: Sendable {
         case .classic(let group): group.nextDeadline
         case .consumer(let group): group.nextDeadline
         case .share(let group): group.roster.nextDeadline
+        case .streams(let group): group.nextDeadline
         }
     }
 
@@ -57,6 +63,7 @@ enum Group: Sendable {
         case .classic(let group): group.subscribedTopics
         case .consumer(let group): group.subscribedTopics
         case .share: []
+        case .streams(let group): group.subscribedTopics
         }
     }
 
@@ -68,6 +75,7 @@ enum Group: Sendable {
         case .share(let group):
             [.shareGroup(id, .partitions(nil))]
                 + group.roster.tombstones.map { .shareGroup(id, .roster($0)) }
+        case .streams(let group): group.tombstones
         }
     }
 }

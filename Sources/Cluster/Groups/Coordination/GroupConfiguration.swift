@@ -7,6 +7,7 @@ package struct GroupConfiguration: Sendable {
     package var consumer = ConsumerGroup.Settings()
     /// How long a new coordinator waits for the first heartbeat of a member of a share group.
     var shareSessionTimeoutMs: Int64 = 45_000
+    var streams: StreamsConfiguration = StreamsConfiguration()
     package var offsetMetadataMaxBytes = 4096
     package var offsetsRetentionMs: Int64 = 604_800_000
     package var allowsUpgrade = true
@@ -42,6 +43,7 @@ package struct GroupConfiguration: Sendable {
             PartitionAssignor(rawValue: $0)
         }
         shareSessionTimeoutMs = configuration.shares.sessionTimeoutMs
+        streams = configuration.groups.streams
         offsetMetadataMaxBytes = configuration.offsets.maxMetadataLength
         offsetsRetentionMs = configuration.offsets.retentionMinutes * 60_000
     }

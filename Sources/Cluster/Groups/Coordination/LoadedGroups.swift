@@ -13,6 +13,7 @@ struct LoadedGroups {
     private(set) var classic: [String: GroupMetadataValue] = [:]
     private(set) var consumers: [String: ConsumerGroup] = [:]
     private(set) var shares: [String: ShareGroup] = [:]
+    private(set) var streams: [String: StreamsGroup] = [:]
 
     /// Takes in the records of a slice.
     ///
@@ -78,6 +79,13 @@ struct LoadedGroups {
             offsets.forget(group, partition)
         case .classicGroup(let id, let value):
             classic[id] = value
+            // A version without streams groups may have given the id of one of Kafka's to another group.
+            if value != nil { streams[id] = nil }
+        case .streamsGroup(let id, let record):
+            if record.value != nil, streams[id] == nil { streams[id] = StreamsGroup(id: id) }
+            if record.value == nil, record.kind == .epoch { streams[id] = nil }
+            streams[id]?.replay(record)
+            streams[id]?.emptySince = written
         case .shareGroup(let id, let record):
             shares.replay(record, of: id)
         case .consumerGroup(let id, .epoch(nil, _)):
@@ -91,6 +99,7 @@ struct LoadedGroups {
             // The last that is written of a group before it is empty is that its last member has left.
             group.emptySince = written
             consumers[id] = group
+            streams[id] = nil
         }
     }
 }

@@ -64,12 +64,15 @@ struct GroupChange {
         return try body(&group)
     }
 
-    /// An empty consumer group becomes a classic one by the first such join (N-6).
+    /// An empty consumer or streams group becomes a classic one by the first such join (N-6).
     ///
     /// Its offsets are kept from when the last member left, also where who knocks does not come in.
     mutating func turnClassicIfEmpty(_ settings: GroupConfiguration) throws(GroupError) {
-        guard case .consumer(let group) = group, group.members.isEmpty else { return }
-        records += group.tombstones.map { .consumerGroup(id, $0) }
+        guard let group, group.isEmpty else { return }
+        switch group {
+        case .classic, .share: return
+        case .consumer, .streams: records += group.tombstones(id)
+        }
         var classic = ClassicGroup(id: id, settings: settings.classic)
         classic.protocolType = ConsumerProtocol.type
         classic.stateTimestamp = group.emptySince

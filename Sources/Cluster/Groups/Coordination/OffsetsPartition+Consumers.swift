@@ -84,7 +84,7 @@ extension GroupChange {
     ) throws(GroupError) {
         switch group {
         case .consumer: return
-        case .share: throw .groupNotFound
+        case .share, .streams: throw .groupNotFound
         case nil:
             group = .consumer(ConsumerGroup(id: id, settings: own))
         case .classic(let classic) where classic.state == .empty:

@@ -64,6 +64,10 @@ extension OffsetsPartition {
                 group.beginService(now: now)
                 state.groups[id] = .consumer(group)
             }
+            for (id, var group) in loaded.streams {
+                group.beginService(settings.streams, now: now)
+                state.groups[id] = .streams(group)
+            }
             for id in loaded.offsets.groups where state.groups[id] == nil {
                 state.groups[id] = .classic(ClassicGroup(id: id, settings: settings.classic))
             }

@@ -34,7 +34,7 @@ extension OffsetsPartition {
                 let answer = try group.joinClassic(request, topics: topics, now: now)
                 draft.put(&group, orTurnClassic: settings, topics, now, wallTime)
                 return .now(answer)
-            case .share: throw .inconsistentProtocol
+            case .share, .streams: throw .inconsistentProtocol
             case nil: preconditionFailure("there is a group")
             }
         }

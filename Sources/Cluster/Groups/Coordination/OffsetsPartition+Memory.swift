@@ -68,6 +68,7 @@ extension Group {
         case .classic(let group): group.byteCount
         case .consumer(let group): group.byteCount
         case .share(let group): group.roster.byteCount + group.partitions.byteCount
+        case .streams(let group): group.byteCount
         }
     }
 

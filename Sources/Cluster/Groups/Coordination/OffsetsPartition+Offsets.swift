@@ -77,6 +77,9 @@ extension OffsetsPartition {
                 guard let member = group.member(memberID ?? "") else { throw .unknownMember }
                 guard member.epoch == memberEpoch else { throw .staleMemberEpoch }
             }
+            if case .streams(let group) = state.groups[groupID] {
+                try group.admitFetch(memberID: memberID, epoch: memberEpoch)
+            }
             let offsets = state.offsets[groupID]
             let asked = partitions ?? offsets.keys.sorted()
             let found = asked.map {
@@ -146,6 +149,9 @@ extension OffsetsPartition.State {
                     generation: request.generation, isTransactional: isTransactional, now: now)
             case .consumer(let group):
                 defer { known = .consumer(group) }
+                try group.admitCommit(request, isTransactional: isTransactional)
+            case .streams(let group):
+                defer { known = .streams(group) }
                 try group.admitCommit(request, isTransactional: isTransactional)
             case .share(let group):
                 known = .share(group)

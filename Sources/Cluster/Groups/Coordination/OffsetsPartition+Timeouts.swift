@@ -39,6 +39,9 @@ extension OffsetsPartition {
         case .consumer(var group):
             group.tick(topics: topics, now: now, wallTime: wallTime)
             draft.put(&group, orTurnClassic: settings, topics, now, wallTime)
+        case .streams(var group):
+            group.tick(now: now, wallTime: wallTime)
+            draft.put(&group)
         case .share(var group):
             group.roster.tick(topics: topics, now: now, wallTime: wallTime)
             draft.put(&group)

@@ -18,6 +18,7 @@ import Telemetry
 /// - `OffsetsPartition+Turns`: requests that wait for other members
 /// - `OffsetsPartition+Consumers`: KIP-848
 /// - `OffsetsPartition+Shares`: KIP-932
+/// - `OffsetsPartition+Streams`: KIP-1071
 /// - `OffsetsPartition+Offsets`: commits
 /// - `OffsetsPartition+Transactions`: commits that wait for the end of a transaction
 /// - `OffsetsPartition+Administration`: lists, descriptions, deletions

@@ -25,6 +25,10 @@ struct RebalanceEvent: Sendable, Equatable {
             }
             message = "the group has a new epoch"
             (counter, count, members) = ("epoch", group.epoch, group.members.count)
+        case .streams(let group)?:
+            if case .streams(let old)? = before, old.epoch == group.epoch { return nil }
+            message = "the group has a new epoch"
+            (counter, count, members) = ("epoch", group.epoch, group.members.count)
         case nil: return nil
         }
     }

@@ -97,7 +97,7 @@ package struct StreamsGroup: Sendable {
 
     /// The first epoch is 2: members have 1 while the first assignment is delayed.
     mutating func moveEpoch() {
-        epoch = max(epoch, 1) + 1
+        epoch = max(epoch, assignmentEpoch, 1) + 1
         records.append(epochRecord)
     }
 

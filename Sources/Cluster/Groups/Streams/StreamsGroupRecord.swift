@@ -52,6 +52,20 @@ package struct StreamsGroupRecord: Sendable {
         return .streamsGroup(names.groupId, Self(kind, of: names.memberId, message))
     }
 
+    /// A record of `__consumer_offsets` as `strom log dump` prints it; nil if it is not of a streams group.
+    package static func text(key: [UInt8], value: [UInt8]?) -> String? {
+        let fact: CoordinatorRecord?
+        if let value {
+            fact = try? unsafe CoordinatorRecord(key: key.span.bytes, value: value.span.bytes)
+        } else {
+            fact = try? unsafe CoordinatorRecord(key: key.span.bytes, value: nil)
+        }
+        guard case .streamsGroup(let group, let record)? = fact else { return nil }
+        let member = record.kind.isOfMember ? ", \(record.memberID.debugDescription)" : ""
+        let fields = record.value.map { "\($0)".drop { $0 != "(" } } ?? "tombstone"
+        return "\(record.kind.valueType) of \(group.debugDescription)\(member): \(fields)"
+    }
+
     /// Writes key and value.
     ///
     /// - Returns: false for a tombstone.

@@ -27,6 +27,7 @@ extension GroupError {
         case .subscribedToTopic: .groupSubscribedToTopic
         case .offsetMetadataTooLarge: .offsetMetadataTooLarge
         case .offsetsFull: .invalidCommitOffsetSize
+        case .explained(let code, _): code
         case .recordsTooLarge: .unknownServerError
         case .unsupportedVersion: .unsupportedVersion
         case .producer(let error): error.code

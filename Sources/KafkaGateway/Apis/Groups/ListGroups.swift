@@ -15,7 +15,9 @@ package enum ListGroups: Api {
         _ request: ListGroupsRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         var response = ListGroupsResponse()
-        let states = Set(request.statesFilter.map { $0.lowercased() })
+        var states = Set(request.statesFilter.map { $0.lowercased() })
+        // Kafka's filter has a spelling of its own for this state of streams groups.
+        if states.contains("not_ready") { states.insert("notready") }
         let types = Set(request.typesFilter.map { $0.lowercased() })
         do throws(GroupError) {
             for partition in context.broker.groups.all {
