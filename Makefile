@@ -1,6 +1,8 @@
 # Each target is a plain command that also works alone.
 SWIFT ?= swift
-RELEASE = STAND_IN=.build/static-libraries/FoundationEssentials.o $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath --product strom
+# Package.swift cannot give options to other packages. With these the linker leaves out what we do not call of them.
+RELEASE_BUILD = $(SWIFT) build -c release --static-swift-stdlib -Xswiftc -Xfrontend -Xswiftc -internalize-at-link -Xswiftc -Xfrontend -Xswiftc -function-sections
+RELEASE = STAND_INS=.build/static-libraries $(RELEASE_BUILD) --disable-local-rpath --product strom
 SOURCES = Package.swift Sources Tests benchmarks scripts
 # The tests have a build folder of their own, so that they build while the release does. It has no debug information.
 TEST_BUILD = $(SWIFT) build --build-tests --scratch-path .build-test -debug-info-format none -Xswiftc -use-ld=lld
@@ -36,7 +38,7 @@ test-long: ## Runs them with random seeds and tight time limits, and adds packag
 	compat-tests/all --suite long $(ARGS)
 
 microbench: ## Checks how often the steps of a Produce and a Fetch allocate memory.
-	$(SWIFT) build -c release --static-swift-stdlib --product Microbenchmarks
+	$(RELEASE_BUILD) --product Microbenchmarks
 	.build/release/Microbenchmarks
 
 unit: test-dependencies test-build ## Runs the unit, architecture and simulation tests (ONLY=PATTERN runs some).

@@ -212,11 +212,13 @@ let cLibraries: [Target] = [
     .systemLibrary(name: "CZstd", providers: [.apt(["libzstd-dev"])]),
 ]
 
-/// What is linked in the place of FoundationEssentials: `make release` names it, after having
-/// compiled it (scripts/FoundationEssentials.swift says what it is for).
-let standIn = Context.environment["STAND_IN"].map { path in
+/// What is linked in the place of Swift's own libraries: `make release` names the folder, after
+/// scripts/static-libraries has filled it.
+let standIns = Context.environment["STAND_INS"].map { folder in
     LinkerSetting.unsafeFlags(
-        ["\(Context.packageDirectory)/\(path)"], .when(configuration: .release))
+        ["FoundationEssentials", "Concurrency", "Swift"].map {
+            "\(Context.packageDirectory)/\(folder)/\($0).o"
+        }, .when(configuration: .release))
 }
 
 let programs: [Target] = [
@@ -259,7 +261,7 @@ let programs: [Target] = [
                     "--symbol-ordering-file=\(Context.packageDirectory)/scripts/function-order.txt",
                 ],
                 .when(configuration: .release)),
-        ] + (standIn.map { [$0] } ?? [])),
+        ] + (standIns.map { [$0] } ?? [])),
     .executableTarget(
         name: "MessageCompiler", dependencies: dependencies("Syscalls"), swiftSettings: strict),
     .executableTarget(

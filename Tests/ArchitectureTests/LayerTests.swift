@@ -58,6 +58,12 @@ import Testing
         #expect(files.filter { $0.text.contains(".properties.name") }.map(\.path) == [])
     }
 
+    @Test(arguments: ["TaskLocal", "withLogger", "Logger.current"])
+    func `no code uses task-local values, which the release build lacks`(word: String) throws {
+        let files = try Repository.swiftFiles(under: "Sources")
+        #expect(files.filter { $0.text.contains(word) }.map(\.path) == [])
+    }
+
     @Test func `every test file stands where its source stands`() throws {
         let sources = Set(try Repository.swiftFiles(under: "Sources").map(\.path))
         for target in try Repository.folders(under: "Sources") {
