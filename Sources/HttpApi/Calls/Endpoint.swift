@@ -18,7 +18,7 @@ struct Endpoint: Sendable {
     let run: @Sendable (ApiCall) throws -> HttpAnswer
 
     /// `path` is below `/api/v1`, unless it begins at the listener's `root`.
-    init(
+    @inline(never) init(
         _ method: String, _ path: String, query: [String] = [], lane: Lane = .calls,
         changes: Bool? = nil, root: Bool = false,
         run: @escaping @Sendable (ApiCall) throws -> HttpAnswer

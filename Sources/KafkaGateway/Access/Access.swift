@@ -18,7 +18,7 @@ package struct Access {
     private let rights: [Right]
 
     /// Returns nil if there is no authorizer: every client may do everything.
-    init?(_ context: RequestContext) {
+    @inline(never) init?(_ context: RequestContext) {
         guard let authorizer = context.loop.authorizer else { return nil }
         self.authorizer = authorizer
         loop = context.loop
@@ -115,11 +115,11 @@ func beginAuthorized<Served: Api>(
 ) -> Outcome {
     var (request, context) = (request, context)
     switch Served.authorize(&request, access) {
-    case nil: return Served.begin(request, frame: &frame, in: context)
+    case nil: return Served.beginOutOfLine(request, frame: &frame, in: context)
     case .whole(let response): return .reply(context.reply(response))
     case .partial(let amend): context.amendment = Amendment(amend)
     }
-    let outcome = Served.begin(request, frame: &frame, in: context)
+    let outcome = Served.beginOutOfLine(request, frame: &frame, in: context)
     // A producer that wants no answers learns by the end of its connection.
     if case .silence = outcome { return .close }
     return outcome

@@ -56,7 +56,9 @@ package enum Produce: Api {
     }
 
     /// Appends what may be appended, and answers or waits for the disks.
-    static func append(
+    ///
+    /// Inlined, it would be there for each way that leads to it.
+    @inline(never) static func append(
         _ request: ProduceRequest, on terms: Terms, frame: inout MutableRawSpan,
         in context: RequestContext
     ) -> Outcome {
