@@ -8,7 +8,7 @@ package struct BearerConfiguration: Equatable, Sendable {
         package var address: ResourceAddress
         /// How often they are read from the web.
         package var refreshMs: Int64 = 3_600_000
-        package var access = WebAccess()
+        @Indirect package var access = WebAccess()
         /// A file with the token that the provider wants for its keys, as Kubernetes does.
         package var tokenFile: String?
 

@@ -35,12 +35,12 @@ package struct BrokerConfiguration: Sendable, Equatable {
     /// The users that a new cluster has from the beginning (`strom.add.scram`).
     package var firstUsers: [ScramUser] = []
     /// Where metrics, health and services are served over HTTP.
-    package var admin = AdminConfiguration()
+    @Indirect package var admin = AdminConfiguration()
     /// Whether metrics are told under Kafka's names too.
     package var hasKafkaMetrics = false
 
     /// Who may do everything; nil where there is no authorizer, and everybody may.
-    package var authorization: AuthorizationConfiguration?
+    @Indirect package var authorization: AuthorizationConfiguration?
     package var connections: ConnectionConfiguration
     package var requests: RequestConfiguration
     package var memory: MemoryConfiguration
@@ -56,8 +56,8 @@ package struct BrokerConfiguration: Sendable, Equatable {
     package var transactions: TransactionConfiguration
     package var tokens: TokenConfiguration
     /// Where old segments go; nil without tiered storage.
-    package var tier: TierConfiguration?
-    package var lake = LakeConfiguration()
+    @Indirect package var tier: TierConfiguration?
+    @Indirect package var lake = LakeConfiguration()
 
     /// The data directory with the metadata log; it need not be one of ``dataDirectories``.
     package var metadataDirectory: String {

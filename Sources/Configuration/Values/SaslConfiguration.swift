@@ -10,14 +10,14 @@ package struct SaslConfiguration: Sendable, Equatable {
     package var sessionMs: [SaslMechanism: Int64] = [:]
 
     /// How the tokens of OAUTHBEARER are checked; nil if the listener does not offer it.
-    package var bearer: BearerConfiguration?
+    @Indirect package var bearer: BearerConfiguration?
 
     /// How brokers log in to each other at this listener; nil if that is not set.
     ///
     /// For OAUTHBEARER it has no token: that is from ``tokens``.
     package var own: ClientLogin?
     /// Where brokers get their tokens for OAUTHBEARER.
-    package var tokens: TokenSource?
+    @Indirect package var tokens: TokenSource?
 
     /// A listener that offers these mechanisms.
     package init(_ mechanisms: [SaslMechanism], passwords: [String: String] = [:]) {

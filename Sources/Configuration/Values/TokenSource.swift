@@ -40,7 +40,7 @@ package struct TokenSource: Equatable, Sendable {
     package var origin: Origin
     /// What is sent to brokers beside the token (KIP-342).
     package var extensions: [String: String] = [:]
-    package var access = WebAccess()
+    @Indirect package var access = WebAccess()
     package var refresh = Refresh()
 
     package init(_ origin: Origin) { self.origin = origin }

@@ -6,7 +6,9 @@ import Syscalls
 import Text
 
 /// The options of every command that sends requests to a broker.
-struct ClientOptions: ParsableArguments {
+///
+/// It is a class because each command that holds a struct gets its own code to copy all the fields.
+final class ClientOptions: ParsableArguments {
     @Option(
         name: [.short, .long, .customLong("bootstrap-server")],
         help: ArgumentHelp(

@@ -24,7 +24,6 @@ struct Doctor: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        var options = options
         if let address { options.bootstrap = address }
         let properties = try options.properties()
         var examination = Examination(

@@ -33,9 +33,8 @@ struct LakeVerify: ParsableCommand {
             let all = try LakeClient(options).list()
             names = all.filter { $0.state != "new" && $0.state != "dropped" }.map(\.name)
         }
-        var patient = options
-        patient.givenTimeout = options.givenTimeout ?? LengthOfTime(seconds: 3600)
-        let client = try LakeClient(patient)
+        options.givenTimeout = options.givenTimeout ?? LengthOfTime(seconds: 3600)
+        let client = try LakeClient(options)
         var table = Table("TABLE", "FILES", "ROWS", "COMPARED", "STATE")
         var (problems, results) = ([String](), [JSON]())
         try Each.of(names) { name in

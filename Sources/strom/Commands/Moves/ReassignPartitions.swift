@@ -116,7 +116,6 @@ struct ReassignPartitions: ParsableCommand {
     }
 
     func run() throws {
-        var options = options
         // It waits only for moves to begin, so that has the limit of a request.
         options.givenTimeout = options.timeout
         let client = try options.client()
