@@ -38,7 +38,8 @@ struct ClusterCrashTests {
 
     @Test(arguments: 0..<8 as Range<UInt64>)
     func `A share group gets each record, and none again that it has accepted`(first: UInt64) {
-        Seeds.run(every: Seeds.areChosen ? 8 : 512, from: first, steps: 40, of: "ClusterCrashTests") { seed in
+        Seeds.run(every: Seeds.areChosen ? 8 : 512, from: first, steps: 40, of: "ClusterCrashTests")
+        { seed in
             try ClusterWorld(seed: seed, hasQueues: true)
         }
     }

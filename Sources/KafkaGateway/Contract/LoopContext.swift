@@ -121,8 +121,12 @@ package final class LoopContext {
 
     /// Ends what depends on a connection that has ended.
     package func noteEnd(of connection: ConnectionInfo) {
-        if let (id, epoch) = connection.heartbeats { broker.fencing.connectionEnded(ofBroker: id, epoch: epoch) }
-        if connection.hasShareSessions { queues?.endSessions(on: ObjectIdentifier(connection), now: now) }
+        if let (id, epoch) = connection.heartbeats {
+            broker.fencing.connectionEnded(ofBroker: id, epoch: epoch)
+        }
+        if connection.hasShareSessions {
+            queues?.endSessions(on: ObjectIdentifier(connection), now: now)
+        }
     }
 
     /// Notes an append.

@@ -16,14 +16,17 @@ struct DeliverableBatches: Sendable {
     private static let mostBatches = 4096
 
     /// Reads until the batches have as many offsets as are wanted.
-    init(in slice: FileSlice, for wanted: Range<Int64>, without aborted: [AbortedTransaction]) throws(ReplicaError) {
+    init(in slice: FileSlice, for wanted: Range<Int64>, without aborted: [AbortedTransaction])
+        throws(ReplicaError)
+    {
         (self.slice, covered) = (slice, wanted.prefix(0))
         let aborted = AbortedBatches(aborted)
         var (missing, count) = (wanted.count, 0)
         do throws(Errno) {
             try slice.forEachHeader { header, position in
                 guard header.nextOffset.rawValue > covered.upperBound else { return false }
-                let batch = max(header.baseOffset.rawValue, covered.upperBound)..<header.nextOffset.rawValue
+                let batch =
+                    max(header.baseOffset.rawValue, covered.upperBound)..<header.nextOffset.rawValue
                 covered = covered.lowerBound..<batch.upperBound
                 if !header.isControl, header.recordCount > 0, !aborted.contains(header) {
                     offsets.append(batch)

@@ -14,21 +14,32 @@ struct QueueAlerts: Sendable {
         if let trouble = state.trouble, now.milliseconds(since: trouble.since) >= Self.patienceMs {
             alerts[group] = NodeAlert(
                 .failingQueue, subject: group,
-                problem: "share group \(group) gets no records: its state cannot be stored (\(trouble.code))",
-                advice: "Check that __share_group_state has leaders and enough replicas in sync, and that the brokers have CLUSTER_ACTION.")
-        } else if let trouble = state.letterTrouble, now.milliseconds(since: trouble.since) >= Self.patienceMs {
+                problem:
+                    "share group \(group) gets no records: its state cannot be stored (\(trouble.code))",
+                advice:
+                    "Check that __share_group_state has leaders and enough replicas in sync, and that the brokers have CLUSTER_ACTION."
+            )
+        } else if let trouble = state.letterTrouble,
+            now.milliseconds(since: trouble.since) >= Self.patienceMs
+        {
             alerts[group] = NodeAlert(
                 .failingQueue, subject: group,
-                problem: "share group \(group) cannot write to its dead-letter topic: \(trouble.fault.reason)",
-                advice: "The records wait, and will stop the group. Mend the topic, or delete the group's errors.deadletterqueue.topic.name to drop them.")
+                problem:
+                    "share group \(group) cannot write to its dead-letter topic: \(trouble.fault.reason)",
+                advice:
+                    "The records wait, and will stop the group. Mend the topic, or delete the group's errors.deadletterqueue.topic.name to drop them."
+            )
         }
     }
 
     /// Replaces the node's alerts about share groups.
     func publish(to node: NodeAlerts, _ log: Log) {
-        for old in node.all(of: .failingQueue) where alerts[old.subject] == nil { node.clear(.failingQueue, subject: old.subject) }
+        for old in node.all(of: .failingQueue) where alerts[old.subject] == nil {
+            node.clear(.failingQueue, subject: old.subject)
+        }
         for alert in alerts.values where node.raise(alert) {
-            log.warning("a share group cannot go on", ["problem": alert.problem, "advice": alert.advice])
+            log.warning(
+                "a share group cannot go on", ["problem": alert.problem, "advice": alert.advice])
         }
     }
 }

@@ -28,19 +28,25 @@ package final class QueueService: Service {
     private static let idleMs: Int64 = 60_000
 
     package static var factory: ServiceFactory {
-        ServiceFactory(metrics: QueueMeter.metrics) { $0.configuration.roles.isBroker ? QueueService($0) : nil }
+        ServiceFactory(metrics: QueueMeter.metrics) {
+            $0.configuration.roles.isBroker ? QueueService($0) : nil
+        }
     }
 
     private init(_ context: ServiceContext) {
-        sessions = ShareSessions(limit: context.configuration.shares.maxShareSessions, context.memory)
-        surroundings = QueueSurroundings(clock: context.clock, memory: context.memory, log: context.log)
+        sessions = ShareSessions(
+            limit: context.configuration.shares.maxShareSessions, context.memory)
+        surroundings = QueueSurroundings(
+            clock: context.clock, memory: context.memory, log: context.log)
         deadLetters = DeadLetterWriter(context.execution)
     }
 
     // MARK: Share partitions
 
     /// The share partition, if a consumer has fetched from it in the present leader epoch.
-    package func partition(_ key: SharePartitionKey, _ rules: DeliveryRules, now: Instant) -> SharePartition? {
+    package func partition(_ key: SharePartitionKey, _ rules: DeliveryRules, now: Instant)
+        -> SharePartition?
+    {
         guard let known = partitions.withLock({ $0[key] }) else { return nil }
         guard !known.use(rules, now: now) else { return known }
         remove(known, now: now)
@@ -49,13 +55,21 @@ package final class QueueService: Service {
 
     /// The share partition of a replica that leads; a new one loads its state when it is told to proceed.
     package func open(
-        _ key: SharePartitionKey, of replica: Replica, _ rules: DeliveryRules, on broker: LocalBroker, now: Instant
+        _ key: SharePartitionKey, of replica: Replica, _ rules: DeliveryRules,
+        on broker: LocalBroker, now: Instant
     ) throws(ShareFailure) -> SharePartition {
         if let known = partition(key, rules, now: now), known.replica === replica { return known }
-        guard surroundings.memory.mayKeep(SharePartition.byteCount(of: key), in: .shares, isNew: true) else { throw .noMemory }
-        let isUnclean = broker.image.topics[key.topicID]?.partition(key.partition)?.uncleanEpoch == replica.leaderEpoch
-        let new = SharePartition(key, of: replica, isUnclean: isUnclean, rules, on: broker, surroundings)
-        guard replica.obstacle(inEpoch: new.leaderEpoch) == nil else { throw ShareFailure(.notLeaderOrFollower) }
+        guard
+            surroundings.memory.mayKeep(SharePartition.byteCount(of: key), in: .shares, isNew: true)
+        else { throw .noMemory }
+        let isUnclean =
+            broker.image.topics[key.topicID]?.partition(key.partition)?.uncleanEpoch
+            == replica.leaderEpoch
+        let new = SharePartition(
+            key, of: replica, isUnclean: isUnclean, rules, on: broker, surroundings)
+        guard replica.obstacle(inEpoch: new.leaderEpoch) == nil else {
+            throw ShareFailure(.notLeaderOrFollower)
+        }
         return partitions.withLock { partitions in
             if let other = partitions[key], other.replica === replica { return other }
             partitions[key] = new
@@ -71,10 +85,13 @@ package final class QueueService: Service {
     // MARK: Sessions
 
     /// Ends a consumer's session, and releases its records.
-    package func endSession(of consumer: ShareConsumerID, on connection: ObjectIdentifier? = nil, now: Instant) {
+    package func endSession(
+        of consumer: ShareConsumerID, on connection: ObjectIdentifier? = nil, now: Instant
+    ) {
         guard let session = sessions.remove(consumer, on: connection) else { return }
         for target in session.targets {
-            guard let partition = partitions.withLock({ $0[SharePartitionKey(consumer, target)] }) else { continue }
+            guard let partition = partitions.withLock({ $0[SharePartitionKey(consumer, target)] })
+            else { continue }
             partition.withLock { $0.state.inFlight?.release(allOf: session.owner, now: now) }
             partition.proceed(now: now)
         }
@@ -82,7 +99,9 @@ package final class QueueService: Service {
 
     /// Does that for the sessions that a connection has begun.
     package func endSessions(on connection: ObjectIdentifier, now: Instant) {
-        for consumer in sessions.consumers(on: connection) { endSession(of: consumer, on: connection, now: now) }
+        for consumer in sessions.consumers(on: connection) {
+            endSession(of: consumer, on: connection, now: now)
+        }
     }
 
     // MARK: Service
@@ -97,8 +116,13 @@ package final class QueueService: Service {
         for partition in partitions.withLock({ Array($0.values) }) {
             let (isOver, isIdle, hasLetters) = partition.withLock { shared in
                 alerts.note(shared.state, of: partition.key.groupID, now: now)
-                let isUnused = shared.state.isIdle && now.milliseconds(since: shared.lastUse) > Self.idleMs
-                return (isUnused || shared.state.failure != nil, shared.state.isIdle && shared.state.trouble == nil, shared.state.wantsDeadLetters(now: now))
+                let isUnused =
+                    shared.state.isIdle && now.milliseconds(since: shared.lastUse) > Self.idleMs
+                return (
+                    isUnused || shared.state.failure != nil,
+                    shared.state.isIdle && shared.state.trouble == nil,
+                    shared.state.wantsDeadLetters(now: now)
+                )
             }
             if isOver || partition.replica.obstacle(inEpoch: partition.leaderEpoch) != nil {
                 remove(partition, now: now)
@@ -111,12 +135,15 @@ package final class QueueService: Service {
     }
 
     package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
-        surroundings.meter.write(sessions: sessions.count, partitions: partitions.withLock { $0.count }, to: &page)
+        surroundings.meter.write(
+            sessions: sessions.count, partitions: partitions.withLock { $0.count }, to: &page)
     }
 
     package func stop() {
         deadLetters.stop()
-        for partition in partitions.withLock({ Array($0.values) }) { remove(partition, now: surroundings.clock()) }
+        for partition in partitions.withLock({ Array($0.values) }) {
+            remove(partition, now: surroundings.clock())
+        }
     }
 }
 
@@ -130,8 +157,10 @@ extension DeliveryRules {
     package init(_ settings: ShareGroupSettings) {
         self.init(
             lockMs: settings.recordLockDurationMs, deliveryLimit: settings.deliveryCountLimit,
-            maxLocks: Int64(settings.partitionMaxRecordLocks), backoffMs: min(settings.retryBackoffMs, Int64(Int32.max)),
-            maxBackoffMs: min(settings.retryBackoffMaxMs, Int64(Int32.max)), hasDeadLetters: settings.deadLetterTopic != nil,
+            maxLocks: Int64(settings.partitionMaxRecordLocks),
+            backoffMs: min(settings.retryBackoffMs, Int64(Int32.max)),
+            maxBackoffMs: min(settings.retryBackoffMaxMs, Int64(Int32.max)),
+            hasDeadLetters: settings.deadLetterTopic != nil,
             readsCommitted: settings.readsCommitted)
     }
 }

@@ -48,7 +48,8 @@ package final class SharePartition: Sendable {
     }
 
     deinit {
-        surroundings.memory.enter(-Self.byteCount(of: key) - shared.withLock { $0.enteredBytes }, in: .shares)
+        surroundings.memory.enter(
+            -Self.byteCount(of: key) - shared.withLock { $0.enteredBytes }, in: .shares)
     }
 
     /// What one takes without records in flight.
@@ -57,7 +58,9 @@ package final class SharePartition: Sendable {
     /// What a request watches while it waits for the coordinator; for records it watches the partition itself.
     package var callWatch: ObjectIdentifier { ObjectIdentifier(shared) }
 
-    func withLock<Result: Sendable>(_ body: (inout Shared) -> Result) -> Result { shared.withLock { body(&$0) } }
+    func withLock<Result: Sendable>(_ body: (inout Shared) -> Result) -> Result {
+        shared.withLock { body(&$0) }
+    }
 
     /// Notes a use with the group's present settings; false if this broker serves it no more.
     func use(_ rules: DeliveryRules, now: Instant) -> Bool {
@@ -77,12 +80,16 @@ package final class SharePartition: Sendable {
     // MARK: Acknowledgements
 
     /// Applies a member's verdicts, and returns the revision that must be stored before it is told.
-    package func acknowledge(_ verdicts: [RecordVerdict], by owner: LockOwner, now: Instant) throws(ShareFailure) -> Int {
+    package func acknowledge(_ verdicts: [RecordVerdict], by owner: LockOwner, now: Instant)
+        throws(ShareFailure) -> Int
+    {
         let growth = 2 * verdicts.count * MemoryLayout<RecordRuns.Run>.stride
         let mayGrow = surroundings.memory.mayKeep(growth, in: .shares, isNew: false)
         let revision = try shared.withLock { shared throws(ShareFailure) in
             if let failure = shared.state.failure { throw failure }
-            guard var inFlight = shared.state.inFlight.take() else { throw ShareFailure(.invalidRecordState) }
+            guard var inFlight = shared.state.inFlight.take() else {
+                throw ShareFailure(.invalidRecordState)
+            }
             defer { shared.state.inFlight = inFlight }
             let before = mayGrow ? nil : inFlight
             try inFlight.acknowledge(verdicts, by: owner, now: now)
@@ -97,7 +104,9 @@ package final class SharePartition: Sendable {
     }
 
     /// Whether the coordinator has a revision; if not, the loop is told of the ``callWatch``.
-    package func hasStored(_ revision: Int, tell mailbox: Mailbox<LoopEvent>) throws(ShareFailure) -> Bool {
+    package func hasStored(_ revision: Int, tell mailbox: Mailbox<LoopEvent>) throws(ShareFailure)
+        -> Bool
+    {
         try shared.withLock { shared throws(ShareFailure) in
             guard shared.state.storedRevision < revision else { return true }
             if let failure = shared.state.failure { throw failure }
@@ -145,25 +154,37 @@ package final class SharePartition: Sendable {
         switch call {
         case .read(let check):
             store.read(key, leaderEpoch: leaderEpoch.rawValue) { [self] code, stored in
-                guard let (logEnd, intactEnd) = logEnds else { return close(now: surroundings.clock()) }
-                end(call, with: code) { $0.take(stored, check: check, logEnd: logEnd, intactEnd: intactEnd, now: $1) }
+                guard let (logEnd, intactEnd) = logEnds else {
+                    return close(now: surroundings.clock())
+                }
+                end(call, with: code) {
+                    $0.take(stored, check: check, logEnd: logEnd, intactEnd: intactEnd, now: $1)
+                }
             }
         case .write(let changes, _):
-            store.write(changes, of: key, leaderEpoch: leaderEpoch.rawValue) { [self] in end(call, with: $0) }
+            store.write(changes, of: key, leaderEpoch: leaderEpoch.rawValue) { [self] in
+                end(call, with: $0)
+            }
         case .rewind(let stateEpoch, let start):
             surroundings.log.warning(
                 "a share group is ahead of its partition, and goes back",
                 ["group": key.groupID, "partition": "\(replica.partition)", "offset": "\(start)"])
-            store.initialize(key, stateEpoch: stateEpoch, startOffset: start) { [self] in end(call, with: $0) }
+            store.initialize(key, stateEpoch: stateEpoch, startOffset: start) { [self] in
+                end(call, with: $0)
+            }
         }
     }
 
     /// Where the log ends, and up to where it has the records of earlier leaders; nil if the epoch is over.
     private var logEnds: (Int64, Int64)? {
         func end(of epoch: Int32) -> Int64? {
-            (try? replica.endOffset(forEpoch: LeaderEpoch(rawValue: epoch), currentLeaderEpoch: leaderEpoch))?.endOffset.rawValue
+            (try? replica.endOffset(
+                forEpoch: LeaderEpoch(rawValue: epoch), currentLeaderEpoch: leaderEpoch))?.endOffset
+                .rawValue
         }
-        return end(of: leaderEpoch.rawValue).map { ($0, isUnclean ? end(of: leaderEpoch.rawValue - 1) ?? $0 : $0) }
+        return end(of: leaderEpoch.rawValue).map {
+            ($0, isUnclean ? end(of: leaderEpoch.rawValue - 1) ?? $0 : $0)
+        }
     }
 
     private func end(

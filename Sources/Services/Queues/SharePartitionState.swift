@@ -79,7 +79,9 @@ struct SharePartitionState: Sendable {
     mutating func end(_ call: Call, with code: ErrorCode, now: Instant) {
         guard code == .none else {
             if case .write(let changes, _) = call { inFlight?.putBack(changes.batches) }
-            (trouble, nextCall) = ((trouble?.since ?? now, code), now.advanced(byMilliseconds: Self.retryMs))
+            (trouble, nextCall) = (
+                (trouble?.since ?? now, code), now.advanced(byMilliseconds: Self.retryMs)
+            )
             failure = failure ?? ShareFailure(ofCoordinator: code)
             return
         }
@@ -93,7 +95,9 @@ struct SharePartitionState: Sendable {
     /// Takes what a read has found.
     ///
     /// A state that reaches beyond `logEnd` would hide new records, so it begins anew, at `intactEnd` or before.
-    mutating func take(_ stored: ShareState, check: Int, logEnd: Int64, intactEnd: Int64, now: Instant) {
+    mutating func take(
+        _ stored: ShareState, check: Int, logEnd: Int64, intactEnd: Int64, now: Instant
+    ) {
         guard checks.done == 0 else {
             let starts = storedStart...(inFlight?.records.start ?? storedStart)
             if stored.stateEpoch != stateEpoch || !starts.contains(max(stored.startOffset, -1)) {
@@ -102,14 +106,17 @@ struct SharePartitionState: Sendable {
             return checks.done = check
         }
         stateEpoch = stored.stateEpoch
-        guard stored.startOffset <= logEnd, stored.batches.allSatisfy({ $0.lastOffset < logEnd }) else {
+        guard stored.startOffset <= logEnd, stored.batches.allSatisfy({ $0.lastOffset < logEnd })
+        else {
             return rewind = min(stored.startOffset, intactEnd)
         }
         checks.done = check
         guard stored.startOffset >= 0 else { return }
         storedStart = stored.startOffset
         inFlight = InFlightRecords(start: stored.startOffset, stored.batches, rules, now: now)
-        deadLetters = stored.batches.filter { $0.state == .archiving && $0.firstOffset <= $0.lastOffset }
+        deadLetters = stored.batches.filter {
+            $0.state == .archiving && $0.firstOffset <= $0.lastOffset
+        }
     }
 
     /// Lets a group begin that has no start.
@@ -124,11 +131,14 @@ struct SharePartitionState: Sendable {
     // MARK: Dead letters
 
     func wantsDeadLetters(now: Instant) -> Bool {
-        failure == nil && !deadLetters.isEmpty && letterTrouble.map { now.milliseconds(since: $0.last) >= 1000 } ?? true
+        failure == nil && !deadLetters.isEmpty
+            && letterTrouble.map { now.milliseconds(since: $0.last) >= 1000 } ?? true
     }
 
     /// Ends an attempt to write the first ``deadLetters``; a success has the offset before which they are written.
-    mutating func endDeadLetters(_ due: [StateBatch], with result: Result<Int64, DeadLetterFault>, now: Instant) {
+    mutating func endDeadLetters(
+        _ due: [StateBatch], with result: Result<Int64, DeadLetterFault>, now: Instant
+    ) {
         switch result {
         case .failure(let fault):
             letterTrouble = (letterTrouble?.since ?? now, now, fault)

@@ -42,7 +42,9 @@ package struct ShareReader {
 
     /// How many bytes a fetch could get, up to a limit, without locking any; nil if that is not known yet.
     package func availableBytes(upTo limit: Int, tell mailbox: Mailbox<LoopEvent>) -> Int? {
-        let (isReady, next) = partition.withLock { ($0.state.inFlight != nil && $0.state.failure == nil, $0.state.inFlight?.next) }
+        let (isReady, next) = partition.withLock {
+            ($0.state.inFlight != nil && $0.state.failure == nil, $0.state.inFlight?.next)
+        }
         guard isReady else { return nil }
         _ = partition.replica.progress(tell: mailbox)
         guard watch(before: next ?? .max, tell: mailbox) else { return limit }
@@ -74,12 +76,17 @@ package struct ShareReader {
             }
             let result = read(at: wanted.lowerBound, maxBytes: maxBytes, isFirst: isFirst)
             if result.logStartOffset.rawValue > wanted.lowerBound {
-                partition.withLock { $0.state.inFlight?.follow(logStart: result.logStartOffset.rawValue) }
+                partition.withLock {
+                    $0.state.inFlight?.follow(logStart: result.logStartOffset.rawValue)
+                }
             } else if let error = result.error {
                 throw error
             } else if let slice = result.slice {
-                let batches = try DeliverableBatches(in: slice, for: wanted, without: result.aborted)
-                if let records = lock(batches, demand, mayBeReplaced: mayBeReplaced, now: now) { return records }
+                let batches = try DeliverableBatches(
+                    in: slice, for: wanted, without: result.aborted)
+                if let records = lock(batches, demand, mayBeReplaced: mayBeReplaced, now: now) {
+                    return records
+                }
             } else if watch(before: wanted.lowerBound, tell: mailbox),
                 partition.replica.progress(tell: mailbox) == result.progress
             {
@@ -91,8 +98,12 @@ package struct ShareReader {
     }
 
     /// Nothing is delivered while the coordinator takes no acknowledgements.
-    private func obstacle(in shared: inout SharePartition.Shared, tell mailbox: Mailbox<LoopEvent>) -> Outcome? {
-        if let failure = shared.state.failure { return shared.state.checks.done > 0 ? .outdated : .failed(failure) }
+    private func obstacle(in shared: inout SharePartition.Shared, tell mailbox: Mailbox<LoopEvent>)
+        -> Outcome?
+    {
+        if let failure = shared.state.failure {
+            return shared.state.checks.done > 0 ? .outdated : .failed(failure)
+        }
         guard shared.state.checks.done >= check, shared.state.trouble == nil else {
             shared.callers.include(mailbox)
             return .nothing(watching: [partition.callWatch])
@@ -103,26 +114,37 @@ package struct ShareReader {
     private func read(at offset: Int64, maxBytes: Int, isFirst: Bool) -> ReadResult {
         var request = ReadRequest()
         request.currentLeaderEpoch = partition.leaderEpoch
-        request.isolation = partition.withLock { $0.state.rules.readsCommitted } ? .readCommitted : .readUncommitted
+        request.isolation =
+            partition.withLock { $0.state.rules.readsCommitted } ? .readCommitted : .readUncommitted
         (request.maxBytes, request.wholeFirstBatch) = (maxBytes, isFirst)
         return partition.replica.read(at: Offset(rawValue: offset), request)
     }
 
-    private func lock(_ batches: DeliverableBatches, _ demand: Demand, mayBeReplaced: Bool, now: Instant) -> Outcome? {
+    private func lock(
+        _ batches: DeliverableBatches, _ demand: Demand, mayBeReplaced: Bool, now: Instant
+    ) -> Outcome? {
         let (ranges, revision) = partition.withLock { shared in
-            let ranges = shared.state.inFlight?.acquire(batches.offsets, readFor: batches.covered, demand, now: now) ?? []
+            let ranges =
+                shared.state.inFlight?.acquire(
+                    batches.offsets, readFor: batches.covered, demand, now: now) ?? []
             if mayBeReplaced, !ranges.isEmpty { shared.state.inFlight?.touch() }
-            return (ranges, mayBeReplaced || shared.state.storedStart < 0 ? shared.state.revision : 0)
+            return (
+                ranges, mayBeReplaced || shared.state.storedStart < 0 ? shared.state.revision : 0
+            )
         }
         guard let first = ranges.first, let last = ranges.last else { return nil }
         partition.surroundings.meter.count(ranges)
-        return .records(batches.slice(holding: first.offsets.lowerBound..<last.offsets.upperBound), ranges, revision: revision)
+        return .records(
+            batches.slice(holding: first.offsets.lowerBound..<last.offsets.upperBound), ranges,
+            revision: revision)
     }
 
     /// Has the loop told when a record before an offset becomes available; false if one is.
     private func watch(before offset: Int64, tell mailbox: Mailbox<LoopEvent>) -> Bool {
         partition.withLock { shared in
-            guard shared.state.failure == nil, shared.state.inFlight?.next ?? .max >= offset else { return false }
+            guard shared.state.failure == nil, shared.state.inFlight?.next ?? .max >= offset else {
+                return false
+            }
             shared.fetchers.loops.include(mailbox)
             shared.fetchers.before = max(shared.fetchers.before, offset)
             return true

@@ -37,7 +37,9 @@ package struct ShareSession: Sendable {
         256 + consumer.groupID.utf8.count + targets.capacity * MemoryLayout<ShareTarget>.stride
     }
 
-    fileprivate mutating func advance(adding added: [ShareTarget], forgetting forgotten: [ShareTarget]) {
+    fileprivate mutating func advance(
+        adding added: [ShareTarget], forgetting forgotten: [ShareTarget]
+    ) {
         (epoch, newCount) = (epoch == .max ? 1 : epoch + 1, 0)
         guard !forgotten.isEmpty || !added.isEmpty && added != targets else { return }
         var known = Set(forgotten)
@@ -73,14 +75,18 @@ package final class ShareSessions: Sendable {
             let old = state.sessions[consumer]
             if epoch == 0 { state.begun += 1 }
             let owner = old?.owner ?? LockOwner(number: state.begun)
-            guard var session = epoch == 0 ? ShareSession(owner: owner, connection: connection) : old else {
+            guard
+                var session = epoch == 0 ? ShareSession(owner: owner, connection: connection) : old
+            else {
                 throw ShareFailure(.shareSessionNotFound)
             }
             guard epoch != -1 else { return session }
             guard epoch == session.epoch else { throw ShareFailure(.invalidShareSessionEpoch) }
             session.advance(adding: added, forgetting: forgotten)
             let growth = session.byteCount(of: consumer) - (old?.byteCount(of: consumer) ?? 0)
-            guard session.targets.count <= Self.mostTargets, old != nil || state.sessions.count < limit, memory.mayKeep(growth, in: .shares, isNew: old == nil)
+            guard session.targets.count <= Self.mostTargets,
+                old != nil || state.sessions.count < limit,
+                memory.mayKeep(growth, in: .shares, isNew: old == nil)
             else { throw ShareFailure(.shareSessionLimitReached) }
             memory.enter(growth, in: .shares)
             state.sessions[consumer] = session
@@ -91,7 +97,9 @@ package final class ShareSessions: Sendable {
     /// Ends a session; if a connection is given, only one that it began.
     func remove(_ consumer: ShareConsumerID, on connection: ObjectIdentifier?) -> ShareSession? {
         state.withLock { state in
-            guard let session = state.sessions[consumer], connection ?? session.connection == session.connection else { return nil }
+            guard let session = state.sessions[consumer],
+                connection ?? session.connection == session.connection
+            else { return nil }
             memory.enter(-session.byteCount(of: consumer), in: .shares)
             return state.sessions.removeValue(forKey: consumer)
         }

@@ -19,9 +19,11 @@ import Testing
     private func withRejection() throws -> SharePartitionState {
         var state = SharePartitionState(DeliveryRules(hasDeadLetters: true))
         try read(ShareState(stateEpoch: 3, startOffset: 10), into: &state)
-        let demand = Demand(owner: LockOwner(number: 1), maxRecords: 10, batchSize: 10, isExact: false)
+        let demand = Demand(
+            owner: LockOwner(number: 1), maxRecords: 10, batchSize: 10, isExact: false)
         _ = state.inFlight?.acquire([10..<20], readFor: 10..<20, demand, now: now)
-        try state.inFlight?.acknowledge([RecordVerdict(.reject, 12..<13)], by: demand.owner, now: now)
+        try state.inFlight?.acknowledge(
+            [RecordVerdict(.reject, 12..<13)], by: demand.owner, now: now)
         return state
     }
 
@@ -29,10 +31,13 @@ import Testing
         var state = SharePartitionState(DeliveryRules())
         try read(ShareState(), into: &state)
         state.begin(at: 70, now: now)
-        #expect(state.beginCall(now: now) == .write(ShareState(startOffset: 70, deliveryCompleteCount: 0), revision: 1))
+        #expect(
+            state.beginCall(now: now)
+                == .write(ShareState(startOffset: 70, deliveryCompleteCount: 0), revision: 1))
     }
 
-    @Test func `a write is repeated until it succeeds, and only then a dead letter is due`() throws {
+    @Test func `a write is repeated until it succeeds, and only then a dead letter is due`() throws
+    {
         var state = try withRejection()
         let first = state.beginCall(now: now)
         let write = try #require(first)
@@ -51,7 +56,9 @@ import Testing
     }
 
     @Test(arguments: [(3, 10, false), (4, 10, true), (3, -1, true)] as [(Int32, Int64, Bool)])
-    func `it ends if the group was reset or created again`(epoch: Int32, start: Int64, ends: Bool) throws {
+    func `it ends if the group was reset or created again`(epoch: Int32, start: Int64, ends: Bool)
+        throws
+    {
         var state = SharePartitionState(DeliveryRules())
         try read(ShareState(stateEpoch: 3, startOffset: 10), into: &state)
         _ = state.askForCheck()

@@ -36,7 +36,10 @@ struct ClusterSettings {
 
     /// Makes locks and members of share groups expire soon, and the log of their state short.
     mutating func shortenLocks() {
-        let times = ["record.lock.duration": QueueChecker.lockMs, "session.timeout": 3000, "heartbeat.interval": 500]
+        let times = [
+            "record.lock.duration": QueueChecker.lockMs, "session.timeout": 3000,
+            "heartbeat.interval": 500,
+        ]
         for (name, time) in times {
             values["group.share.\(name).ms"] = "\(time)"
             values["group.share.min.\(name).ms"] = "\(time)"

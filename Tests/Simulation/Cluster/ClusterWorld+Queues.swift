@@ -29,7 +29,8 @@ extension ClusterWorld {
         guard let queue else { return }
         if queue.consumers.count < 2 || queue.consumers.count < 6 && random.happens(0.5) {
             note("share-\(queue.count) joins")
-            self.queue?.consumers.append(SimulatedShareConsumer("share-\(queue.count)", of: queue, on: stage))
+            self.queue?.consumers.append(
+                SimulatedShareConsumer("share-\(queue.count)", of: queue, on: stage))
             self.queue?.count += 1
         } else if random.happens(0.2) {
             let consumer = random.pick(queue.consumers)
@@ -43,15 +44,19 @@ extension ClusterWorld {
     private func beginQueue() throws {
         guard let clients, let transactions else { return }
         let group = ConfigResource(.group, QueueClients.group)
-        guard images.contains(where: { !$0.overrides(of: group).isEmpty }) else { return try configure(group) }
+        guard images.contains(where: { !$0.overrides(of: group).isEmpty }) else {
+            return try configure(group)
+        }
         guard images.allSatisfy({ $0.topics[QueueClients.deadLetters] != nil }) else {
             return try create(
                 NewTopic(
-                    name: QueueClients.deadLetters, partitionCount: 1, replicationFactor: SharedTopic.copies,
+                    name: QueueClients.deadLetters, partitionCount: 1,
+                    replicationFactor: SharedTopic.copies,
                     configs: [("errors.deadletterqueue.group.enable", "true")]))
         }
         queue = QueueClients(
-            topics: [clients.topic, transactions.topics.records], coordinators: transactions.topics[TopicName.consumerOffsets],
+            topics: [clients.topic, transactions.topics.records],
+            coordinators: transactions.topics[TopicName.consumerOffsets],
             checker: QueueChecker(reportingTo: checkers.records))
     }
 
@@ -63,7 +68,8 @@ extension ClusterWorld {
             ("errors.deadletterqueue.topic.name", QueueClients.deadLetters),
             ("strom.share.retry.backoff.ms", random.pick(["0", "100"])),
         ]
-        _ = try? life.broker.controller.alterConfigs([ResourceChange(group, settings)], now: life.wallTime)
+        _ = try? life.broker.controller.alterConfigs(
+            [ResourceChange(group, settings)], now: life.wallTime)
         try follow(active, life)
     }
 
@@ -82,14 +88,20 @@ extension ClusterWorld {
             return lags.withLock { $0 == [0, 0, 0, 0] }
         }
         for consumer in queue.consumers { consumer.end(isNoticed: true) }
-        let committed = zip(queue.topics, [clients.readers[0], transactions.reader]).flatMap { topic, reader in
+        let committed = zip(queue.topics, [clients.readers[0], transactions.reader]).flatMap {
+            topic, reader in
             zip(topic.partitions, reader.records).flatMap { partition, records in
-                records.map { QueueChecker.Place(partition: TopicPartition(topic.name, partition), offset: $0.offset) }
+                records.map {
+                    QueueChecker.Place(
+                        partition: TopicPartition(topic.name, partition), offset: $0.offset)
+                }
             }
         }
         let letters = try deadLetters()
         try queue.checker.check(committed: committed, letters: letters)
-        note("\(committed.count) records in \(queue.checker.deliveries) deliveries, \(letters.count) dead letters")
+        note(
+            "\(committed.count) records in \(queue.checker.deliveries) deliveries, \(letters.count) dead letters"
+        )
     }
 
     private func askForLags(of queue: QueueClients, _ done: @escaping @Sendable ([Int64]) -> Void) {
@@ -98,20 +110,26 @@ extension ClusterWorld {
         var request = DescribeShareGroupOffsetsRequest()
         request.groups = [group]
         stage.findLeader(of: 0, of: queue.coordinators) { [stage, request] route in
-            stage.request(request, to: route?.address) { done($0?.groups.flatMap(\.topics).flatMap(\.partitions).map(\.lag) ?? []) }
+            stage.request(request, to: route?.address) {
+                done($0?.groups.flatMap(\.topics).flatMap(\.partitions).map(\.lag) ?? [])
+            }
         }
     }
 
     /// The delivery count of each record that has a dead letter.
     private func deadLetters() throws -> [QueueChecker.Place: Int16] {
         var letters: [QueueChecker.Place: Int16] = [:]
-        _ = try leader(of: TopicPartition(QueueClients.deadLetters, 0))?.replay { slice, start throws(LoadFailure) in
+        _ = try leader(of: TopicPartition(QueueClients.deadLetters, 0))?.replay {
+            slice, start throws(LoadFailure) in
             try slice.replay(from: start) { batch throws(LoadFailure) in
                 try batch.replay { record in
                     var values: [String] = []
-                    record.forEachHeader { values.append(String(decoding: $0.value?.array ?? [], as: UTF8.self)) }
+                    record.forEachHeader {
+                        values.append(String(decoding: $0.value?.array ?? [], as: UTF8.self))
+                    }
                     let partition = TopicPartition(values[0], Int32(values[1]) ?? -1)
-                    letters[.init(partition: partition, offset: Int64(values[2]) ?? -1)] = Int16(values[4])
+                    letters[.init(partition: partition, offset: Int64(values[2]) ?? -1)] = Int16(
+                        values[4])
                     return true
                 }
             }

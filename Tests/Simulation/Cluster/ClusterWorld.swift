@@ -76,7 +76,9 @@ package final class ClusterWorld: SeededWorld {
     /// With `hasRegistry` clients also register schemas, and no operator works, whose acts may lose all copies of a log.
     ///
     /// With `hasLake` the topics of producers and of transactions are tables; with `hasQueues` a share group reads them.
-    package init(seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false) throws {
+    package init(
+        seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false
+    ) throws {
         self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
         random = SeededGenerator(seed: seed)

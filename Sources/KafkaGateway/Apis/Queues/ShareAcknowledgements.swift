@@ -38,15 +38,20 @@ struct ShareAcknowledgements {
 
     /// Applies those of a partition; they are written with the next ``settle(isLast:in:)``.
     mutating func add(
-        _ batches: [some AcknowledgementBatch], of target: ShareTarget, mayRenew: Bool, by owner: LockOwner, _ call: ShareCall
+        _ batches: [some AcknowledgementBatch], of target: ShareTarget, mayRenew: Bool,
+        by owner: LockOwner, _ call: ShareCall
     ) {
         var part = Part(target: target)
         defer { parts.append(part) }
         do throws(ShareFailure) {
             _ = try call.replica(of: target)
-            let (verdicts, now) = (try Self.verdicts(of: batches, mayRenew: mayRenew), call.context.loop.now)
+            let (verdicts, now) = (
+                try Self.verdicts(of: batches, mayRenew: mayRenew), call.context.loop.now
+            )
             guard !verdicts.isEmpty else { return }
-            guard let partition = call.queues.partition(SharePartitionKey(call.consumer, target), call.rules, now: now)
+            guard
+                let partition = call.queues.partition(
+                    SharePartitionKey(call.consumer, target), call.rules, now: now)
             else { throw ShareFailure(.unknownTopicOrPartition) }
             part.awaited = (partition, try partition.acknowledge(verdicts, by: owner, now: now))
         } catch {
@@ -54,7 +59,9 @@ struct ShareAcknowledgements {
         }
     }
 
-    private static func verdicts(of batches: [some AcknowledgementBatch], mayRenew: Bool) throws(ShareFailure) -> [RecordVerdict] {
+    private static func verdicts(of batches: [some AcknowledgementBatch], mayRenew: Bool)
+        throws(ShareFailure) -> [RecordVerdict]
+    {
         var verdicts: [RecordVerdict] = []
         for batch in batches {
             let (first, last, types) = (batch.firstOffset, batch.lastOffset, batch.acknowledgeTypes)
@@ -62,9 +69,12 @@ struct ShareAcknowledgements {
                 types.count == 1 || types.count == last - first + 1
             else { throw ShareFailure(.invalidRequest) }
             for (offset, type) in zip(first...last, types) {
-                guard let kind = RecordVerdict.Kind(rawValue: type), mayRenew || kind != .renew else { throw ShareFailure(.invalidRequest) }
+                guard let kind = RecordVerdict.Kind(rawValue: type), mayRenew || kind != .renew
+                else { throw ShareFailure(.invalidRequest) }
                 let end = (types.count == 1 ? last : offset) + 1
-                if let before = verdicts.last, before.kind == kind, before.offsets.upperBound == offset {
+                if let before = verdicts.last, before.kind == kind,
+                    before.offsets.upperBound == offset
+                {
                     verdicts[verdicts.count - 1].offsets = before.offsets.lowerBound..<end
                 } else {
                     verdicts.append(RecordVerdict(kind, offset..<end))

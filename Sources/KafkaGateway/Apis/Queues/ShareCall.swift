@@ -18,10 +18,17 @@ struct ShareCall {
     private let access: Access?
 
     init(group: String?, member: String?, in context: RequestContext) throws(ShareFailure) {
-        guard context.loop.image.hasShareGroups, let queues = context.loop.queues else { throw ShareFailure(.unsupportedVersion) }
-        guard let group, !group.isEmpty else { throw ShareFailure(.invalidRequest, "Invalid group id in the request.") }
-        guard let member, 1...36 ~= member.utf16.count else { throw ShareFailure(.invalidRequest, "Invalid member id in the request.") }
-        let settings = ShareGroupSettings(of: group, in: context.loop.image, context.broker.configuration.shares)
+        guard context.loop.image.hasShareGroups, let queues = context.loop.queues else {
+            throw ShareFailure(.unsupportedVersion)
+        }
+        guard let group, !group.isEmpty else {
+            throw ShareFailure(.invalidRequest, "Invalid group id in the request.")
+        }
+        guard let member, 1...36 ~= member.utf16.count else {
+            throw ShareFailure(.invalidRequest, "Invalid member id in the request.")
+        }
+        let settings = ShareGroupSettings(
+            of: group, in: context.loop.image, context.broker.configuration.shares)
         (self.queues, self.context, access) = (queues, context, Access(context))
         consumer = ShareConsumerID(groupID: group, memberID: member)
         (rules, offsetReset) = (DeliveryRules(settings), settings.offsetReset)
@@ -46,7 +53,9 @@ struct ShareCall {
     func leader<Endpoint: NodeEndpoint>(
         of target: ShareTarget, after failure: ShareFailure?, _ endpoints: inout [Endpoint]
     ) -> (id: Int32, epoch: Int32) {
-        guard let failure, let leader = context.leader(after: failure.code, .id(target.topicID), target.partition) else { return (0, 0) }
+        guard let failure,
+            let leader = context.leader(after: failure.code, .id(target.topicID), target.partition)
+        else { return (0, 0) }
         context.tellAddress(of: leader.id, in: &endpoints)
         return (leader.id, leader.epoch.rawValue)
     }

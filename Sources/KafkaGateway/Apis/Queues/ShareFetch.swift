@@ -13,15 +13,23 @@ package enum ShareFetch: Api {
     package static let key = ApiKey.shareFetch
     package static let versions: ClosedRange<Int16> = 1...2
 
-    package static func begin(_ request: ShareFetchRequest, frame: inout MutableRawSpan, in context: RequestContext) -> Outcome {
+    package static func begin(
+        _ request: ShareFetchRequest, frame: inout MutableRawSpan, in context: RequestContext
+    ) -> Outcome {
         let partitions = request.topics.lazy.flatMap(\.partitions)
         let forgotten = request.forgottenTopicsData.reduce(0) { $0 + $1.partitions.count }
-        guard context.hasRoom(for: partitions.reduce(forgotten) { $0 + $1.acknowledgementBatches.weight }, each: 800) else { return .close }
+        guard
+            context.hasRoom(
+                for: partitions.reduce(forgotten) { $0 + $1.acknowledgementBatches.weight },
+                each: 800)
+        else { return .close }
         do throws(ShareFailure) {
             let call = try ShareCall(group: request.groupId, member: request.memberId, in: context)
             try check(request)
             var pending = Pending(request, try session(of: request, call), call)
-            if request.shareSessionEpoch == -1 { call.queues.endSession(of: call.consumer, now: context.loop.now) }
+            if request.shareSessionEpoch == -1 {
+                call.queues.endSession(of: call.consumer, now: context.loop.now)
+            }
             return pending.finish(in: context.loop).map(Outcome.reply) ?? .wait(pending)
         } catch {
             // Clients ask again at once, so this refusal takes its time.
@@ -36,21 +44,43 @@ package enum ShareFetch: Api {
     }
 
     private static func check(_ request: ShareFetchRequest) throws(ShareFailure) {
-        if request.isRenewAck, (request.maxBytes, request.minBytes, request.maxRecords, request.maxWaitMs) != (0, 0, 0, 0) {
-            throw ShareFailure(.invalidRequest, "maxBytes, minBytes, maxRecords and maxWaitMs must be set to 0 if isRenewAck is true.")
+        if request.isRenewAck,
+            (request.maxBytes, request.minBytes, request.maxRecords, request.maxWaitMs) != (
+                0, 0, 0, 0
+            )
+        {
+            throw ShareFailure(
+                .invalidRequest,
+                "maxBytes, minBytes, maxRecords and maxWaitMs must be set to 0 if isRenewAck is true."
+            )
         }
-        guard 0...1 ~= request.shareAcquireMode else { throw ShareFailure(.invalidRequest, "Unknown acquire mode.") }
-        guard request.shareSessionEpoch != 0 || request.topics.allSatisfy({ $0.partitions.allSatisfy(\.acknowledgementBatches.isEmpty) })
-        else { throw ShareFailure(.invalidRequest, "The first request of a session cannot acknowledge records.") }
+        guard 0...1 ~= request.shareAcquireMode else {
+            throw ShareFailure(.invalidRequest, "Unknown acquire mode.")
+        }
+        guard
+            request.shareSessionEpoch != 0
+                || request.topics.allSatisfy({
+                    $0.partitions.allSatisfy(\.acknowledgementBatches.isEmpty)
+                })
+        else {
+            throw ShareFailure(
+                .invalidRequest, "The first request of a session cannot acknowledge records.")
+        }
     }
 
-    private static func session(of request: ShareFetchRequest, _ call: ShareCall) throws(ShareFailure) -> ShareSession {
+    private static func session(of request: ShareFetchRequest, _ call: ShareCall)
+        throws(ShareFailure) -> ShareSession
+    {
         let connection = call.context.connection
         connection.hasShareSessions = true
         return try call.queues.sessions.advance(
             call.consumer, epoch: request.shareSessionEpoch, on: ObjectIdentifier(connection),
-            adding: request.topics.flatMap { topic in topic.partitions.map { ShareTarget(topic.topicId, $0.partitionIndex) } },
-            forgetting: request.forgottenTopicsData.flatMap { topic in topic.partitions.map { ShareTarget(topic.topicId, $0) } })
+            adding: request.topics.flatMap { topic in
+                topic.partitions.map { ShareTarget(topic.topicId, $0.partitionIndex) }
+            },
+            forgetting: request.forgottenTopicsData.flatMap { topic in
+                topic.partitions.map { ShareTarget(topic.topicId, $0) }
+            })
     }
 }
 
@@ -72,28 +102,37 @@ extension ShareFetch {
             if let quota { self.call.context.throttle(loop.quotas.delay(of: quota, now: loop.now)) }
             let reads = request.shareSessionEpoch >= 0 && self.call.context.throttleMs == 0
             let maxBytes = min(
-                Int(request.maxBytes), loop.configuration.requests.fetchMaxBytes, Fetch.Pending.mostBytes,
+                Int(request.maxBytes), loop.configuration.requests.fetchMaxBytes,
+                Fetch.Pending.mostBytes,
                 quota.map { max(loop.quotas.burst(of: $0), 1) } ?? .max)
             let demand = Demand(
-                owner: session.owner, maxRecords: Int64(request.maxRecords), batchSize: Int64(request.batchSize),
+                owner: session.owner, maxRecords: Int64(request.maxRecords),
+                batchSize: Int64(request.batchSize),
                 isExact: request.shareAcquireMode == 1)
-            reading = ShareFetchReading(of: session, turn: Int(request.shareSessionEpoch), demand, maxBytes: reads ? maxBytes : 0)
+            reading = ShareFetchReading(
+                of: session, turn: Int(request.shareSessionEpoch), demand,
+                maxBytes: reads ? maxBytes : 0)
             minBytes = min(Int(request.minBytes), maxBytes)
             deadline = loop.now.advanced(byMilliseconds: Int64(max(request.maxWaitMs, 0)))
             for topic in request.topics {
                 for partition in topic.partitions where !partition.acknowledgementBatches.isEmpty {
                     acknowledgements.add(
-                        partition.acknowledgementBatches, of: ShareTarget(topic.topicId, partition.partitionIndex),
+                        partition.acknowledgementBatches,
+                        of: ShareTarget(topic.topicId, partition.partitionIndex),
                         mayRenew: request.isRenewAck, by: session.owner, call)
                 }
             }
         }
 
-        var watched: [ObjectIdentifier] { hasRead ? reading.watched + acknowledgements.watched : reading.watched }
+        var watched: [ObjectIdentifier] {
+            hasRead ? reading.watched + acknowledgements.watched : reading.watched
+        }
         var account: MemoryAccount { .fetches }
         var canEndEarly: Bool { !hasRead }
         var isAwaitedAtStop: Bool { hasRead }
-        var keptByteCount: Int { call.byteCount + (reading.parts.count + acknowledgements.parts.count) * 256 }
+        var keptByteCount: Int {
+            call.byteCount + (reading.parts.count + acknowledgements.parts.count) * 256
+        }
 
         mutating func finish(in loop: LoopContext) -> Reply? {
             if !hasRead, loop.endsWaits || read(in: loop) {
@@ -103,7 +142,10 @@ extension ShareFetch {
             let isLast = hasRead && loop.isDue(deadline)
             let areStored = acknowledgements.settle(isLast: isLast, in: loop)
             guard hasRead, reading.settle(isLast: isLast, in: loop), areStored else { return nil }
-            if let quota { call.context.throttle(loop.quotas.charge(Double(reading.byteCount), to: quota, now: loop.now)) }
+            if let quota {
+                call.context.throttle(
+                    loop.quotas.charge(Double(reading.byteCount), to: quota, now: loop.now))
+            }
             return ShareFetchAnswer(reading, acknowledgements, call).reply()
         }
 

@@ -17,7 +17,8 @@ struct ShareFetchAnswer {
     private var response = ShareFetchResponse()
     private let call: ShareCall
 
-    init(_ reading: ShareFetchReading, _ acknowledgements: ShareAcknowledgements, _ call: ShareCall) {
+    init(_ reading: ShareFetchReading, _ acknowledgements: ShareAcknowledgements, _ call: ShareCall)
+    {
         self.call = call
         response.acquisitionLockTimeoutMs = Int32(clamping: call.rules.lockMs)
         for part in reading.parts where part.isNew || part.failure != nil || part.records != nil {
@@ -37,7 +38,9 @@ struct ShareFetchAnswer {
         }
     }
 
-    private mutating func update(_ target: ShareTarget, after failure: ShareFailure?, _ change: (inout Entry) -> Void) {
+    private mutating func update(
+        _ target: ShareTarget, after failure: ShareFailure?, _ change: (inout Entry) -> Void
+    ) {
         let place = places[target] ?? entries.count
         if place == entries.count {
             places[target] = place
@@ -46,13 +49,18 @@ struct ShareFetchAnswer {
         change(&entries[place])
         let leader = call.leader(of: target, after: failure, &response.nodeEndpoints)
         guard leader != (0, 0) else { return }
-        (entries[place].partition.currentLeader.leaderId, entries[place].partition.currentLeader.leaderEpoch) = leader
+        (
+            entries[place].partition.currentLeader.leaderId,
+            entries[place].partition.currentLeader.leaderEpoch
+        ) = leader
     }
 
     consuming func reply() -> Reply {
         var slices: [FileSlice] = []
         // Clients expect each topic once.
-        for var entry in entries.count > 2 ? entries.sorted(by: { $0.target.topicID < $1.target.topicID }) : entries {
+        for var entry in entries.count > 2
+            ? entries.sorted(by: { $0.target.topicID < $1.target.topicID }) : entries
+        {
             if response.responses.last?.topicId != entry.target.topicID {
                 var topic = ShareFetchResponse.Responses()
                 topic.topicId = entry.target.topicID

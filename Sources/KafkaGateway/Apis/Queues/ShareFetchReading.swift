@@ -39,7 +39,9 @@ struct ShareFetchReading {
     /// Tries all partitions, if they have `minBytes` together; false if there is nothing to tell yet.
     mutating func acquire(minBytes: Int, _ call: ShareCall) -> Bool {
         watched = []
-        for index in parts.indices { attempt(index) { reading throws(ShareFailure) in try reading.open(index, call) } }
+        for index in parts.indices {
+            attempt(index) { reading throws(ShareFailure) in try reading.open(index, call) }
+        }
         if minBytes <= 1 || hasEnough(minBytes, in: call.context.loop) {
             watched = []
             for index in parts.indices where demand.maxRecords > 0 && byteCount < maxBytes {
@@ -60,7 +62,9 @@ struct ShareFetchReading {
         let (target, loop) = (parts[index].target, call.context.loop)
         let replica = try call.replica(of: target)
         guard parts[index].reader == nil else { return }
-        let partition = try call.queues.open(SharePartitionKey(call.consumer, target), of: replica, call.rules, on: loop.broker, now: loop.now)
+        let partition = try call.queues.open(
+            SharePartitionKey(call.consumer, target), of: replica, call.rules, on: loop.broker,
+            now: loop.now)
         parts[index].reader = ShareReader(partition, isNew: parts[index].isNew)
     }
 
@@ -68,7 +72,9 @@ struct ShareFetchReading {
         var missing = minBytes
         for case let reader? in parts.lazy.map(\.reader) where missing > 0 {
             missing -= reader.availableBytes(upTo: missing, tell: loop.mailbox) ?? missing
-            watched += [ObjectIdentifier(reader.partition), ObjectIdentifier(reader.partition.replica)]
+            watched += [
+                ObjectIdentifier(reader.partition), ObjectIdentifier(reader.partition.replica),
+            ]
         }
         return missing <= 0
     }
@@ -112,7 +118,8 @@ struct ShareFetchReading {
     mutating func settle(isLast: Bool, in loop: LoopContext) -> Bool {
         watched = []
         for index in parts.indices {
-            guard let records = parts[index].records, let partition = parts[index].reader?.partition else { continue }
+            guard let records = parts[index].records, let partition = parts[index].reader?.partition
+            else { continue }
             let isStored = try? partition.hasStored(records.revision, tell: loop.mailbox)
             guard isStored != true else { continue }
             if isStored == false, !isLast {
@@ -128,21 +135,25 @@ struct ShareFetchReading {
     /// Gives back all its records.
     func undo() {
         for part in parts {
-            if let records = part.records { part.reader?.partition.undo(records.ranges, of: demand.owner) }
+            if let records = part.records {
+                part.reader?.partition.undo(records.ranges, of: demand.owner)
+            }
         }
     }
 }
 
 extension ShareOffsetReset {
     /// Where a group begins; nil for the end.
-    fileprivate func start(in replica: Replica, _ loop: LoopContext) throws(ReplicaError) -> Offset? {
+    fileprivate func start(in replica: Replica, _ loop: LoopContext) throws(ReplicaError) -> Offset?
+    {
         switch self {
         case .latest: return nil
         case .earliest: return try replica.offset(for: .earliest)?.offset
         case .byDuration(let milliseconds):
             let time = Timestamp(rawValue: max(loop.wallTime.rawValue - milliseconds, 0))
             return try replica.offset(
-                for: .timestamp(time), expandingTo: loop.memory.largestExpansion, taking: { loop.memory.expand(to: $0) })?.offset
+                for: .timestamp(time), expandingTo: loop.memory.largestExpansion,
+                taking: { loop.memory.expand(to: $0) })?.offset
         }
     }
 }

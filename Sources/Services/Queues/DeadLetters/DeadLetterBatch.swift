@@ -30,15 +30,20 @@ struct DeadLetterBatch: ~Copyable {
         (self.due, self.terms, end) = (due, terms, due[0].firstOffset)
     }
 
-    consuming func finish(into buffer: inout ByteBuffer) -> RecordBatchHeader { builder.finish(into: &buffer) }
+    consuming func finish(into buffer: inout ByteBuffer) -> RecordBatchHeader {
+        builder.finish(into: &buffer)
+    }
 
     /// Adds the letters for records of some batches, until it is full.
     mutating func add(from bytes: RawSpan, taking memory: Decompression.Memory) {
         var position = 0
-        while let header = RecordBatchHeader(bytes, at: position), header.byteCount > 0, header.hasPossibleOffsets {
+        while let header = RecordBatchHeader(bytes, at: position), header.byteCount > 0,
+            header.hasPossibleOffsets
+        {
             let batchEnd = header.nextOffset.rawValue
             if let next = due(from: end), next.firstOffset < batchEnd {
-                let hasRoom = try? add(atFrontOf: bytes.extracting(position..<bytes.byteCount), taking: memory)
+                let hasRoom = try? add(
+                    atFrontOf: bytes.extracting(position..<bytes.byteCount), taking: memory)
                 guard hasRoom != false, addWithoutRecords(upTo: batchEnd) else { return }
             }
             (end, position) = (max(end, batchEnd), position + header.byteCount)
@@ -50,7 +55,10 @@ struct DeadLetterBatch: ~Copyable {
     mutating func addWithoutRecords(upTo limit: Int64) -> Bool {
         while let next = due(from: end), max(end, next.firstOffset) < limit {
             end = max(end, next.firstOffset)
-            guard append(key: nil, value: nil, context(of: next, notCopied: "it is deleted or damaged")) else { return false }
+            guard
+                append(
+                    key: nil, value: nil, context(of: next, notCopied: "it is deleted or damaged"))
+            else { return false }
         }
         return true
     }
@@ -60,14 +68,18 @@ struct DeadLetterBatch: ~Copyable {
         return index < due.count ? due[index] : nil
     }
 
-    private mutating func add(atFrontOf bytes: RawSpan, taking memory: Decompression.Memory) throws(RecordBatchError) -> Bool {
+    private mutating func add(atFrontOf bytes: RawSpan, taking memory: Decompression.Memory)
+        throws(RecordBatchError) -> Bool
+    {
         let batch = try RecordBatch(atFrontOf: bytes)
         try batch.validate()
         let base = batch.header.baseOffset.rawValue
         var hasRoom = true
         try batch.forEachRecord(taking: memory) { record in
             let offset = base + Int64(record.offsetDelta)
-            guard offset >= end, let state = due(from: offset), state.firstOffset <= offset else { return true }
+            guard offset >= end, let state = due(from: offset), state.firstOffset <= offset else {
+                return true
+            }
             hasRoom = addWithoutRecords(upTo: offset)
             guard hasRoom else { return false }
             end = offset
@@ -88,17 +100,27 @@ struct DeadLetterBatch: ~Copyable {
             headers.append((name, header.value?.array))
             headerBytes += Self.byteCount(of: headers[headers.count - 1])
         }
-        if append(key: record.key, value: record.value, headers + context(of: state)) { return true }
+        if append(key: record.key, value: record.value, headers + context(of: state)) {
+            return true
+        }
         return builder.recordCount == 0
-            && append(key: nil, value: nil, context(of: state, notCopied: "it exceeds max.message.bytes of this topic"))
+            && append(
+                key: nil, value: nil,
+                context(of: state, notCopied: "it exceeds max.message.bytes of this topic"))
     }
 
     private func context(of state: StateBatch, notCopied reason: String? = nil) -> Headers {
-        var message = state.deliveryCount < terms.deliveryLimit ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."
-        if terms.copiesRecords, let reason { message += " The record is not copied, because \(reason)." }
+        var message =
+            state.deliveryCount < terms.deliveryLimit
+            ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."
+        if terms.copiesRecords, let reason {
+            message += " The record is not copied, because \(reason)."
+        }
         return [
-            ("topic", terms.source.topic), ("partition", "\(terms.source.partition.rawValue)"), ("offset", "\(end)"),
-            ("group", terms.groupID), ("delivery.count", "\(state.deliveryCount)"), ("message", message),
+            ("topic", terms.source.topic), ("partition", "\(terms.source.partition.rawValue)"),
+            ("offset", "\(end)"),
+            ("group", terms.groupID), ("delivery.count", "\(state.deliveryCount)"),
+            ("message", message),
         ].map { (name: Self.prefix + $0, value: Array($1.utf8)) }
     }
 
@@ -107,12 +129,16 @@ struct DeadLetterBatch: ~Copyable {
         let payload = (key?.byteCount ?? 0) + (value?.byteCount ?? 0)
         let byteCount = headers.reduce(32 + payload) { $0 + Self.byteCount(of: $1) }
         // Only a single letter may make a batch larger than a page.
-        let limit = builder.recordCount == 0 ? terms.maxBytes : min(terms.maxBytes, DeadLetterWriter.pageBytes)
+        let limit =
+            builder.recordCount == 0
+            ? terms.maxBytes : min(terms.maxBytes, DeadLetterWriter.pageBytes)
         guard builder.byteCount + byteCount <= limit else { return false }
         builder.append(timestamp: terms.time.rawValue, key: key, value: value, headers: headers)
         end += 1
         return true
     }
 
-    private static func byteCount(of header: Headers.Element) -> Int { 10 + header.name.utf8.count + (header.value?.count ?? 0) }
+    private static func byteCount(of header: Headers.Element) -> Int {
+        10 + header.name.utf8.count + (header.value?.count ?? 0)
+    }
 }

@@ -28,7 +28,9 @@ struct DeadLetterTopic: Sendable {
 
     /// The topic must consent, because those who configure the group or reject its records need no right to write to it.
     init(_ name: String, for partition: Int32, on broker: BrokerCore) throws(DeadLetterFault) {
-        guard let topic = broker.image.topics[name] else { throw DeadLetterFault("the topic does not exist") }
+        guard let topic = broker.image.topics[name] else {
+            throw DeadLetterFault("the topic does not exist")
+        }
         let settings = broker.configuration(of: topic)
         guard settings.takesDeadLetters else {
             throw DeadLetterFault("the topic lacks errors.deadletterqueue.group.enable=true")
@@ -41,7 +43,9 @@ struct DeadLetterTopic: Sendable {
     }
 
     /// Writes a batch as with acks=all; `done` is called once, on any thread.
-    func write(_ letters: consuming DeadLetterBatch, _ commits: CommitWaits, _ done: @escaping Completion) {
+    func write(
+        _ letters: consuming DeadLetterBatch, _ commits: CommitWaits, _ done: @escaping Completion
+    ) {
         var buffer = ByteBuffer()
         let header = letters.finish(into: &buffer)
         guard header.recordCount > 0 else { return done(nil) }
@@ -51,9 +55,14 @@ struct DeadLetterTopic: Sendable {
         }
         do throws(ReplicaError) {
             var frame = buffer.mutableBytes
-            let batch = try replica.append(&frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1, now: broker.wallTime)
-            commits.after(CommitGoal(batch.end, in: replica, epoch: batch.leaderEpoch)) { [index] isCommitted in
-                done(isCommitted ? nil : DeadLetterFault("its partition \(index) does not commit them"))
+            let batch = try replica.append(
+                &frame, batchAt: 0..<header.byteCount, header: header, requiredAcks: -1,
+                now: broker.wallTime)
+            commits.after(CommitGoal(batch.end, in: replica, epoch: batch.leaderEpoch)) {
+                [index] isCommitted in
+                done(
+                    isCommitted
+                        ? nil : DeadLetterFault("its partition \(index) does not commit them"))
             }
         } catch {
             done(DeadLetterFault("its partition \(index) refuses them (\(error))"))
@@ -67,8 +76,11 @@ struct DeadLetterTopic: Sendable {
         var data = ProduceRequest.TopicData()
         (data.name, data.topicId, data.partitionData) = (topic.name, topic.id, [partition])
         var request = ProduceRequest()
-        (request.acks, request.timeoutMs, request.topicData) = (-1, Int32(clamping: timeoutMs), [data])
-        broker.askBroker(leader, request, over: .deadLetters, timeoutMs: timeoutMs + 1000) { [index] result in
+        (request.acks, request.timeoutMs, request.topicData) = (
+            -1, Int32(clamping: timeoutMs), [data]
+        )
+        broker.askBroker(leader, request, over: .deadLetters, timeoutMs: timeoutMs + 1000) {
+            [index] result in
             guard let answer = (try? result.get())?.responses.first?.partitionResponses.first else {
                 return done(DeadLetterFault("no leader of its partition \(index) answers"))
             }

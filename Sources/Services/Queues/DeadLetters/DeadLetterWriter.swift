@@ -39,17 +39,22 @@ final class DeadLetterWriter: Sendable {
 
     /// Has the due letters of a partition written, until a batch fails.
     func add(_ partition: SharePartition, on broker: BrokerCore) {
-        state.withLock { if $0.enlisted.insert(partition.key).inserted { $0.line.append(partition) } }
+        state.withLock {
+            if $0.enlisted.insert(partition.key).inserted { $0.line.append(partition) }
+        }
         beginNext(on: broker)
     }
 
     private func beginNext(on broker: BrokerCore) {
         let next = state.withLock { state in
-            state.line.isEmpty || state.enlisted.count - state.line.count >= Self.mostBatches ? nil : state.line.removeFirst()
+            state.line.isEmpty || state.enlisted.count - state.line.count >= Self.mostBatches
+                ? nil : state.line.removeFirst()
         }
         guard let next else { return }
         queue.add { [self] in
-            let due = next.withLock { $0.state.failure == nil ? $0.state.deadLetters : [] }.sorted { $0.firstOffset < $1.firstOffset }
+            let due = next.withLock { $0.state.failure == nil ? $0.state.deadLetters : [] }.sorted {
+                $0.firstOffset < $1.firstOffset
+            }
             do throws(DeadLetterFault) {
                 try write(due, of: next, on: broker)
             } catch {
@@ -58,9 +63,12 @@ final class DeadLetterWriter: Sendable {
         }
     }
 
-    private func write(_ due: [StateBatch], of partition: SharePartition, on broker: BrokerCore) throws(DeadLetterFault) {
+    private func write(_ due: [StateBatch], of partition: SharePartition, on broker: BrokerCore)
+        throws(DeadLetterFault)
+    {
         let (key, source) = (partition.key, partition.replica.partition)
-        let settings = ShareGroupSettings(of: key.groupID, in: broker.image, broker.configuration.shares)
+        let settings = ShareGroupSettings(
+            of: key.groupID, in: broker.image, broker.configuration.shares)
         // A group that reads its own dead letters would write them again and again.
         guard !due.isEmpty, let name = settings.deadLetterTopic, name != source.topic else {
             return end(due, of: partition, with: .success(.max), on: broker)
@@ -70,19 +78,28 @@ final class DeadLetterWriter: Sendable {
             for: due,
             .init(
                 groupID: key.groupID, source: source, deliveryLimit: settings.deliveryCountLimit,
-                copiesRecords: settings.copiesDeadLetters, maxBytes: topic.maxBytes, time: broker.wallTime))
+                copiesRecords: settings.copiesDeadLetters, maxBytes: topic.maxBytes,
+                time: broker.wallTime))
         try fill(&letters, from: partition)
-        let (reached, count, byteCount) = (letters.end, letters.builder.recordCount, letters.builder.byteCount)
-        guard reached > due[0].firstOffset else { throw DeadLetterFault("its max.message.bytes is too small") }
+        let (reached, count, byteCount) = (
+            letters.end, letters.builder.recordCount, letters.builder.byteCount
+        )
+        guard reached > due[0].firstOffset else {
+            throw DeadLetterFault("its max.message.bytes is too small")
+        }
         broker.memory.enter(byteCount, in: .shares)
         topic.write(letters, partition.commits) { [self] fault in
             broker.memory.enter(-byteCount, in: .shares)
             if fault == nil { partition.surroundings.meter.deadLetters.add(count) }
-            end(due, of: partition, with: fault.map { .failure($0) } ?? .success(reached), on: broker)
+            end(
+                due, of: partition, with: fault.map { .failure($0) } ?? .success(reached),
+                on: broker)
         }
     }
 
-    private func fill(_ letters: inout DeadLetterBatch, from partition: SharePartition) throws(DeadLetterFault) {
+    private func fill(_ letters: inout DeadLetterBatch, from partition: SharePartition)
+        throws(DeadLetterFault)
+    {
         var request = ReadRequest()
         (request.currentLeaderEpoch, request.maxBytes) = (partition.leaderEpoch, Self.pageBytes)
         let result = partition.replica.read(at: Offset(rawValue: letters.end), request)
@@ -90,8 +107,12 @@ final class DeadLetterWriter: Sendable {
             letters.addWithoutRecords(upTo: result.logStartOffset.rawValue)
             return
         }
-        guard let slice = result.slice, let bytes = try? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
-        else { throw DeadLetterFault("offset \(letters.end) of \(partition.replica.partition) cannot be read") }
+        guard let slice = result.slice,
+            let bytes = try? slice.file.bytes(in: slice.offset..<slice.offset + slice.count)
+        else {
+            throw DeadLetterFault(
+                "offset \(letters.end) of \(partition.replica.partition) cannot be read")
+        }
         let memory = partition.surroundings.memory
         var entered = 0
         defer { memory.enter(-entered, in: .shares) }
@@ -102,7 +123,10 @@ final class DeadLetterWriter: Sendable {
     }
 
     /// Ends a partition's turn; a success has the offset before which the letters are written.
-    private func end(_ due: [StateBatch], of partition: SharePartition, with result: Result<Int64, DeadLetterFault>, on broker: BrokerCore) {
+    private func end(
+        _ due: [StateBatch], of partition: SharePartition,
+        with result: Result<Int64, DeadLetterFault>, on broker: BrokerCore
+    ) {
         let now = broker.clock()
         let hasMore = partition.withLock { shared in
             shared.state.endDeadLetters(due, with: result, now: now)
@@ -110,7 +134,11 @@ final class DeadLetterWriter: Sendable {
         }
         partition.proceed(now: now)
         state.withLock { state in
-            if hasMore { state.line.append(partition) } else { state.enlisted.remove(partition.key) }
+            if hasMore {
+                state.line.append(partition)
+            } else {
+                state.enlisted.remove(partition.key)
+            }
         }
         beginNext(on: broker)
     }

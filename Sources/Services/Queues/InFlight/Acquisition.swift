@@ -66,7 +66,9 @@ struct Acquisition {
 
     /// Records that have often failed are not delivered with others.
     private mutating func admits(_ delivery: Delivery, isNew: Bool) -> Bool {
-        guard !isThrottled else { return wanted > 0 && ranges[0].deliveryCount == delivery.count + 1 }
+        guard !isThrottled else {
+            return wanted > 0 && ranges[0].deliveryCount == delivery.count + 1
+        }
         guard let portion = rules.portion(of: delivery.batchSize, after: delivery.count) else {
             return (wanted > 0 || !demand.isExact) && (room > 0 || !isNew)
         }

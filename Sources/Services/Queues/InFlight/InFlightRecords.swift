@@ -55,7 +55,9 @@ struct InFlightRecords: Sendable {
     }
 
     /// Where the next delivery begins; nil while too many records are in flight.
-    var next: Int64? { records.firstAvailable < records.end || room > 0 ? records.firstAvailable : nil }
+    var next: Int64? {
+        records.firstAvailable < records.end || room > 0 ? records.firstAvailable : nil
+    }
 
     /// The offsets to read for so many records, with those between them that are not available.
     func offsets(for count: Int64) -> Range<Int64>? {
@@ -77,8 +79,11 @@ struct InFlightRecords: Sendable {
     mutating func acquire(
         _ batches: [Range<Int64>], readFor offsets: Range<Int64>, _ demand: Demand, now: Instant
     ) -> [AcquiredRange] {
-        var choice = Acquisition(from: max(offsets.lowerBound, records.start), demand, room: room, rules)
-        if batches.allSatisfy({ choice.take($0, of: records) }) { choice.skip(to: offsets.upperBound) }
+        var choice = Acquisition(
+            from: max(offsets.lowerBound, records.start), demand, room: room, rules)
+        if batches.allSatisfy({ choice.take($0, of: records) }) {
+            choice.skip(to: offsets.upperBound)
+        }
         for offsets in choice.empty {
             change(offsets) { $0.phase == .available ? .archived : nil }
         }
@@ -107,7 +112,9 @@ struct InFlightRecords: Sendable {
     // MARK: Ending deliveries
 
     /// Applies all verdicts, or none; those before the start are ignored.
-    mutating func acknowledge(_ verdicts: [RecordVerdict], by owner: LockOwner, now: Instant) throws(ShareFailure) {
+    mutating func acknowledge(_ verdicts: [RecordVerdict], by owner: LockOwner, now: Instant)
+        throws(ShareFailure)
+    {
         for verdict in verdicts { try check(verdict.offsets, areHeldBy: owner) }
         let rules = rules
         for verdict in verdicts {
@@ -116,7 +123,8 @@ struct InFlightRecords: Sendable {
             case .accept: change(verdict.offsets) { _ in .acknowledged }
             case .reject: change(verdict.offsets) { _ in rules.undeliverable }
             case .release: release(verdict.offsets, now: now) { _ in true }
-            case .renew: records.update(verdict.offsets) { $1.phase = rules.lock(for: owner, now: now) }
+            case .renew:
+                records.update(verdict.offsets) { $1.phase = rules.lock(for: owner, now: now) }
             }
         }
         records.tidy()
@@ -132,7 +140,8 @@ struct InFlightRecords: Sendable {
         while offset < offsets.upperBound {
             let run = records.run(from: offset)
             guard run.delivery.owner == owner else {
-                throw ShareFailure(.invalidRecordState, "The member does not hold the lock of offset \(offset).")
+                throw ShareFailure(
+                    .invalidRecordState, "The member does not hold the lock of offset \(offset).")
             }
             offset = run.offsets.upperBound
         }
@@ -148,7 +157,9 @@ struct InFlightRecords: Sendable {
     mutating func expire(now: Instant) {
         guard records.nextDeadline <= now else { return }
         release(records.start..<records.end, now: now) { $0.owner != nil && $0.deadline <= now }
-        records.update(records.start..<records.end) { if $1.deadline <= now { $1.phase = .available } }
+        records.update(records.start..<records.end) {
+            if $1.deadline <= now { $1.phase = .available }
+        }
         records.tidy()
     }
 
@@ -164,13 +175,18 @@ struct InFlightRecords: Sendable {
         records.tidy()
     }
 
-    private mutating func release(_ offsets: Range<Int64>, now: Instant, where isMeant: (Delivery) -> Bool) {
+    private mutating func release(
+        _ offsets: Range<Int64>, now: Instant, where isMeant: (Delivery) -> Bool
+    ) {
         let (rules, before) = (rules, changes.count)
         change(offsets) { delivery in
             guard isMeant(delivery) else { return nil }
-            return delivery.count < rules.deliveryLimit ? rules.rest(after: delivery.count, now: now) : rules.undeliverable
+            return delivery.count < rules.deliveryLimit
+                ? rules.rest(after: delivery.count, now: now) : rules.undeliverable
         }
-        for batch in changes[before...] where batch.state != .available { exhaustedCount += batch.offsets.count }
+        for batch in changes[before...] where batch.state != .available {
+            exhaustedCount += batch.offsets.count
+        }
     }
 
     // MARK: Storing
@@ -194,7 +210,9 @@ struct InFlightRecords: Sendable {
     /// What the store lacks for the present ``revision``.
     mutating func takeChanges(stateEpoch: Int32) -> ShareState {
         var batches = changes.filter { $0.lastOffset >= records.start }
-        for index in batches.indices { batches[index].firstOffset = max(batches[index].firstOffset, records.start) }
+        for index in batches.indices {
+            batches[index].firstOffset = max(batches[index].firstOffset, records.start)
+        }
         changes.removeAll(keepingCapacity: changes.capacity <= 16)
         return ShareState(
             stateEpoch: stateEpoch, startOffset: records.start,
@@ -229,6 +247,8 @@ extension StateBatch {
             case .archiving: .archiving
             case .archived: .archived
             }
-        self.init(firstOffset: offsets.lowerBound, lastOffset: offsets.upperBound - 1, state: state, deliveryCount: delivery.count)
+        self.init(
+            firstOffset: offsets.lowerBound, lastOffset: offsets.upperBound - 1, state: state,
+            deliveryCount: delivery.count)
     }
 }

@@ -63,12 +63,15 @@ struct RecordRuns: Sendable {
     /// The rest of the run that holds an offset; the one behind ``end`` has no end.
     func run(from offset: Int64) -> Run {
         let index = index(of: offset)
-        guard index < runs.count else { return Run(offsets: offset..<Int64.max, delivery: Delivery()) }
+        guard index < runs.count else {
+            return Run(offsets: offset..<Int64.max, delivery: Delivery())
+        }
         return Run(offsets: offset..<runs[index].offsets.upperBound, delivery: runs[index].delivery)
     }
 
     /// Shows each run among some offsets for a change; ``tidy()`` must follow.
-    mutating func update(_ offsets: Range<Int64>, _ change: (Range<Int64>, inout Delivery) -> Void) {
+    mutating func update(_ offsets: Range<Int64>, _ change: (Range<Int64>, inout Delivery) -> Void)
+    {
         let offsets = offsets.clamped(to: start..<Int64.max)
         guard !offsets.isEmpty else { return }
         if offsets.upperBound > end {
@@ -118,7 +121,8 @@ struct RecordRuns: Sendable {
         guard index < runs.count, runs[index].offsets.lowerBound < offset else { return index }
         let run = runs[index]
         runs[index].offsets = run.offsets.lowerBound..<offset
-        runs.insert(Run(offsets: offset..<run.offsets.upperBound, delivery: run.delivery), at: index + 1)
+        runs.insert(
+            Run(offsets: offset..<run.offsets.upperBound, delivery: run.delivery), at: index + 1)
         return index + 1
     }
 }

@@ -31,6 +31,7 @@ package struct ShareFailure: Error, Equatable, Sendable {
 
     static var noMemory: ShareFailure {
         ShareFailure(
-            .unknownServerError, "The broker has no more memory for share groups: see strom.memory.state.bytes.")
+            .unknownServerError,
+            "The broker has no more memory for share groups: see strom.memory.state.bytes.")
     }
 }

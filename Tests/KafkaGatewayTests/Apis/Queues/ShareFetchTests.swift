@@ -20,7 +20,8 @@ import Testing
         let queue = try TestQueue()
         _ = try queue.answer(to: queue.fetch(by: "a"))
         queue.world.context.noteEnd(of: queue.world.connection)
-        #expect(try queue.fetch(by: "a").answer?.errorCode == ErrorCode.shareSessionNotFound.rawValue)
+        #expect(
+            try queue.fetch(by: "a").answer?.errorCode == ErrorCode.shareSessionNotFound.rawValue)
         #expect(try queue.acquired(by: queue.fetch(by: "b")) == [[0, 2, 2]])
     }
 
@@ -37,6 +38,7 @@ import Testing
         let second = try queue.fetch(by: "b")
         #expect(second.answer == nil)
         queue.world.pass(milliseconds: 500)
-        #expect(try queue.answer(to: second)?.errorCode == ErrorCode.shareSessionLimitReached.rawValue)
+        #expect(
+            try queue.answer(to: second)?.errorCode == ErrorCode.shareSessionLimitReached.rawValue)
     }
 }

@@ -22,14 +22,17 @@ final class TestQueue {
             configure(&$0)
         }
         topic = try world.create("t")
-        _ = try world.broker.topicCreator.createAutomatically("__share_group_state", now: world.context.wallTime)
+        _ = try world.broker.topicCreator.createAutomatically(
+            "__share_group_state", now: world.context.wallTime)
         _ = try world.produce(world.batch(["a", "b", "c"]), to: "t")
         reset(to: 0, stateEpoch: 1)
     }
 
     func reset(to start: Int64, stateEpoch: Int32) {
         let key = SharePartitionKey(groupID: "g", topicID: topic, partition: 0)
-        world.broker.shareStates.initialize(key, stateEpoch: stateEpoch, startOffset: start) { #expect($0 == .none) }
+        world.broker.shareStates.initialize(key, stateEpoch: stateEpoch, startOffset: start) {
+            #expect($0 == .none)
+        }
         for _ in 0..<3 { commit() }
     }
 
@@ -49,7 +52,9 @@ final class TestQueue {
 
     func fetch(by member: String, version: Int16 = 2) throws -> ApiWorld.Held<ShareFetchResponse> {
         try world.begin(ShareFetch.self, version: version) { request in
-            (request.groupId, request.memberId, request.shareSessionEpoch) = ("g", member, nextEpoch(of: member))
+            (request.groupId, request.memberId, request.shareSessionEpoch) = (
+                "g", member, nextEpoch(of: member)
+            )
             (request.maxWaitMs, request.maxRecords, request.batchSize) = (500, 10, 10)
             request.topics = [.init()]
             (request.topics[0].topicId, request.topics[0].partitions) = (topic, [.init()])
@@ -63,9 +68,13 @@ final class TestQueue {
         }
     }
 
-    func acknowledge(_ first: Int64, _ last: Int64, as types: [Int8], by member: String, version: Int16 = 2) throws -> ApiWorld.Held<ShareAcknowledgeResponse> {
+    func acknowledge(
+        _ first: Int64, _ last: Int64, as types: [Int8], by member: String, version: Int16 = 2
+    ) throws -> ApiWorld.Held<ShareAcknowledgeResponse> {
         try world.begin(ShareAcknowledge.self, version: version) { request in
-            (request.groupId, request.memberId, request.shareSessionEpoch) = ("g", member, nextEpoch(of: member))
+            (request.groupId, request.memberId, request.shareSessionEpoch) = (
+                "g", member, nextEpoch(of: member)
+            )
             var batch = ShareAcknowledgeRequest.Topics.Partitions.AcknowledgementBatches()
             (batch.firstOffset, batch.lastOffset, batch.acknowledgeTypes) = (first, last, types)
             request.topics = [.init()]

@@ -9,18 +9,28 @@ import Testing
 
 @Suite struct DeadLetterBatchTests {
     /// The letters for all records of a batch but the first, as "offset:size of the value".
-    private func letters(for sizes: [Int], isDamaged: Bool = false) throws -> (letters: [String], end: Int64) {
+    private func letters(for sizes: [Int], isDamaged: Bool = false) throws -> (
+        letters: [String], end: Int64
+    ) {
         var source = RecordBatchBuilder()
         for size in sizes {
-            source.append(timestamp: 0, key: nil, value: [UInt8](repeating: 7, count: size), headers: [("__dlq.errors.offset", [63])])
+            source.append(
+                timestamp: 0, key: nil, value: [UInt8](repeating: 7, count: size),
+                headers: [("__dlq.errors.offset", [63])])
         }
         let written = source.finish()
         var bytes = written.bytes.array
         if isDamaged { bytes[70] ^= 1 }
         var batch = DeadLetterBatch(
-            for: [StateBatch(firstOffset: 1, lastOffset: Int64(sizes.count) - 1, state: .archiving, deliveryCount: 1)],
+            for: [
+                StateBatch(
+                    firstOffset: 1, lastOffset: Int64(sizes.count) - 1, state: .archiving,
+                    deliveryCount: 1)
+            ],
             .init(
-                groupID: "g", source: TopicPartition(topic: "t", partition: PartitionIndex(rawValue: 0)), deliveryLimit: 5,
+                groupID: "g",
+                source: TopicPartition(topic: "t", partition: PartitionIndex(rawValue: 0)),
+                deliveryLimit: 5,
                 copiesRecords: true, maxBytes: 2000, time: Timestamp(rawValue: 1)))
         unsafe batch.add(from: bytes.span.bytes) { _ in }
         var letters: [String] = []
@@ -32,7 +42,8 @@ import Testing
             let size = record.value?.byteCount ?? -1
             record.forEachHeader { header in
                 guard header.name.array == Array("__dlq.errors.offset".utf8) else { return }
-                letters.append("\(String(decoding: header.value?.array ?? [], as: UTF8.self)):\(size)")
+                letters.append(
+                    "\(String(decoding: header.value?.array ?? [], as: UTF8.self)):\(size)")
             }
             return true
         }

@@ -12,18 +12,28 @@ import Testing
         var now = Instant.now()
         var inFlight: InFlightRecords
 
-        init(_ rules: DeliveryRules = DeliveryRules()) { inFlight = InFlightRecords(start: 0, rules, now: now) }
+        init(_ rules: DeliveryRules = DeliveryRules()) {
+            inFlight = InFlightRecords(start: 0, rules, now: now)
+        }
 
         @discardableResult
-        mutating func fetch(_ count: Int64, by member: Int = 1, isExact: Bool = false) -> [AcquiredRange] {
+        mutating func fetch(_ count: Int64, by member: Int = 1, isExact: Bool = false)
+            -> [AcquiredRange]
+        {
             guard let wanted = inFlight.offsets(for: count) else { return [] }
-            let batches = stride(from: wanted.lowerBound / 10 * 10, to: wanted.upperBound, by: 10).map { $0..<$0 + 10 }
-            let demand = Demand(owner: LockOwner(number: member), maxRecords: count, batchSize: 500, isExact: isExact)
+            let batches = stride(from: wanted.lowerBound / 10 * 10, to: wanted.upperBound, by: 10)
+                .map { $0..<$0 + 10 }
+            let demand = Demand(
+                owner: LockOwner(number: member), maxRecords: count, batchSize: 500,
+                isExact: isExact)
             return inFlight.acquire(batches, readFor: wanted, demand, now: now)
         }
 
-        mutating func say(_ kind: RecordVerdict.Kind, _ offsets: Range<Int64>..., by member: Int = 1) throws(ShareFailure) {
-            try inFlight.acknowledge(offsets.map { RecordVerdict(kind, $0) }, by: LockOwner(number: member), now: now)
+        mutating func say(
+            _ kind: RecordVerdict.Kind, _ offsets: Range<Int64>..., by member: Int = 1
+        ) throws(ShareFailure) {
+            try inFlight.acknowledge(
+                offsets.map { RecordVerdict(kind, $0) }, by: LockOwner(number: member), now: now)
         }
 
         mutating func pass(_ milliseconds: Int64) {
@@ -62,7 +72,9 @@ import Testing
         while queue.inFlight.records.start < 100 {
             let ranges = queue.fetch(100).map(\.offsets)
             try #require(!ranges.isEmpty)
-            for offsets in ranges { try queue.say(ranges.contains { $0.contains(33) } ? .release : .accept, offsets) }
+            for offsets in ranges {
+                try queue.say(ranges.contains { $0.contains(33) } ? .release : .accept, offsets)
+            }
         }
         #expect(queue.inFlight.exhaustedCount == 1)
     }
@@ -80,7 +92,9 @@ import Testing
     }
 
     @Test(arguments: [(0, nil), (100, 100)] as [(Int64, Int64?)])
-    func `an old record stops a queue only if that has no delays`(backoffMs: Int64, next: Int64?) throws {
+    func `an old record stops a queue only if that has no delays`(backoffMs: Int64, next: Int64?)
+        throws
+    {
         var queue = Queue(DeliveryRules(maxLocks: 100, backoffMs: backoffMs))
         #expect(queue.fetch(500).map(\.offsets) == [0..<100])
         try queue.say(.accept, 1..<100)
@@ -98,8 +112,11 @@ import Testing
         var queue = Queue()
         queue.fetch(10)
         try queue.say(.release, 0..<10)
-        let demand = Demand(owner: LockOwner(number: 1), maxRecords: 10, batchSize: 10, isExact: false)
-        #expect(queue.inFlight.acquire([9000..<9001], readFor: 0..<9001, demand, now: queue.now).map(\.offsets) == [9000..<9001])
+        let demand = Demand(
+            owner: LockOwner(number: 1), maxRecords: 10, batchSize: 10, isExact: false)
+        #expect(
+            queue.inFlight.acquire([9000..<9001], readFor: 0..<9001, demand, now: queue.now).map(
+                \.offsets) == [9000..<9001])
         #expect(queue.inFlight.records.start == 9000)
     }
 
@@ -109,7 +126,9 @@ import Testing
         var queue = Queue(DeliveryRules(deliveryLimit: 1000, maxLocks: 100))
         var (accepted, stored): (Set<Int64>, [StateBatch]) = ([], [])
         for _ in 0..<60 {
-            for offset in queue.fetch(random.pick([1, 7, 30]), isExact: random.happens(0.5)).flatMap(\.offsets) {
+            for offset in queue.fetch(random.pick([1, 7, 30]), isExact: random.happens(0.5))
+                .flatMap(\.offsets)
+            {
                 try #require(!accepted.contains(offset))
                 let kind = random.pick([RecordVerdict.Kind.accept, .accept, .release, .renew])
                 try queue.say(kind, offset..<offset + 1)
@@ -118,7 +137,8 @@ import Testing
             queue.pass(8000)
             let changes = queue.inFlight.takeChanges(stateEpoch: 0)
             stored += changes.batches
-            let loaded = InFlightRecords(start: changes.startOffset, stored, queue.inFlight.rules, now: queue.now)
+            let loaded = InFlightRecords(
+                start: changes.startOffset, stored, queue.inFlight.rules, now: queue.now)
             let finished = loaded.records.runs.filter(\.delivery.isFinished).flatMap(\.offsets)
             try #require(Set(finished).union(0..<changes.startOffset) == accepted)
             try #require(changes.deliveryCompleteCount == finished.count)

@@ -38,7 +38,9 @@ final class QueueChecker: @unchecked Sendable {
     /// SH1: a finished record is not delivered again. SH2: nor is a locked one, by the same leader.
     func delivered(_ place: Place, count: Int16, isSent: Bool, _ lock: Lock, now: Int64) {
         let history = histories[place] ?? History()
-        if history.finishedAt < lock.askedAt { checkers.report("SH1", "\(place) was finished, and is delivered again") }
+        if history.finishedAt < lock.askedAt {
+            checkers.report("SH1", "\(place) was finished, and is delivered again")
+        }
         // The clocks of the machines drift.
         if let held = history.lock, held.leader == lock.leader, held.connection.isOpen,
             now < min(held.askedAt, lock.askedAt) + Self.lockMs * 800
@@ -46,7 +48,9 @@ final class QueueChecker: @unchecked Sendable {
             checkers.report("SH2", "\(place) is locked, and is delivered again")
         }
         if !isSent { checkers.report("SH3", "\(place) is acquired, and is not in the answer") }
-        if count > Self.deliveryLimit { checkers.report("SH2", "\(place) is delivered \(count) times") }
+        if count > Self.deliveryLimit {
+            checkers.report("SH2", "\(place) is delivered \(count) times")
+        }
         histories[place, default: History()].lock = lock
         deliveries += 1
     }
@@ -57,19 +61,24 @@ final class QueueChecker: @unchecked Sendable {
     }
 
     func confirmed(_ verdict: RecordVerdict.Kind, on place: Place, now: Int64) {
-        guard verdict == .accept || verdict == .reject, histories[place]?.finishedAt == .max else { return }
+        guard verdict == .accept || verdict == .reject, histories[place]?.finishedAt == .max else {
+            return
+        }
         histories[place]?.finishedAt = now
     }
 
     /// SH3: each committed record is accepted or has a dead letter. SH4: no other is delivered or has a letter.
     func check(committed: [Place], letters: [Place: Int16]) throws {
         for place in committed where letters[place] == nil {
-            try hold("SH3", histories[place]?.verdicts.contains(.accept) == true, "\(place) is skipped")
+            try hold(
+                "SH3", histories[place]?.verdicts.contains(.accept) == true, "\(place) is skipped")
         }
         let strays = Set(histories.keys).union(letters.keys).subtracting(committed)
         try hold("SH4", strays.isEmpty, "\(strays) are not committed")
         for (place, count) in letters where count < Self.deliveryLimit {
-            try hold("SH4", histories[place]?.verdicts.contains(.reject) == true, "\(place) is given up after \(count) deliveries")
+            try hold(
+                "SH4", histories[place]?.verdicts.contains(.reject) == true,
+                "\(place) is given up after \(count) deliveries")
         }
     }
 }

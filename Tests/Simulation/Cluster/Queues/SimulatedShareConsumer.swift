@@ -35,7 +35,9 @@ final class SimulatedShareConsumer: @unchecked Sendable {
     private var isOver = false
 
     init(_ name: String, of clients: QueueClients, on stage: ClusterStage) {
-        (self.name, self.stage, coordinators, checker) = (name, stage, clients.coordinators, clients.checker)
+        (self.name, self.stage, coordinators, checker) = (
+            name, stage, clients.coordinators, clients.checker
+        )
         topics = Dictionary(uniqueKeysWithValues: clients.topics.map { ($0.id, $0) })
         sendHeartbeat(to: nil)
         choosePartition()
@@ -50,17 +52,24 @@ final class SimulatedShareConsumer: @unchecked Sendable {
     private func sendHeartbeat(to coordinator: PeerAddress?) {
         guard !isOver else { return }
         guard let coordinator else {
-            return stage.findLeader(of: 0, of: coordinators, after: 100_000) { [self] in sendHeartbeat(to: $0?.address) }
+            return stage.findLeader(of: 0, of: coordinators, after: 100_000) { [self] in
+                sendHeartbeat(to: $0?.address)
+            }
         }
         var request = ShareGroupHeartbeatRequest()
-        (request.groupId, request.memberId, request.memberEpoch) = (QueueClients.group, name, memberEpoch)
+        (request.groupId, request.memberId, request.memberEpoch) = (
+            QueueClients.group, name, memberEpoch
+        )
         request.subscribedTopicNames = topics.values.map(\.name).sorted()
         stage.request(request, to: coordinator, timeoutMs: 1500) { [self] response in
             let code = response.map { ErrorCode(rawValue: $0.errorCode) }
             if code == .unknownMemberId || code == .fencedMemberEpoch { memberEpoch = 0 }
             guard let response, response.errorCode == 0 else { return sendHeartbeat(to: nil) }
             memberEpoch = response.memberEpoch
-            assigned = response.assignment?.topicPartitions.flatMap { topic in topic.partitions.map { ShareTarget(topic.topicId, $0) } } ?? assigned
+            assigned =
+                response.assignment?.topicPartitions.flatMap { topic in
+                    topic.partitions.map { ShareTarget(topic.topicId, $0) }
+                } ?? assigned
             stage.later(500_000) { [self] in sendHeartbeat(to: coordinator) }
         }
     }
@@ -74,7 +83,9 @@ final class SimulatedShareConsumer: @unchecked Sendable {
         guard let topic = topics[target.topicID] else { return }
         stage.findLeader(of: target.partition, of: topic, after: 100_000) { [self] route in
             guard !isOver, let address = route?.address else { return choosePartition() }
-            let session = sessions[address].flatMap { $0.connection.isOpen ? $0 : nil } ?? Session(SimulatedConnection(to: address, on: stage))
+            let session =
+                sessions[address].flatMap { $0.connection.isOpen ? $0 : nil }
+                ?? Session(SimulatedConnection(to: address, on: stage))
             sessions[address] = session
             fetch(target, with: [], in: session)
         }
@@ -84,12 +95,16 @@ final class SimulatedShareConsumer: @unchecked Sendable {
         guard !isOver else { return }
         var request = request(for: target, with: verdicts)
         (request.shareSessionEpoch, session.epoch) = (session.epoch, session.epoch + 1)
-        for verdict in verdicts { checker.sent(verdict.kind, on: place(verdict.target, verdict.offset)) }
+        for verdict in verdicts {
+            checker.sent(verdict.kind, on: place(verdict.target, verdict.offset))
+        }
         let askedAt = stage.now
-        let witness = SimulatedConnection.Witness<PeerReply<ShareFetchResponse>>(answered: { [self] in
+        let witness = SimulatedConnection.Witness<PeerReply<ShareFetchResponse>>(answered: {
+            [self] in
             check($0, from: $1, on: session.connection, askedAt: askedAt)
         })
-        session.connection.send(EncodedRequest(request) { $0 }, timeoutMs: 2000, witness: witness) { [self] result in
+        session.connection.send(EncodedRequest(request) { $0 }, timeoutMs: 2000, witness: witness) {
+            [self] result in
             guard let response = try? result.get().response, response.errorCode == 0 else {
                 session.connection.close()
                 return choosePartition()
@@ -97,8 +112,10 @@ final class SimulatedShareConsumer: @unchecked Sendable {
             let next = take(response, to: verdicts)
             guard !next.isEmpty else { return choosePartition() }
             let pauses = !isDiligent && stage.draw { $0.happens(0.1) }
-            stage.later(within: pauses ? 500_000..<6_000_000 : 0..<(isDiligent ? 1000 : 200_000)) { [self] in
-                fetch(target, with: stage.draw { pauses && $0.happens(0.5) } ? [] : next, in: session)
+            stage.later(within: pauses ? 500_000..<6_000_000 : 0..<(isDiligent ? 1000 : 200_000)) {
+                [self] in
+                fetch(
+                    target, with: stage.draw { pauses && $0.happens(0.5) } ? [] : next, in: session)
             }
         }
     }
@@ -107,14 +124,18 @@ final class SimulatedShareConsumer: @unchecked Sendable {
         var request = ShareFetchRequest()
         (request.groupId, request.memberId, request.batchSize) = (QueueClients.group, name, 10)
         request.isRenewAck = verdicts.contains { $0.kind == .renew }
-        (request.maxWaitMs, request.maxBytes, request.maxRecords) = request.isRenewAck ? (0, 0, 0) : (200, 1 << 20, stage.draw { $0.pick([3, 20, 200]) })
+        (request.maxWaitMs, request.maxBytes, request.maxRecords) =
+            request.isRenewAck ? (0, 0, 0) : (200, 1 << 20, stage.draw { $0.pick([3, 20, 200]) })
         request.shareAcquireMode = stage.draw { $0.pick([0, 1]) }
         request.topics = Set(verdicts.map(\.target) + [target]).map { target in
             var partition = ShareFetchRequest.Topics.Partitions()
             partition.partitionIndex = target.partition
-            partition.acknowledgementBatches = verdicts.filter { $0.target == target }.map { verdict in
+            partition.acknowledgementBatches = verdicts.filter { $0.target == target }.map {
+                verdict in
                 var batch = ShareFetchRequest.Topics.Partitions.AcknowledgementBatches()
-                (batch.firstOffset, batch.lastOffset, batch.acknowledgeTypes) = (verdict.offset, verdict.offset, [verdict.kind.rawValue])
+                (batch.firstOffset, batch.lastOffset, batch.acknowledgeTypes) = (
+                    verdict.offset, verdict.offset, [verdict.kind.rawValue]
+                )
                 return batch
             }
             var topic = ShareFetchRequest.Topics()
@@ -128,20 +149,34 @@ final class SimulatedShareConsumer: @unchecked Sendable {
     private func take(_ response: ShareFetchResponse, to verdicts: [Verdict]) -> [Verdict] {
         response.parts.flatMap { target, part in
             let taken = verdicts.filter { $0.target == target && part.acknowledgeErrorCode == 0 }
-            for verdict in taken { checker.confirmed(verdict.kind, on: place(target, verdict.offset), now: stage.now) }
-            let held = taken.filter { $0.kind == .renew }.map(\.offset) + part.acquiredRecords.flatMap { $0.firstOffset...$0.lastOffset }
+            for verdict in taken {
+                checker.confirmed(verdict.kind, on: place(target, verdict.offset), now: stage.now)
+            }
+            let held =
+                taken.filter { $0.kind == .renew }.map(\.offset)
+                + part.acquiredRecords.flatMap { $0.firstOffset...$0.lastOffset }
             return held.map { (target, $0, isDiligent ? .accept : judge($0)) }
         }
     }
 
     private func judge(_ offset: Int64) -> RecordVerdict.Kind {
-        offset % 50 == 7 ? .release : stage.draw { $0.happens(0.85) ? .accept : $0.pick([.release, .release, .reject, .renew]) }
+        offset % 50 == 7
+            ? .release
+            : stage.draw {
+                $0.happens(0.85) ? .accept : $0.pick([.release, .release, .reject, .renew])
+            }
     }
 
-    private func check(_ reply: PeerReply<ShareFetchResponse>, from process: SimulatedProcess, on connection: SimulatedConnection, askedAt: Int64) {
+    private func check(
+        _ reply: PeerReply<ShareFetchResponse>, from process: SimulatedProcess,
+        on connection: SimulatedConnection, askedAt: Int64
+    ) {
         for (target, part) in reply.response.parts {
-            let epoch = process.broker.replica(of: target.topicID, target.partition)?.leaderEpoch ?? .none
-            let lock = QueueChecker.Lock(connection: connection, leader: [process.node, process.number, Int(epoch.rawValue)], askedAt: askedAt)
+            let epoch =
+                process.broker.replica(of: target.topicID, target.partition)?.leaderEpoch ?? .none
+            let lock = QueueChecker.Lock(
+                connection: connection,
+                leader: [process.node, process.number, Int(epoch.rawValue)], askedAt: askedAt)
             let bytes = Array(reply.bytes(of: part.records))
             var (sent, position): (Set<Int64>, Int) = ([], 0)
             while let header = unsafe RecordBatchHeader(bytes.span.bytes, at: position) {
@@ -150,19 +185,25 @@ final class SimulatedShareConsumer: @unchecked Sendable {
             }
             for range in part.acquiredRecords {
                 for offset in range.firstOffset...range.lastOffset {
-                    checker.delivered(place(target, offset), count: range.deliveryCount, isSent: sent.contains(offset), lock, now: stage.now)
+                    checker.delivered(
+                        place(target, offset), count: range.deliveryCount,
+                        isSent: sent.contains(offset), lock, now: stage.now)
                 }
             }
         }
     }
 
     private func place(_ target: ShareTarget, _ offset: Int64) -> QueueChecker.Place {
-        .init(partition: TopicPartition(topics[target.topicID]?.name ?? "", target.partition), offset: offset)
+        .init(
+            partition: TopicPartition(topics[target.topicID]?.name ?? "", target.partition),
+            offset: offset)
     }
 }
 
 extension ShareFetchResponse {
     fileprivate var parts: [(ShareTarget, Responses.Partitions)] {
-        responses.flatMap { topic in topic.partitions.map { (ShareTarget(topic.topicId, $0.partitionIndex), $0) } }
+        responses.flatMap { topic in
+            topic.partitions.map { (ShareTarget(topic.topicId, $0.partitionIndex), $0) }
+        }
     }
 }
