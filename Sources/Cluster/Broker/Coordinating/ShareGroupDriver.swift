@@ -1,3 +1,5 @@
+import Telemetry
+import ClusterAlerts
 import Bytes
 import ClusterCoordination
 package import ClusterGroups
@@ -21,6 +23,7 @@ package final class ShareGroupDriver: Sendable {
     private let states: ShareStateClient
     /// Commands whose groups were busy.
     private let postponed: Lock<[@Sendable () -> Void]> = Lock([])
+    private let nextWarning: Lock<Instant> = Lock(Instant(nanoseconds: .min))
 
     init(_ core: BrokerCore, groups: GroupDriver, commits: CommitWaits, states: ShareStateClient) {
         (self.core, self.groups, self.commits, self.states) = (core, groups, commits, states)
@@ -96,10 +99,9 @@ package final class ShareGroupDriver: Sendable {
         _ groupID: String,
         _ partition: OffsetsPartition, _ then: @escaping @Sendable (Results) -> Void
     ) {
+        if order.stateEpoch != nil { report(answers.values.first { $0.isFailure }, of: groupID) }
         var done = PartitionSet()
-        // State with a higher epoch is there already, and serves as well.
-        for (key, answer) in answers where answer.code == .none || answer.code == .fencedStateEpoch
-        {
+        for (key, answer) in answers where !answer.isFailure {
             done.insert(key.partition, of: key.topicID)
         }
         do throws(GroupError) {
@@ -109,6 +111,21 @@ package final class ShareGroupDriver: Sendable {
         } catch {
             then(.failure(error))
         }
+    }
+
+    /// Members only see that they get no partitions, so the operator is told why: once a minute at most.
+    private func report(_ failure: ShareStateAnswer?, of groupID: String) {
+        guard let failure else { return }
+        let now = core.clock()
+        let isDue = nextWarning.withLock { next in
+            guard next <= now else { return false }
+            next = now.advanced(byMilliseconds: 60_000)
+            return true
+        }
+        guard isDue else { return }
+        core.brokerLog.log.warning(
+            "cannot initialize the state of a share group",
+            ["group": groupID, "reason": failure.message ?? "\(failure.code)"])
     }
 
     private func tell(
@@ -122,6 +139,11 @@ package final class ShareGroupDriver: Sendable {
     }
 
     private var topics: TopicDirectory { groups.topicDirectory(of: core.image) }
+}
+
+extension ShareStateAnswer {
+    /// State with a higher epoch is there already, and serves the group as well.
+    fileprivate var isFailure: Bool { code != .none && code != .fencedStateEpoch }
 }
 
 extension OffsetsPartition {

@@ -43,7 +43,9 @@ package struct ShareGroup: Sendable {
         }
         let hasNewSubscription = roster.takeIn(request, at: place)
         roster.touch(place, now)
-        if roster.refreshSubscriptions(topics) || hasNewSubscription || hasUnassignedPartitions {
+        if roster.refreshSubscriptions(topics) || hasNewSubscription
+            || !isSettled && hasUnassignedPartitions
+        {
             roster.moveEpoch()
         }
         if roster.assignmentEpoch < roster.epoch { computeTargets() }
