@@ -25,11 +25,19 @@ static char replay_cache[48];
 
 static void load_once(void) {
     void *library = dlopen("libgssapi_krb5.so.2", RTLD_NOW | RTLD_LOCAL), *krb5 = NULL;
-    is_loaded = library && FIND(gss_import_name) && FIND(gss_display_name) && FIND(gss_display_status) && FIND(gss_acquire_cred_from) && FIND(gss_init_sec_context) && FIND(gss_accept_sec_context) && FIND(gss_wrap) && FIND(gss_unwrap) && FIND(gss_release_buffer) && FIND(gss_release_name) && FIND(gss_release_cred) && FIND(gss_delete_sec_context) && FIND(krb5_init_context) && FIND(krb5_free_context) && FIND(krb5_get_default_realm) && FIND(krb5_cc_resolve) && FIND(krb5_cc_destroy);
-    if (!is_loaded) return;
+    is_loaded = library && FIND(gss_import_name) && FIND(gss_display_name) && FIND(gss_display_status) &&
+                FIND(gss_acquire_cred_from) && FIND(gss_init_sec_context) && FIND(gss_accept_sec_context) &&
+                FIND(gss_wrap) && FIND(gss_unwrap) && FIND(gss_release_buffer) && FIND(gss_release_name) &&
+                FIND(gss_release_cred) && FIND(gss_delete_sec_context) && FIND(krb5_init_context) &&
+                FIND(krb5_free_context) && FIND(krb5_get_default_realm) && FIND(krb5_cc_resolve) &&
+                FIND(krb5_cc_destroy);
+    if (!is_loaded)
+        return;
     int file = memfd_create("kerberos-replays", MFD_CLOEXEC);
-    if (file >= 0) snprintf(replay_cache, sizeof replay_cache, "file2:/proc/self/fd/%d", file);
-    if (lib.krb5_init_context(&krb5)) return;
+    if (file >= 0)
+        snprintf(replay_cache, sizeof replay_cache, "file2:/proc/self/fd/%d", file);
+    if (lib.krb5_init_context(&krb5))
+        return;
     lib.krb5_get_default_realm(krb5, &default_realm);
     lib.krb5_free_context(krb5);
 }
@@ -87,27 +95,36 @@ static int fail(kerberos_context *context, const char *problem) {
 /// Whether a call has ended as expected; if not, the output says why.
 static int check(kerberos_context *context, status expected, status major) {
     context->major = major;
-    if (major == expected) return 1;
+    if (major == expected)
+        return 1;
     status ignored, more = 0;
-    // Kerberos' own codes are negative. The library makes up positive ones that say nothing.
-    int is_minor = (int32_t)context->minor < 0 || major == FAILURE;
-    lib.gss_display_status(&ignored, is_minor ? context->minor : major, is_minor ? MINOR_CODE : MAJOR_CODE, NULL, &more, fresh(context));
+    // The minor code says more, unless the library has made it up.
+    int is_minor = context->minor && (context->minor < FIRST_MADE_UP || context->minor > LAST_MADE_UP);
+    lib.gss_display_status(&ignored, is_minor ? context->minor : major, is_minor ? MINOR_CODE : MAJOR_CODE, NULL, &more,
+                           fresh(context));
     return 0;
 }
 
 static int import(kerberos_context *context, const char *text, const oid *kind, void **name) {
-    return check(context, COMPLETE, lib.gss_import_name(&context->minor, &(buffer){strlen(text), text}, kind, name));
+    const buffer input = {strlen(text), text};
+    return check(context, COMPLETE, lib.gss_import_name(&context->minor, &input, kind, name));
 }
 
 static int acquire(kerberos_context *context, const char *principal, int usage, store_entry keys, store_entry cache) {
     void *name = NULL;
-    if (*principal && !import(context, principal, &principal_name, &name)) return 0;
+    if (*principal && !import(context, principal, &principal_name, &name))
+        return 0;
     store_entry entries[2];
     uint32_t count = 0;
-    if (*keys.value) entries[count++] = keys;
-    if (*cache.value) entries[count++] = cache;
+    if (*keys.value)
+        entries[count++] = keys;
+    if (*cache.value)
+        entries[count++] = cache;
+    const store places = {count, entries};
     // Only Kerberos itself: with IAKERB a client could make a server talk to a KDC.
-    status major = lib.gss_acquire_cred_from(&context->minor, name, UINT32_MAX, &(oid_set){1, &mechanism}, usage, count ? &(store){count, entries} : NULL, &context->credential, NULL, NULL);
+    const oid_set mechanisms = {1, &mechanism};
+    status major = lib.gss_acquire_cred_from(&context->minor, name, UINT32_MAX, &mechanisms, usage,
+                                             count ? &places : NULL, &context->credential, NULL, NULL);
     status ignored;
     lib.gss_release_name(&ignored, &name);
     return check(context, COMPLETE, major);
@@ -121,10 +138,14 @@ int kerberos_serve(kerberos_context *context, const char *principal, const char 
 
 int kerberos_accept(kerberos_context *context, const void *token, size_t count) {
     // The library takes an empty token for the beginning of SPNEGO.
-    if (!count) return fail(context, "the token is empty");
+    if (!count)
+        return fail(context, "the token is empty");
     uint32_t flags = 0;
-    status major = lib.gss_accept_sec_context(&context->minor, &context->security, context->credential, &(buffer){count, token}, NULL, &context->peer, NULL, fresh(context), &flags, NULL, NULL);
-    if (!check(context, COMPLETE, major)) return 0;
+    const buffer input = {count, token};
+    status major = lib.gss_accept_sec_context(&context->minor, &context->security, context->credential, &input, NULL,
+                                              &context->peer, NULL, fresh(context), &flags, NULL, NULL);
+    if (!check(context, COMPLETE, major))
+        return 0;
     return flags & ANONYMOUS ? fail(context, "the ticket is anonymous") : 1;
 }
 
@@ -135,53 +156,69 @@ int kerberos_client(kerberos_context *context) {
 // MARK: Clients
 
 static status step(kerberos_context *context, const buffer *token) {
-    return lib.gss_init_sec_context(&context->minor, context->credential, &context->security, context->peer, &mechanism, MUTUAL | SEQUENCE | INTEGRITY, 0, NULL, token, NULL, fresh(context), NULL, NULL);
+    return lib.gss_init_sec_context(&context->minor, context->credential, &context->security, context->peer, &mechanism,
+                                    MUTUAL | SEQUENCE | INTEGRITY, 0, NULL, token, NULL, fresh(context), NULL, NULL);
 }
 
-static int initiate(kerberos_context *context, const char *principal, const char *keytab, const char *cache, const char *target) {
-    return acquire(context, principal, INITIATE, (store_entry){"client_keytab", keytab}, (store_entry){"ccache", cache}) && import(context, target, &service_name, &context->peer) && check(context, CONTINUE_NEEDED, step(context, NULL));
+static int initiate(kerberos_context *context, const char *principal, const char *keytab, const char *cache,
+                    const char *target) {
+    return acquire(context, principal, INITIATE, (store_entry){"client_keytab", keytab},
+                   (store_entry){"ccache", cache}) &&
+           import(context, target, &service_name, &context->peer) &&
+           check(context, CONTINUE_NEEDED, step(context, NULL));
 }
 
 static void forget_tickets(const char *name) {
     void *krb5 = NULL, *cache = NULL;
-    if (lib.krb5_init_context(&krb5)) return;
-    if (!lib.krb5_cc_resolve(krb5, name, &cache)) lib.krb5_cc_destroy(krb5, cache);
+    if (lib.krb5_init_context(&krb5))
+        return;
+    if (!lib.krb5_cc_resolve(krb5, name, &cache))
+        lib.krb5_cc_destroy(krb5, cache);
     lib.krb5_free_context(krb5);
 }
 
-int kerberos_initiate(kerberos_context *context, const char *principal, const char *keytab, const char *cache, const char *target) {
-    if (initiate(context, principal, keytab, cache, target)) return 1;
-    if (!*keytab || (context->major != CREDENTIALS_EXPIRED && (int32_t)context->minor != TICKET_EXPIRED)) return 0;
+int kerberos_initiate(kerberos_context *context, const char *principal, const char *keytab, const char *cache,
+                      const char *target) {
+    if (initiate(context, principal, keytab, cache, target))
+        return 1;
+    if (!*keytab || (context->major != CREDENTIALS_EXPIRED && (int32_t)context->minor != TICKET_EXPIRED))
+        return 0;
     // The library renews a ticket at half of its life, but pauses for 30 s after a failure, even beyond its end.
     release(context);
     forget_tickets(cache);
     return initiate(context, principal, keytab, cache, target);
 }
 
-int kerberos_initiate_with(kerberos_context *context, const char *principal, const void *keytab, size_t count, const char *target) {
+int kerberos_initiate_with(kerberos_context *context, const char *principal, const void *keytab, size_t count,
+                           const char *target) {
     int file = memfd_create("keytab", MFD_CLOEXEC);
-    if (file < 0) return fail(context, "there are too many open files");
+    if (file < 0)
+        return fail(context, "there are too many open files");
     char name[48], cache[48];
     snprintf(name, sizeof name, "FILE:/proc/self/fd/%d", file);
     snprintf(cache, sizeof cache, "MEMORY:sent-%d", file);
-    int result = write(file, keytab, count) == (ssize_t)count ? initiate(context, principal, name, cache, target) : fail(context, "there is no memory");
+    int result = write(file, keytab, count) == (ssize_t)count ? initiate(context, principal, name, cache, target)
+                                                              : fail(context, "there is no memory");
     forget_tickets(cache);
     close(file);
     return result;
 }
 
 int kerberos_confirm(kerberos_context *context, const void *token, size_t count) {
-    return check(context, COMPLETE, step(context, &(buffer){count, token}));
+    const buffer input = {count, token};
+    return check(context, COMPLETE, step(context, &input));
 }
 
 // MARK: Signed messages
 
 int kerberos_wrap(kerberos_context *context, const void *message, size_t count) {
-    status major = lib.gss_wrap(&context->minor, context->security, 0, 0, &(buffer){count, message}, NULL, fresh(context));
+    const buffer input = {count, message};
+    status major = lib.gss_wrap(&context->minor, context->security, 0, 0, &input, NULL, fresh(context));
     return check(context, COMPLETE, major);
 }
 
 int kerberos_unwrap(kerberos_context *context, const void *token, size_t count) {
-    status major = lib.gss_unwrap(&context->minor, context->security, &(buffer){count, token}, fresh(context), NULL, NULL);
+    const buffer input = {count, token};
+    status major = lib.gss_unwrap(&context->minor, context->security, &input, fresh(context), NULL, NULL);
     return check(context, COMPLETE, major);
 }

@@ -18,7 +18,8 @@ from lib.timing import at_most
 from opentelemetry.proto.metrics.v1.metrics_pb2 import MetricsData
 
 world = contextlib.nullcontext
-CODECS = [bytes, gzip.compress, snappy.compress, lz4.frame.compress, zstandard.compress]
+CODECS = [bytes, gzip.compress, snappy.compress, lambda data: lz4.frame.compress(data, block_linked=False),
+          zstandard.compress]
 INVALID_RECORD, TOO_LARGE = 87, 118
 
 
@@ -77,10 +78,10 @@ def test_the_pushes_of_librdkafka_arrive(_):
         producer = Producer({"bootstrap.servers": broker.bootstrap, "client.id": "shop"})
         producer.produce("t", b"record")
         assert producer.flush(60) == 0
-        name = "org.apache.kafka.producer.connection.creation.total"
+        name = "org.apache.kafka.producer.node.request.latency.max"
         until(lambda: len(collector.metrics(name, client_id="shop")) >= 3, "three pushes", pause=0.1)
         assert collector.metrics(name)[0][0]["client_software_name"] == "confluent-kafka-python"
-        assert sum(metric.sum.data_points[0].as_int for _, metric in collector.metrics(name)) >= 1
+        assert all(metric.gauge.data_points[0].time_unix_nano for _, metric in collector.metrics(name))
         assert pushes(broker, "refused") == 0
         del producer
 

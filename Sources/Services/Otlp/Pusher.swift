@@ -84,7 +84,7 @@ final class Pusher {
         if batches.isEmpty { keep(outbox.take()) }
         guard let batch = batches.popLast() else { return false }
         // Messages of Protobuf that follow each other are one message with all their resources.
-        let failure = send(Array(batch.joined()))
+        let failure = send(batch.reduce(into: [], +=))
         for push in batch { outbox.account.enter(-PushQueue.cost(push)) }
         attempts += 1
         if failure?.isPassing == true, attempts < Self.mostAttempts {

@@ -18,7 +18,7 @@ final class ClientInstance {
     /// The first push after a subscription may come early, because clients add jitter.
     private var hasPushed: Bool = false
 
-    /// A client has one instance. One that is forgotten loses nothing.
+    /// A client has one instance, and one that is forgotten loses nothing.
     static let mostOnConnection: Int = 4
 
     init(_ id: Uuid, version: Int) {

@@ -59,6 +59,8 @@ struct MirrorRun: ParsableCommand {
         let board = MirrorOverview()
         let follower = MirroredCluster(
             mirror, from: try source.connected(), to: try options.client(), board: board)
+        // Before any topic is made: some logins cannot be passed on.
+        _ = try source.forBrokers()
         try follower.update()
         try mirror.check(gaps: follower.gaps)
         let thread = ThreadGroup()
