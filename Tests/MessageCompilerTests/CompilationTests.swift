@@ -18,6 +18,16 @@ import Testing
         #expect(try tests.read(compilation.list.path) == compilation.list.text)
     }
 
+    @Test func `structs with one name share a file, whose text shows whether they agree`() throws {
+        let fields = [("A", "int8"), ("B", "int8"), ("C", "bool")].map {
+            "  \($0) struct 0+ as=S\n    X \($1) 0+\n"
+        }
+        let text = "group g\nmessage M valid=0 flexible=0+\n" + fields.joined()
+        let files = SwiftWriter.sharedStructs(of: try SchemaParser.parse(text))
+        try #require(files.map(\.typeName) == ["S", "S", "S"])
+        #expect(files[0].text == files[1].text && files[0].text != files[2].text)
+    }
+
     @Test func `no two messages have the same name`() throws {
         let schema = SourceFolder(path: Self.root + "/Sources/KafkaMessages/Schema")
         let names = try Compilation(of: schema).messages.map(\.typeName)

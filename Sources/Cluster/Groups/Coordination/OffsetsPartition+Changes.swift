@@ -75,7 +75,7 @@ struct GroupChange {
         }
         var classic = ClassicGroup(id: id, settings: settings.classic)
         classic.protocolType = ConsumerProtocol.type
-        classic.stateTimestamp = group.emptySince
+        classic.stateTimestamp = group.emptySince ?? classic.stateTimestamp
         records.append(.classicGroup(id, classic.record))
         self.group = .classic(classic)
     }

@@ -51,7 +51,8 @@ extension OffsetsPartition {
     ) throws(GroupError) -> StreamsGroup {
         if case .streams(let group)? = group { return group }
         throw .explained(
-            .groupIdNotFound, "Group \(id) \(group == nil ? "not found" : "is not a streams group").")
+            .groupIdNotFound,
+            "Group \(id) \(group == nil ? "not found" : "is not a streams group").")
     }
 }
 

@@ -154,7 +154,8 @@ struct TopologyPlan: Sendable {
         for part in topology.subtopologies {
             let widths = part.inputs.map(count)
             guard let tasks = widths.max() else {
-                throw .invalidTopology("No source topics found for subtopology \(part.subtopologyId)")
+                throw .invalidTopology(
+                    "No source topics found for subtopology \(part.subtopologyId)")
             }
             taskCounts.append(tasks)
             inputPartitions += tasks * widths.count

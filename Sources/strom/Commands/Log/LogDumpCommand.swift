@@ -1,3 +1,4 @@
+import ClusterGroups
 import ClusterMetadata
 import ClusterShares
 internal import ArgumentParser
@@ -57,17 +58,16 @@ struct LogDumpCommand: ParsableCommand {
             )
         }
         var output = ByteOutput()
-        var (isMetadata, isShareState) = (false, false)
+        var (isMetadata, folder): (Bool, Substring) = (false, "")
         var damaged = 0
         do {
             try dump.run(place.name) { line in
                 if case .file(let path, _, _) = line {
                     isMetadata = isOfMetadataLog(path, in: place.root)
-                    let folder = "\(place.root)/\(path)".split(separator: "/").dropLast().last
-                    isShareState = folder?.hasPrefix(TopicName.shareGroupState + "-") ?? false
+                    folder = "\(place.root)/\(path)".split(separator: "/").dropLast().last ?? ""
                 }
                 if line.isDamaged { damaged += 1 }
-                let text = printed(line, isMetadata: isMetadata, isShareState: isShareState)
+                let text = printed(line, isMetadata: isMetadata, in: folder)
                 try output.add(Array(((Output.isTerminal ? text.printable : text) + "\n").utf8))
             }
         } catch let error as Errno {
@@ -78,14 +78,17 @@ struct LogDumpCommand: ParsableCommand {
         return damaged
     }
 
-    /// Metadata and share state are decoded for people only: JSON has each value as it is stored.
-    private func printed(_ line: DumpLine, isMetadata: Bool, isShareState: Bool) -> String {
+    /// Metadata, share state and streams groups are decoded for people only: JSON has each value as it is stored.
+    private func printed(_ line: DumpLine, isMetadata: Bool, in folder: Substring) -> String {
         guard !json else { return line.json }
         guard case .record(let record) = line else { return line.text }
         var words: String?
         if isMetadata, let value = record.value { words = MetadataRecordText(value)?.text }
-        if isShareState, let key = record.key {
+        if folder.hasPrefix(TopicName.shareGroupState + "-"), let key = record.key {
             words = shareStateText(key: key, value: record.value)
+        }
+        if folder.hasPrefix(TopicName.consumerOffsets + "-"), let key = record.key {
+            words = StreamsGroupRecord.text(key: key, value: record.value)
         }
         return words.map { "    \(record.offset) at \(record.timestamp): \($0)" } ?? line.text
     }

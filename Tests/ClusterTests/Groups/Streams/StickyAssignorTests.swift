@@ -23,8 +23,10 @@ import Testing
                     .init(processID: "\(Int.random(in: 0..<4, using: &random))", tasks: [:]))
             }
             let before = members.map { $0.tasks.filter { !$0.key.isStandby } }
-            let targets = StickyAssignor(members, tasks: all, stateful: stateful, standbys: standbys)
-                .targets
+            let targets = StickyAssignor(
+                members, tasks: all, stateful: stateful, standbys: standbys
+            )
+            .targets
             members = zip(members, targets).map { .init(processID: $0.processID, tasks: $1) }
 
             let copies = min(1 + standbys, Set(members.map(\.processID)).count)

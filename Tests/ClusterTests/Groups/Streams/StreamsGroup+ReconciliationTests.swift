@@ -111,6 +111,8 @@ import Testing
             }
         }
         #expect(app.group.stateName == "Stable" && app.places.count >= 14)
-        for worker in app.workers { #expect(worker.running == app.group.members[worker.id]?.target) }
+        for worker in app.workers {
+            #expect(worker.running == app.group.members[worker.id]?.target)
+        }
     }
 }
