@@ -1,4 +1,4 @@
-package import Bytes
+import Bytes
 package import ClusterController
 import ClusterPeers
 import Configuration

@@ -4,7 +4,9 @@ import KafkaProtocol
 package import Syscalls
 
 extension OffsetsPartition {
-    /// StreamsGroupHeartbeat: joins, stays, leaves. A refused one changes nothing.
+    /// StreamsGroupHeartbeat: joins, stays, leaves.
+    ///
+    /// A refused one changes nothing.
     package func heartbeat(
         _ heartbeat: StreamsHeartbeat, topics: TopicDirectory, now: Instant, wallTime: Timestamp
     ) throws(GroupError) -> Recorded<StreamsHeartbeat.Answer> {

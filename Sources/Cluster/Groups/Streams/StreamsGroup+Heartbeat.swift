@@ -46,7 +46,9 @@ extension StreamsGroup {
         return answer
     }
 
-    /// The heartbeat of a member that has its target and says nothing new. It writes and copies nothing.
+    /// The heartbeat of a member that has its target and says nothing new.
+    ///
+    /// It writes and copies nothing.
     ///
     /// - Returns: nil if there is more to do.
     mutating func steadyHeartbeat(

@@ -24,9 +24,13 @@ package struct StreamsGroup: Sendable {
     var topicsVersion: Int64?
     /// Until then the first members wait for others.
     var delayEnd: Instant?
-    /// The member that asked the application to stop. As in Kafka, it is not written.
+    /// The member that asked the application to stop.
+    ///
+    /// As in Kafka, it is not written.
     var shutdownRequester: String?
-    /// Counts changes of what the members' endpoints serve. As in Kafka, it is not written.
+    /// Counts changes of what the members' endpoints serve.
+    ///
+    /// As in Kafka, it is not written.
     var endpointEpoch: Int32 = 0
     /// When the last member left; says nothing while there are others.
     var emptySince: Timestamp = Timestamp(rawValue: -1)

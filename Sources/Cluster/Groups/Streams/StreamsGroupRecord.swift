@@ -99,7 +99,9 @@ extension StreamsGroup {
         return StreamsGroupRecord(.epoch, value)
     }
 
-    /// Takes in a record of the log. After a compaction those of a member come in any order.
+    /// Takes in a record of the log.
+    ///
+    /// After a compaction those of a member come in any order.
     mutating func replay(_ record: StreamsGroupRecord) {
         let id = record.memberID
         switch record.value {

@@ -75,7 +75,9 @@ struct StreamsMember: Sendable {
             : .distantFuture
     }
 
-    /// About what it takes. The room for its target counts as taken, so that a full ledger stops no member on its way.
+    /// About what it takes.
+    ///
+    /// The room for its target counts as taken, so that a full ledger stops no member on its way.
     var byteCount: Int {
         let wanted = target?.count ?? 0
         let held = max(wanted, progress.assigned.count + progress.revoked.count)

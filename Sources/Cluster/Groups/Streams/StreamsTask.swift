@@ -23,7 +23,9 @@ extension StreamsTasks {
         for ids in standby { add(ids.subtopologyId, ids.partitions, isStandby: true) }
     }
 
-    /// The tasks of a member's record. Kafka 4.1 wrote no epochs; those tasks get the member's.
+    /// The tasks of a member's record.
+    ///
+    /// Kafka 4.1 wrote no epochs; those tasks get the member's.
     init(active: [StreamsTaskEpochs], standby: [StreamsTaskEpochs], memberEpoch: Int32) {
         self.init()
         for ids in standby { add(ids.subtopologyId, ids.partitions, isStandby: true) }

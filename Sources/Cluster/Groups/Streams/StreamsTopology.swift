@@ -41,7 +41,9 @@ final class StreamsTopology: Sendable {
     }
 }
 
-/// Bounds on a topology, which keep the time and the memory of a heartbeat small. Kafka has none.
+/// Bounds on a topology, which keep the time and the memory of a heartbeat small.
+///
+/// Kafka has none.
 enum TopologyLimit {
     static let subtopologies: Int = 4096
     /// Bytes of a subtopology's id.
