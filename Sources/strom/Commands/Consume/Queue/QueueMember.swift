@@ -31,7 +31,13 @@ final class QueueMember {
     /// Sends a heartbeat if one is due, or `early`; joins if the group does not know the member.
     func keepAlive(early: Bool = false) throws(ClientError) {
         guard early || Instant.now() >= nextHeartbeat, epoch > 0 || !topics.isEmpty else { return }
-        try beat()
+        do {
+            try beat()
+        } catch {
+            // Without a pause, a coordinator that is away would hold up every record.
+            nextHeartbeat = Instant.now().advanced(byMilliseconds: ConsumeRun.refreshMs)
+            throw error
+        }
     }
 
     /// Gives the partitions to the other members at once.

@@ -34,6 +34,7 @@ final class QueueRun {
         (self.command, self.member, self.decoder) = (command, member, decoder)
         (printer, left) = (try command.printer(), command.count ?? .max)
         signals = try Signals()
+        Signals.ignoreBrokenPipes()
     }
 
     private var client: KafkaClient { member.client }
@@ -149,7 +150,7 @@ final class QueueRun {
             guard decoder?.decode(&record) ?? true else { return left = 0 }
             let isWritten = try ByteOutput.write(printer.bytes(of: record)) { isBlocked in
                 try session.keepLocks()
-                // A failure must not cut the record short; the next round meets it again.
+                // A failure must not cut the record short; a later round meets it again.
                 try? member.keepAlive()
                 return !isBlocked || goesOn()
             }
