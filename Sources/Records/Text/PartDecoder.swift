@@ -1,5 +1,6 @@
 import Filtering
 import KafkaClient
+import KafkaProtocol
 package import SchemaClient
 package import SchemaCore
 package import SchemaFormats

@@ -124,7 +124,7 @@ struct SharePartitionState: Sendable {
     /// The start is stored at once. Otherwise the next leader would choose a later one, and skip records.
     mutating func begin(at start: Int64, now: Instant) {
         guard inFlight == nil else { return }
-        inFlight = InFlightRecords(start: start, rules, now: now)
+        inFlight = InFlightRecords(start: start, [], rules, now: now)
         inFlight?.touch()
     }
 

@@ -18,7 +18,7 @@ struct InFlightRecords: Sendable {
     var exhaustedCount: Int = 0
     private var changes: [StateBatch] = []
 
-    init(start: Int64, _ batches: [StateBatch] = [], _ rules: DeliveryRules, now: Instant) {
+    init(start: Int64, _ batches: [StateBatch], _ rules: DeliveryRules, now: Instant) {
         self.rules = rules
         records = RecordRuns(start: start)
         for batch in batches where batch.firstOffset <= batch.lastOffset {

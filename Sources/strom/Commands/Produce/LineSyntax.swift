@@ -1,5 +1,6 @@
 import Administration
 import KafkaClient
+import KafkaProtocol
 
 /// How a line is divided into headers, key and value.
 struct LineSyntax: Equatable {

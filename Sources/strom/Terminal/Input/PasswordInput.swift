@@ -1,5 +1,6 @@
 internal import ArgumentParser
 import KafkaClient
+import KafkaProtocol
 import Syscalls
 import Text
 

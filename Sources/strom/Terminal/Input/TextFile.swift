@@ -1,4 +1,5 @@
 import KafkaClient
+import KafkaProtocol
 import Text
 
 /// A small text file, in UTF-8 or in UTF-16 with a byte-order mark.

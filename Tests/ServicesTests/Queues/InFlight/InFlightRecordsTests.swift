@@ -13,7 +13,7 @@ import Testing
         var inFlight: InFlightRecords
 
         init(_ rules: DeliveryRules = DeliveryRules()) {
-            inFlight = InFlightRecords(start: 0, rules, now: now)
+            inFlight = InFlightRecords(start: 0, [], rules, now: now)
         }
 
         @discardableResult

@@ -1,5 +1,6 @@
 import Foundation
 import KafkaClient
+import KafkaProtocol
 import Testing
 import Text
 
