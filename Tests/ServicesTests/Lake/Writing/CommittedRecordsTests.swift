@@ -1,4 +1,5 @@
 import LakeService
+import ClusterBroker
 import ClusterMetadata
 import ClusterReplication
 import Iceberg
