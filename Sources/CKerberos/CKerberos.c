@@ -15,6 +15,7 @@ static const oid principal_name = {10, "\x2a\x86\x48\x86\xf7\x12\x01\x02\x02\x01
 static const oid service_name = {10, "\x2a\x86\x48\x86\xf7\x12\x01\x02\x01\x04"};
 
 // Set before any context exists, and never again.
+static void *library;
 static struct library lib;
 static int is_loaded;
 static char *default_realm;
@@ -24,7 +25,8 @@ static char replay_cache[48];
 #define FIND(name) (*(void **)&lib.name = dlsym(library, #name))
 
 static void load_once(void) {
-    void *library = dlopen("libgssapi_krb5.so.2", RTLD_NOW | RTLD_LOCAL), *krb5 = NULL;
+    void *krb5 = NULL;
+    library = dlopen("libgssapi_krb5.so.2", RTLD_NOW | RTLD_LOCAL);
     is_loaded = library && FIND(gss_import_name) && FIND(gss_display_name) && FIND(gss_display_status) &&
                 FIND(gss_acquire_cred_from) && FIND(gss_init_sec_context) && FIND(gss_accept_sec_context) &&
                 FIND(gss_wrap) && FIND(gss_unwrap) && FIND(gss_release_buffer) && FIND(gss_release_name) &&
