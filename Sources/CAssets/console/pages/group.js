@@ -53,7 +53,10 @@ function render(view, group) {
             { title: "Behind by", value: (p) => p.lagSeconds, format: age },
             { title: "Client", value: readers, classes: "minor" },
             { title: "", cell: unread, classes: "minor" },
-        ], { title: "Offsets", none: empty("No offsets", `They appear when a member ${isShare ? "acknowledges" : "commits"}.`) }),
+        ], {
+            title: "Offsets",
+            none: empty("No offsets", `They appear when a member ${isShare ? "acknowledges" : "commits"}.`),
+        }),
         table(view, "members", group.members, [
             { title: "Client", value: (m) => m.client },
             { title: "Host", value: (m) => m.host },
