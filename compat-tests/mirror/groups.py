@@ -57,7 +57,7 @@ def with_a_streams_group():
         with streams_member(source, "counting", "words"):
             admin(source, "config", "set", "--group", "counting", "streams.session.timeout.ms=45678")
         admin(source, "group", "reset", "counting", "-t", "words", "--to-offset", "2", "--execute")
-        admin(target, "mirror", "words", "--until-caught-up", "--from", source.bootstrap)
+        admin(target, "mirror", "--until-caught-up", "words", "--from", source.bootstrap)
         assert "45678" in admin(target, "config", "describe", "--group", "counting")
         with streams_member(target, "counting", "words"):
             group, = json.loads(admin(target, "group", "describe", "counting", "--json"))
