@@ -5,7 +5,7 @@ import ClusterMetadata
 import ClusterReplication
 import ClusterShares
 import Configuration
-package import KafkaMessages
+import KafkaMessages
 import KafkaProtocol
 import Security
 import Syscalls
