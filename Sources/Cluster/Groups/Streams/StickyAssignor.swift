@@ -81,11 +81,27 @@ struct StickyAssignor {
                 }
             }
         }
+        var newest: [StreamsTask?] = targets.map { _ in nil }
         for task in tasks {
             while hosts[task]?.count ?? 0 < copies {
-                give(task, to: leastLoaded(outside: hosts[task] ?? []), isStandby)
+                let member = leastLoaded(outside: hosts[task] ?? [])
+                if isStandby, let other = newest[member] { passOn(standbyOf: other, from: member) }
+                give(task, to: member, isStandby)
+                newest[member] = task
             }
         }
+    }
+
+    /// Makes room on a member that must take a standby because those with less load have that task already.
+    private mutating func passOn(standbyOf task: StreamsTask, from member: Int) {
+        let (lightest, number) = (leastLoaded(outside: []), seats[member].process)
+        guard targets[lightest].count < targets[member].count,
+            hosts[task]?.contains(seats[lightest].process) == false
+        else { return }
+        targets[member][task.counterpart] = nil
+        hosts[task]?.removeAll { $0 == number }
+        processes[number].taskCount -= 1
+        give(task, to: lightest, true)
     }
 
     private mutating func leastLoaded(outside excluded: [Int]) -> Int {

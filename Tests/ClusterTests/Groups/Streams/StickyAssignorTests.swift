@@ -57,6 +57,14 @@ import Testing
         #expect(assignor.targets == [[task.counterpart: 0], [task: 0]])
     }
 
+    @Test(arguments: 2...7)
+    func `members with a task each get a standby each`(count: Int) {
+        let members = (0..<count).map { StickyAssignor.Member(processID: "\($0)", tasks: [:]) }
+        let all = tasks("0", count)
+        let assignor = StickyAssignor(members, tasks: all, stateful: all, standbys: 1)
+        #expect(assignor.targets.map(\.count) == members.map { _ in 2 })
+    }
+
     @Test func `few tasks are spread over processes`() {
         let members = ["a", "a", "b", "b"].map { StickyAssignor.Member(processID: $0, tasks: [:]) }
         let assignor = StickyAssignor(members, tasks: tasks("0", 2), stateful: [], standbys: 0)
