@@ -88,20 +88,23 @@ def test_dead_letters_fit_the_size_limit_of_their_topic(broker):
     assert [letter.value for letter in letters(queue.c, topic, 10)] == [bytes(1000)] * 10
 
 
-def test_a_topic_without_the_mark_or_the_prefix_gets_no_dead_letters(broker):
-    for prefix, configs in ("dlq.", {}), ("other.", ENABLED):
-        queue = Queue(to=broker.bootstrap).put(1)
-        topic = queue.c.create_topic(configs=configs, name=prefix + queue.topic)
-        queue.configure({TOPIC: topic})
-        worker = queue.worker().gets({0: 1}).acknowledge((0, 0, REJECT))
-        queue.put(1)
-        worker.gets({1: 1}).acknowledge((1, 1, ACCEPT))
-        assert logs.end(queue.c, topic) == 0
+def test_dead_letters_wait_until_their_topic_takes_them(broker):
+    queue = Queue(to=broker.bootstrap).put(1)
+    topic = queue.c.create_topic(name=f"dlq.{queue.topic}")
+    queue.configure({TOPIC: topic})
+    worker = queue.worker().gets({0: 1}).acknowledge((0, 0, REJECT))
+    assert broker.says("the topic lacks errors.deadletterqueue.group.enable") and logs.end(queue.c, topic) == 0
+    queue.put(1)
+    worker.gets({1: 1}).acknowledge((1, 1, ACCEPT))
+    logs.alter_topic(queue.c, topic, ENABLED)
+    assert [origin(letter, "offset") for letter in letters(queue.c, topic, 1)] == [("0",)]
+    queue.await_lag(0)
 
 
 def test_wrong_settings_are_refused(broker):
     queue = Queue(to=broker.bootstrap)
-    for name, value in (TOPIC, "__consumer_offsets"), (COPY, "yes"), (BACKOFF, -1), (BACKOFF, "soon"), (MAX_BACKOFF, -1):
+    for name, value in [(TOPIC, "__consumer_offsets"), (TOPIC, "no-prefix"), (COPY, "yes"), (BACKOFF, -1),
+                        (BACKOFF, "soon"), (MAX_BACKOFF, -1)]:
         expect(queue.try_to_configure({name: value}), 40, f"{name}={value}")
     assert {COPY: "false", BACKOFF: "0"}.items() <= queue.settings().items(), queue.settings()
 
