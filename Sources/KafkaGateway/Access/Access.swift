@@ -18,7 +18,7 @@ package struct Access {
     private let rights: [Right]
 
     /// Returns nil if there is no authorizer: every client may do everything.
-    @inline(never) init?(_ context: RequestContext) {
+    init?(_ context: RequestContext) {
         guard let authorizer = context.loop.authorizer else { return nil }
         self.authorizer = authorizer
         loop = context.loop
