@@ -21,12 +21,14 @@ EXAMPLES = os.path.abspath(f"{os.path.dirname(__file__)}/../../examples")
 NETWORK = "172.31.255"
 
 # The arguments are the image's root, the user, pairs of what is mounted and where, `--`, and the command. Each container has a copy of the root.
+# With the variable READ_ONLY_ROOT it cannot write to that.
 ENTER = """read _; set -e; root=$1.copy user=$2
 mount -t tmpfs -o mode=755 tmpfs "$root"; cp -axT "$1" "$root"; shift 2
 while [ "$1" != -- ]; do
     if [ -d "$1" ]; then mkdir -p "$root$2"; else mkdir -p "$root${2%/*}"; touch "$root$2"; fi
     mount --rbind "$1" "$root$2"; shift 2
 done; shift
+[ -z "${READ_ONLY_ROOT-}" ] || mount -o remount,bind,ro "$root"
 exec chroot --userspec="$user" --groups= "$root" "$@" """
 
 
@@ -197,6 +199,10 @@ class Container:
             os.killpg(self.process.pid, signal.SIGTERM)
         with time_out(60):
             os.read(self.alive, 1)
+        self.close()
+
+    def close(self):
+        """Frees what the container had, after its last process has ended."""
         os.close(self.alive)
         self.process.communicate()
         # The kernel may have deleted it with the container's network.

@@ -1,0 +1,183 @@
+"""TLS, users, addresses for clients outside, racks, HTTP and the tier."""
+
+import base64
+import http.client
+import re
+import socket
+import ssl
+from pathlib import Path
+
+from confluent_kafka.admin import AdminClient
+from helm.load import EAGER, TOPIC, Load, login
+from helm.network import GATEWAY, forward, selects
+from lib.certificates import Certificates
+from tier.servers import BUCKET, KEY, SECRET, Moto
+
+ODD = """ a"b\\c'$(HOME) $$ `d` ;,=[e]#&%s ü\\ """
+ISSUED = {"enabled": True, "certManager": {"issuerRef": {"name": "ours"}}}
+
+
+def issue(release, certificate, is_new=True):
+    """Stands for cert-manager: fills the Secret of a Certificate. Returns the authority and the certificate."""
+    authority = Certificates(f"{release.kubelet.home}/{release.namespace}")
+    spec = certificate["spec"]
+    both = Path(authority.broker(*spec["dnsNames"], *spec.get("ipAddresses", []))).read_text()
+    key, own = (re.search(f"-+BEGIN {kind}.*?END {kind}-+", both, re.S)[0] for kind in ("PRIVATE KEY", "CERTIFICATE"))
+    files = {"tls.key": key, "tls.crt": own, "ca.crt": Path(authority.authority).read_text()}
+    release.secret(spec["secretName"], files, is_new)
+    return authority, own
+
+
+def expose(release):
+    """Stands for load balancers, node ports and external-dns. Returns the addresses by the Services' names."""
+    addresses = {}
+    for service in release.api("GET", f"{release.base}/services")["items"]:
+        metadata, spec = service["metadata"], service["spec"]
+        name, port = metadata["name"], spec["ports"][0]
+
+        def target(service=service, port=port):
+            pods = [pod for pod in release.pods.values() if selects(service, pod)]
+            return (pods[0].address, pods[0].port(port["targetPort"])) if pods else None
+
+        if spec["type"] == "ClusterIP":
+            continue
+        address = (GATEWAY, port["nodePort"])
+        if spec["type"] == "LoadBalancer":
+            address = (spec["clusterIP"].replace("10.", "127.", 1), port["port"])
+            status = {"loadBalancer": {"ingress": [{"ip": address[0]}]}}
+            release.api("PATCH", f"{release.base}/services/{name}/status", {"status": status})
+        forward(address, target)
+        if host := metadata["annotations"].get("external-dns.alpha.kubernetes.io/hostname"):
+            release.kubelet.names.set(host, address[0], [host])
+        addresses[name] = f"{host or address[0]}:{address[1]}"
+    return addresses
+
+
+def brokers(settings):
+    client = AdminClient(EAGER | settings)
+    return sorted(client.describe_cluster(request_timeout=60).result().nodes, key=lambda node: node.id)
+
+
+def check_addresses(addresses, settings):
+    found = {f"strom-{node.id}-external": f"{node.host}:{node.port}" for node in brokers(settings)}
+    assert found | {"strom-external": settings["bootstrap.servers"]} == addresses, found
+
+
+def is_refused(release, settings, reason):
+    errors = []
+    client = AdminClient(EAGER | settings | {"error_cb": errors.append})
+    return release.wait(lambda: client.poll(0.1) and reason in str(errors), f"a refusal with {reason!r}")
+
+
+def get(client, path, credentials=None):
+    headers = {"Authorization": "Basic " + base64.b64encode(credentials.encode()).decode()} if credentials else {}
+    client.request("GET", path, headers=headers)
+    status = client.getresponse().status
+    client.close()
+    return status
+
+
+def tls_and_users_with_odd_passwords_from_outside(release):
+    auth = {"enabled": True, "secretName": "passwords", "users": ["admin", "007"], "superUsers": ["admin"]}
+    values = {"auth": auth, "external": {"enabled": True, "domain": "kafka.test"}, "http": {"services": ["registry"]}}
+    objects = release.rendered(**values, tls=ISSUED, serviceMonitor={"enabled": True})
+    authority, _ = issue(release, objects["Certificate", "strom"])
+    passwords = {"strom-nodes": ODD + "\n", "admin": ODD * 2, "007": "apples\r\n"}
+    release.secret("passwords", passwords)
+    release.roll_out(**values, tls={"enabled": True, "secretName": "strom-tls"}, controllers={"replicas": 3})
+    addresses, tls = expose(release), ssl.create_default_context(cafile=authority.authority)
+    client = {"bootstrap.servers": addresses["strom-external"], "security.protocol": "SASL_SSL"}
+    client["ssl.ca.location"] = authority.authority
+    admin = client | login("admin", ODD * 2)
+    check_addresses(addresses, admin)
+    with Load(release, admin):
+        assert is_refused(release, client | login("admin", ODD), "_AUTHENTICATION")
+        user = AdminClient(EAGER | client | login("007", "apples") | {"bootstrap.servers": release.bootstrap})
+        assert not user.list_topics(timeout=60).topics
+        release.strom("acl", "add", "--allow", "007", "--producer", "--topic", TOPIC)
+        release.wait(lambda: TOPIC in user.list_topics(timeout=10).topics, "the ACL counts")
+
+        host = f"strom.{release.namespace}.svc"
+        web = http.client.HTTPSConnection(host, 9644, context=tls)
+        assert (get(web, "/subjects"), get(web, "/subjects", f"admin:{ODD * 2}")) == (401, 200)
+        (scrape,) = objects["ServiceMonitor", "strom"]["spec"]["endpoints"]
+        place = scrape["tlsConfig"]["serverName"], release.pods["strom-0"].port(scrape["port"])
+        assert get(http.client.HTTPSConnection(*place, context=tls), scrape["path"]) == 200
+
+        def served():
+            with tls.wrap_socket(socket.create_connection((host, 9092)), server_hostname=host) as connection:
+                return connection.getpeercert(binary_form=True)
+
+        _, renewed = issue(release, objects["Certificate", "strom"], is_new=False)
+        release.settle()
+        release.wait(lambda: served() == ssl.PEM_cert_to_DER_cert(renewed), "the new certificate is in use")
+
+        release.refuse("replicas remain on the brokers", brokers={"replicas": 2})
+        release.refuse("a password of one line for bob", auth=auth | {"users": ["admin", "bob"]})
+        release.secret("passwords", passwords | {"007": "pears"}, is_new=False)
+        release.roll_out(image={"tag": "next"})
+        assert brokers(client | login("007", "pears"))
+        release.roll_out(auth=auth | {"users": ["admin"], "deleteOtherUsers": True})
+        assert is_refused(release, client | login("007", "pears"), "_AUTHENTICATION")
+        release.replace("strom-controller-0", loses_volume=True)
+        release.replace("strom-1", loses_volume=True)
+
+
+def node_ports_require_client_certificates(release):
+    external = {"enabled": True, "type": "NodePort", "hosts": [GATEWAY] * 3}
+    required = {"requireClientCertificates": True}
+    authority, _ = issue(release, release.rendered(external=external, tls=ISSUED | required)["Certificate", "strom"])
+    release.roll_out(external=external, tls={"enabled": True, "secretName": "strom-tls"} | required)
+    addresses, own = expose(release), authority.client("alice")
+    client = {"bootstrap.servers": addresses["strom-external"], "security.protocol": "SSL"}
+    client["ssl.ca.location"] = authority.authority
+    with Load(release, client | {"ssl.key.location": own, "ssl.certificate.location": own}) as load:
+        check_addresses(addresses, load.settings)
+        for port in range(9092, 9096):
+            address = f"strom.{release.namespace}.svc:{port}"
+            assert is_refused(release, client | {"bootstrap.servers": address}, "certificate required")
+
+
+def brokers_find_their_zones_and_outside_addresses(release):
+    for kind in ("LoadBalancer", "NodePort"):
+        # Random node ports lie above the first 86.
+        external = {"enabled": True, "allowAnonymous": True, "type": kind, "nodePort": 30050}
+        release.apply(racks={"enabled": True}, external=external)
+        addresses = expose(release)
+        release.settle()
+        client = {"bootstrap.servers": addresses["strom-external"]}
+        release.expect(brokers=range(3), voters=range(3))
+        check_addresses(addresses, client)
+    with Load(release, client):
+        assert [node.rack for node in brokers(client)] == ["zone-0", "zone-1", "zone-2"]
+        release.apply(racks={"enabled": True, "nodeLabel": "zone"})
+        assert "machine-2 lacks the label zone" in release.failure_of("strom-2")
+
+
+def the_tier_and_the_console_work(release):
+    with Moto() as store:
+        forward((GATEWAY, store.port), lambda: ("127.0.0.1", store.port))
+        release.secret("store", {"accessKey": KEY, "secretKey": SECRET})
+        tier = {"url": f"s3://{BUCKET}/a: #b", "endpoint": f"http://{GATEWAY}:{store.port}", "region": "us-east-1"}
+        release.roll_out(
+            brokers={"replicas": 1}, controllers={"replicas": 1}, tier=tier | {"secretName": "store"},
+            http={"services": ["console", "registry"]}, config={"remote.log.manager.task.interval.ms": 500},
+        )
+        client = store.client()
+
+        def has_segment():
+            objects = client.list_objects_v2(Bucket=BUCKET, Prefix="a: #b/")["Contents"]
+            return any(TOPIC in each["Key"] for each in objects)
+
+        with Load(release, topic_options=["--config", "remote.storage.enable=true", "--config", "segment.ms=2000"]):
+            release.wait(has_segment, "the store has a segment")
+        web = http.client.HTTPConnection(f"strom.{release.namespace}.svc", 9644)
+        assert get(web, "/subjects") == 200 and get(web, "/") < 400
+
+
+LONG = [
+    tls_and_users_with_odd_passwords_from_outside,
+    node_ports_require_client_certificates,
+    brokers_find_their_zones_and_outside_addresses,
+    the_tier_and_the_console_work,
+]

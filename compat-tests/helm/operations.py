@@ -1,0 +1,159 @@
+"""The runbooks of docs/manual/helm-runbooks.md, under load."""
+
+import signal
+from urllib.error import HTTPError
+
+from helm.load import TOPIC, Load, login
+
+THREE = range(3)
+REPLICAS_REMAIN = "replicas remain on the brokers that would go: "
+NO_AUTO_JOIN = {"controller.quorum.auto.join.enable": False}
+
+
+def nodes(release):
+    return {pod for pod in release.pods.values() if "subdomain" in pod.spec}
+
+
+def three_brokers_roll_and_refuse_to_shrink(release):
+    release.roll_out()
+    release.expect(brokers=THREE, voters=THREE)
+    before = nodes(release)
+    assert all(pod.passes(probe) for pod in before for probe in ("startupProbe", "livenessProbe"))
+    with Load(release):
+        advice = release.refuse(REPLICAS_REMAIN + "1 2.", brokers={"replicas": 1})
+        assert "cluster drain 1 2 --execute --wait" in advice and nodes(release) == before
+        release.roll_out(config={"log.retention.bytes": 10_000_000_000})
+        assert not nodes(release) & before and all(pod.container.process.returncode == 0 for pod in before)
+    assert "10000000000" in release.strom("config", "describe", "--broker", "0", "--all")
+
+
+def one_broker_grows_to_three_and_returns(release):
+    release.roll_out(brokers={"replicas": 1})
+    first = release.pods["strom-0"]
+    with Load(release):
+        release.roll_out(brokers={"replicas": 3})
+        release.expect(brokers=THREE, voters=THREE)
+        assert release.pods["strom-0"] is first
+        release.strom("topic", "reassign", TOPIC, "--replicas", "3", "--wait")
+        release.helm("rollback", "1", refusal=REPLICAS_REMAIN)
+        release.replace("strom-0", loses_volume=True)
+        release.expect(brokers=THREE, voters=THREE)
+
+        release.strom("topic", "reassign", TOPIC, "--replicas", "1", "--wait")
+        release.strom("cluster", "drain", "1", "2", "--execute", "--wait")
+        advice = release.refuse("votes remain on the nodes that would go: 1 2.", brokers={"replicas": 1})
+        release.roll_out(config=NO_AUTO_JOIN)
+        release.follow(advice)
+        release.roll_out(brokers={"replicas": 1})
+        release.strom("cluster", "unregister", "1", "2")
+        release.roll_out(config={})
+        release.expect(brokers=[0], voters=[0])
+
+
+def two_brokers_grow_to_five_and_shrink_to_three(release):
+    release.roll_out(brokers={"replicas": 2})
+    release.expect(brokers=[0, 1], voters=[0])
+    with Load(release):
+        release.roll_out(brokers={"replicas": 5})
+        release.expect(brokers=range(5), voters=THREE)
+        release.strom("topic", "reassign", TOPIC, "--replicas", "3", "--wait")
+        release.strom("cluster", "rebalance", "--execute", "--wait")
+        release.follow(release.refuse(REPLICAS_REMAIN + "3 4.", brokers={"replicas": 3}))
+        release.roll_out(brokers={"replicas": 3})
+        release.strom("cluster", "unregister", "3", "4")
+        release.expect(brokers=THREE, voters=THREE)
+        release.roll_out(brokers={"replicas": 4})
+        release.expect(brokers=range(4), voters=THREE)
+
+
+def each_volume_is_lost_in_turn(release):
+    release.roll_out()
+    release.expect(brokers=THREE, voters=THREE)
+    with Load(release):
+        for number in THREE:
+            release.replace(f"strom-{number}", loses_volume=True)
+        release.expect(brokers=THREE, voters=THREE)
+
+
+def separate_controllers_grow_roll_and_lose_a_volume(release):
+    release.roll_out(controllers={"replicas": 1})
+    with Load(release):
+        release.roll_out(controllers={"replicas": 3})
+        release.expect(brokers=THREE, voters=range(1000, 1003))
+        release.refuse("votes remain on the nodes that would go: 1001 1002.", controllers={"replicas": 1})
+        release.refuse("controllers.replicas>0", controllers={"replicas": 0})
+        release.roll_out(image={"tag": "next"})
+        release.replace("strom-controller-0", loses_volume=True)
+        release.roll_out(controllers={"replicas": 5})
+        release.expect(brokers=THREE, voters=range(1000, 1005))
+
+
+def may_evict(release, name):
+    eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}}
+    try:
+        return bool(release.api("POST", f"{release.pods[name].path}/eviction?dryRun=All", eviction))
+    except HTTPError as error:
+        assert error.code == 429, error
+        return False
+
+
+def nothing_else_is_stopped_while_a_broker_is_down(release):
+    release.roll_out()
+    release.expect(brokers=THREE, voters=THREE)
+    processes = [release.pods[f"strom-{number}"].container.process for number in THREE]
+    with Load(release):
+        release.wait(lambda: may_evict(release, "strom-2"), "the budget allows an eviction")
+        processes[1].send_signal(signal.SIGSTOP)
+        release.wait(lambda: not may_evict(release, "strom-2"), "the budget is used up")
+        release.refuse("node 1 is down, so a restart of node 2", image={"tag": "next"})
+        release.apply(upgrade={"allowDownNodes": True})
+        processes[0].send_signal(signal.SIGSTOP)
+        release.refuse("does not say whether replicas remain", brokers={"replicas": 2})
+        for process in processes:
+            process.send_signal(signal.SIGCONT)
+
+
+def a_bad_setting_stops_one_pod_and_is_rolled_back(release):
+    release.roll_out()
+    release.expect(brokers=THREE, voters=THREE)
+    others = nodes(release) - {release.pods["strom-2"]}
+    with Load(release) as load:
+        release.apply(config={"num.partitions": "many"})
+        assert "num.partitions" in release.failure_of("strom-2")
+        load.await_writes()
+        release.helm("rollback")
+        release.settle()
+        assert others < nodes(release)
+
+
+def kept_volumes_survive_a_new_size_and_a_reinstall(release):
+    release.roll_out()
+    before, larger = nodes(release), {"storage": {"size": "200Gi"}}
+    with Load(release) as load:
+        release.refuse("updates to statefulset spec for fields other than", brokers=larger)
+        release.api("DELETE", f"{release.sets}/strom", {"propagationPolicy": "Orphan"})
+        release.wait(lambda: not release.api("GET", release.sets)["items"], "the StatefulSet is gone")
+        release.roll_out(brokers=larger)
+        assert nodes(release) == before
+    auth = {"enabled": True, "secretName": "passwords", "users": ["admin"], "superUsers": ["admin"]}
+    release.refuse("auth.enabled=false", auth=auth)
+    release.refuse("clusterId=", clusterId="CqCjBBp7S2ybfyIXfMBhsw")
+    release.uninstall()
+    release.refuse("no pod would use the kept volume data-strom-1", brokers={"replicas": 1})
+    release.refuse("without separate controllers", controllers={"replicas": 3})
+    release.secret("passwords", {"strom-nodes": "pears", "admin": "apples"})
+    release.roll_out(auth=auth)
+    load.settings |= {"security.protocol": "SASL_PLAINTEXT"} | login("admin", "apples")
+    load.check()
+
+
+SHORT = [three_brokers_roll_and_refuse_to_shrink]
+LONG = [
+    one_broker_grows_to_three_and_returns,
+    two_brokers_grow_to_five_and_shrink_to_three,
+    each_volume_is_lost_in_turn,
+    separate_controllers_grow_roll_and_lose_a_volume,
+    nothing_else_is_stopped_while_a_broker_is_down,
+    a_bad_setting_stops_one_pod_and_is_rolled_back,
+    kept_volumes_survive_a_new_size_and_a_reinstall,
+]

@@ -1,0 +1,110 @@
+"""What the chart makes of values and names, also where Helm only renders it, as for Argo CD."""
+
+from pathlib import Path
+
+import yaml
+from helm.access import ISSUED
+from helm.release import CHART
+
+AUTH = {"enabled": True, "secretName": "123", "users": ["true"]}
+OPEN = {"enabled": True, "allowAnonymous": True}
+EVERYTHING = {
+    "controllers": {"replicas": 3, "storage": {"className": "fast"}, "affinity": {"nodeAffinity": {}}},
+    "brokers": {"nodeSelector": {"disk": "true"}, "tolerations": [{"operator": "Exists"}]},
+    "image": {"digest": "sha256:" + "0" * 64, "pullSecrets": ["1"]},
+    "racks": {"enabled": True}, "tls": ISSUED, "auth": AUTH, "serviceMonitor": {"enabled": True},
+    "external": {"enabled": True, "domain": "kafka.test", "sourceRanges": ["192.0.2.0/24"], "annotations": {"a": "1"}},
+    "http": {"services": ["api"]}, "tier": {"url": "file:///tier/a"}, "priorityClassName": "high",
+    "podLabels": {"app.kubernetes.io/name": "other"}, "extraEnv": [{"name": "A", "value": "1"}],
+    "extraVolumes": [{"name": "tier", "persistentVolumeClaim": {"claimName": "tier"}}],
+    "extraVolumeMounts": [{"name": "tier", "mountPath": "/tier"}],
+}
+CONTRADICTIONS = [
+    ("either tls.secretName or", {"tls": {"enabled": True}}),
+    ("either tls.secretName or", {"tls": ISSUED | {"secretName": "a"}}),
+    ("without tls.enabled", {"tls": {"secretName": "a"}}),
+    ("needs auth.secretName", {"auth": {"enabled": True}}),
+    ("without auth.enabled", {"auth": {"users": ["a"]}}),
+    ("the login of the nodes", {"auth": AUTH | {"users": ["strom-nodes"]}}),
+    ("a is not in auth.users", {"auth": AUTH | {"superUsers": ["a"]}}),
+    ("needs tls.enabled", {"auth": AUTH, "http": {"services": ["api"]}}),
+    ("without external.enabled", {"external": {"domain": "a"}}),
+    ("would admit everybody", {"external": {"enabled": True}}),
+    ("not both", {"external": OPEN | {"domain": "a", "hosts": ["a"]}}),
+    ("an entry for each broker", {"external": OPEN | {"hosts": ["a"]}}),
+    ("a host of its own", {"external": OPEN | {"hosts": ["a"] * 3}}),
+    ("as the certificate has them", {"external": OPEN, "tls": ISSUED}),
+    ("no effect with NodePort", {"external": OPEN | {"type": "NodePort", "sourceRanges": ["192.0.2.0/24"]}}),
+    ("without tier.url", {"tier": {"region": "a"}}),
+    ("extraVolumeMounts", {"tier": {"url": "file:///tmp/tier"}}),
+    ("the chart sets listeners", {"config": {"listeners": "PLAINTEXT://:1"}}),
+    ("the chart sets super.users", {"auth": AUTH, "config": {"super.users": "User:a"}}),
+]
+
+
+def create(release, item, query=""):
+    group = "/api/v1" if item["apiVersion"] == "v1" else f"/apis/{item['apiVersion']}"
+    scope = f"/namespaces/{release.namespace}" if "namespace" in item["metadata"] else ""
+    path = f"{group}{scope}/{item['kind'].lower()}s"
+    with release.api.open("POST", f"{path}?fieldValidation=Strict{query}", item) as answer:
+        assert not answer.headers["Warning"], answer.headers["Warning"]
+    return f"{path}/{item['metadata']['name']}"
+
+
+def the_schema_refuses_misspelt_and_wrong_values(release):
+    defaults = yaml.safe_load(Path(CHART, "values.yaml").read_text())
+    groups = [key for key, value in defaults.items() if value and isinstance(value, dict) and "Context" not in key]
+    values = {key: {f"misspelt-{key}": True} for key in groups} | {"replicaCount": 1, "config": {"num": {"a": 1}}}
+    values["brokers"]["replicas"], values["controllers"]["replicas"], values["tls"]["enabled"] = 0, 2, "false"
+    values["auth"]["users"] = ["a;User:b"]
+    errors = release.helm("install", values=values, refusal="replicaCount")
+    wrong = ["brokers/replicas", "controllers/replicas", "tls/enabled", "auth/users", "config/num"]
+    for text in wrong + [f"misspelt-{key}" for key in groups]:
+        assert text in errors, f"{text}: {errors}"
+
+
+def contradicting_values_are_refused(release):
+    for refusal, values in CONTRADICTIONS:
+        release.helm("template", values=values, refusal=refusal)
+
+
+def all_options_and_odd_names_give_valid_objects(release):
+    seen = set()
+    for release.name in ("x" * 52 + "a", "x" * 52 + "b", "1.5"):
+        objects = release.rendered(**EVERYTHING)
+        assert not seen & objects.keys()
+        seen |= objects.keys()
+        for (kind, name), item in objects.items():
+            # Its pods get a label with the name and a hash.
+            assert kind != "StatefulSet" or len(name) <= 52
+            if kind not in ("Certificate", "ServiceMonitor"):
+                create(release, item, "&dryRun=All")
+    assert objects == release.rendered(**EVERYTHING)
+
+
+def the_hooks_work_as_argo_cd_runs_them(release):
+    def check(**values):
+        """Returns the log of the hook before a sync, if it fails."""
+        job = release.rendered(**values)["Job", "strom-check-upgrade"]
+        job["metadata"]["name"] = name = f"check-{len(release.pods)}"
+        path = create(release, job)
+        ends = release.wait(lambda: release.api("GET", path)["status"].keys() & {"failed", "succeeded"}, "the hook ends")
+        return "failed" in ends and next(pod.log() or "?" for pod in release.pods.values() if pod.name.startswith(name))
+
+    assert not check(tls=ISSUED, auth=AUTH)
+    for item in release.rendered().values():
+        if item["kind"] != "Job":
+            create(release, item)
+    release.settle()
+    release.strom("topic", "create", "orders")
+    assert not check()
+    assert "cluster drain 2" in check(brokers={"replicas": 2})
+    assert "tls.enabled=false" in check(tls=ISSUED)
+
+
+SHORT = [
+    the_schema_refuses_misspelt_and_wrong_values,
+    contradicting_values_are_refused,
+    all_options_and_odd_names_give_valid_objects,
+]
+LONG = [the_hooks_work_as_argo_cd_runs_them]

@@ -1,0 +1,75 @@
+{{- define "strom.protocol" -}}
+{{ if .Values.auth.enabled }}SASL_{{ end }}{{ ternary "SSL" "PLAINTEXT" .Values.tls.enabled }}
+{{- end }}
+
+{{- define "strom.scheme" -}}
+{{ ternary "HTTPS" "HTTP" .Values.tls.enabled }}
+{{- end }}
+
+{{/* New pods must agree on the id even while the old ones are down. The last character of 16 bytes has two bits. */}}
+{{- define "strom.clusterId" -}}
+{{ .Values.clusterId | default (printf "%.21sA" (sha256sum (print .Release.Namespace "/" .Release.Name))) }}
+{{- end }}
+
+{{/* Nodes that differ in these values cannot work together, so a rolling update cannot change them. */}}
+{{- define "strom.fixed" -}}
+tls.enabled={{ .Values.tls.enabled }}
+auth.enabled={{ .Values.auth.enabled }}
+controllers.replicas{{ if .Values.controllers.replicas }}>{{ else }}={{ end }}0
+clusterId={{ include "strom.clusterId" . }}
+{{- end }}
+
+{{/* Not empty if brokers ask Kubernetes for the addresses of their load balancers. */}}
+{{- define "strom.findsBalancer" -}}
+{{- with .Values.external }}{{ if and .enabled (eq .type "LoadBalancer") (not .domain) (not .hosts) }}yes{{ end }}{{ end -}}
+{{- end }}
+
+{{/* The settings that follow from other values than `config`, as YAML. Takes the root and a role. */}}
+{{- define "strom.ownSettings" -}}
+{{- $root := first . }}
+{{- $values := $root.Values }}
+{{- $protocol := include "strom.protocol" $root }}
+log.dirs: /var/lib/kafka/data
+controller.listener.names: CONTROLLER
+listener.security.protocol.map: {{ replace "*" $protocol "CLIENT:*,CONTROLLER:*,EXTERNAL:*,INTERNAL:*" }}
+strom.admin.listener: {{ include "strom.scheme" $root }}://:9644
+{{- if eq (last .) "broker" }}
+inter.broker.listener.name: INTERNAL
+strom.admin.services: {{ prepend $values.http.services "metrics" | join "," }}
+strom.admin.hosts: {{ prepend $values.http.hosts (include "strom.serviceNames" $root) | join "," }}
+{{- end }}
+{{- if $values.auth.enabled }}
+authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
+super.users: User:{{ prepend $values.auth.superUsers "strom-nodes" | join ";User:" }}
+sasl.mechanism.controller.protocol: SCRAM-SHA-512
+sasl.mechanism.inter.broker.protocol: SCRAM-SHA-512
+{{- end }}
+{{- with $values.tier.url }}
+strom.tier: {{ quote . }}
+{{- end }}
+{{- with $values.tier.endpoint }}
+strom.tier.endpoint: {{ quote . }}
+{{- end }}
+{{- with $values.tier.region }}
+strom.tier.region: {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{/* The properties file of a role; scripts/start adds what differs between pods. Takes the root and the role. */}}
+{{- define "strom.properties" -}}
+{{- $values := (first .).Values }}
+{{- $settings := include "strom.ownSettings" . | fromYaml }}
+{{- /* Of two brokers, neither could restart if writes or votes needed both. */}}
+{{- $isPair := eq (int $values.brokers.replicas) 2 }}
+{{- $_ := set $settings "min.insync.replicas" (ternary 1 2 $isPair) }}
+{{- $_ = set $settings "controller.quorum.auto.join.enable" (not (and $isPair (not $values.controllers.replicas))) }}
+{{- if $values.racks.enabled }}
+{{- $_ = set $settings "replica.selector.class" "org.apache.kafka.common.replica.RackAwareReplicaSelector" }}
+{{- end }}
+{{- range $key, $value := $values.config }}{{ $_ = set $settings $key $value }}{{ end }}
+{{- range $key, $value := $settings }}
+{{- /* Helm would print a large number as 1e+09. */}}
+{{- $text := ternary $value (toJson $value) (kindIs "string" $value) -}}
+{{ $key }}={{ $text | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}
+{{ end }}
+{{- end }}

@@ -1,0 +1,161 @@
+{{- range $role, $pool := dict "broker" .Values.brokers "controller" .Values.controllers }}
+{{- if $pool.replicas }}
+{{- with $ }}
+{{- $isBroker := eq $role "broker" }}
+{{- $metadata := include "strom.metadata" (list . (ternary "" "-controller" $isBroker)) }}
+{{- $labels := set (include "strom.selector" . | fromYaml) "app.kubernetes.io/component" $role }}
+{{- $selector := dict "matchLabels" $labels | toJson }}
+{{- $discovers := and $isBroker (or .Values.racks.enabled (include "strom.findsBalancer" .)) }}
+{{- $files := print (include "strom.properties" (list . $role)) (.Files.Glob "scripts/{common.sh,discover,start}").AsConfig }}
+{{- if .Values.disruptionBudget.enabled }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  {{- $metadata | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector: {{ $selector }}
+{{- end }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- $metadata | nindent 2 }}
+spec:
+  serviceName: {{ include "strom.name" . }}-nodes
+  replicas: {{ $pool.replicas }}
+  podManagementPolicy: Parallel # no voter of three is ready alone
+  minReadySeconds: {{ int .Values.upgrade.minReadySeconds }}
+  selector: {{ $selector }}
+  template:
+    metadata:
+      labels: {{ merge dict $labels (default dict .Values.podLabels) | toJson }}
+      annotations: {{ merge (dict "checksum/files" (sha256sum $files)) (default dict .Values.podAnnotations) | toJson }}
+    spec:
+      {{- include "strom.pod" (list . $pool) | nindent 6 }}
+      serviceAccountName: {{ include "strom.name" . }}
+      terminationGracePeriodSeconds: {{ toJson .Values.terminationGracePeriodSeconds }}
+      {{- if $pool.affinity }}
+      affinity: {{ toJson $pool.affinity }}
+      {{- else }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {{ $selector }}}
+      {{- end }}
+      {{- if .Values.racks.enabled }}
+      topologySpreadConstraints:
+        - topologyKey: {{ quote .Values.racks.nodeLabel }}
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          labelSelector: {{ $selector }}
+      {{- end }}
+      {{- if $discovers }}
+      initContainers:
+        - name: discover
+          {{- include "strom.container" . | nindent 10 }}
+            - {name: kubernetes, mountPath: /secrets/kubernetes, readOnly: true}
+          command: [/chart/discover]
+          resources: {{ toJson $pool.resources }}
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+            {{- if .Values.racks.enabled }}
+            - {name: RACK_LABEL, value: {{ quote .Values.racks.nodeLabel }}}
+            {{- end }}
+            {{- if include "strom.findsBalancer" . }}
+            - {name: BALANCER, value: $(POD_NAME)-external}
+            {{- end }}
+      {{- end }}
+      containers:
+        - name: strom
+          {{- include "strom.container" . | nindent 10 }}
+            - {name: data, mountPath: /var/lib/kafka/data}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
+          command: [/chart/start, {{ $role }}]
+          resources: {{ toJson $pool.resources }}
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: CLUSTER_ID, value: {{ include "strom.clusterId" . | quote }}}
+            {{- if .Values.tls.requireClientCertificates }}
+            - {name: CLIENT_CERTIFICATES, value: required}
+            {{- end }}
+            {{- if and $isBroker .Values.external.enabled }}
+            {{- with .Values.external }}
+            {{- if eq .type "NodePort" }}
+            - {name: FIRST_NODE_PORT, value: {{ add1 .nodePort | quote }}}
+            {{- else }}
+            - {name: EXTERNAL_PORT, value: {{ quote .port }}}
+            {{- end }}
+            {{- if .hosts }}
+            - {name: EXTERNAL_HOSTS, value: {{ join " " .hosts | quote }}}
+            {{- else if .domain }}
+            - {name: EXTERNAL_HOST, value: $(POD_NAME).{{ .domain }}}
+            {{- else if eq .type "NodePort" }}
+            - {name: EXTERNAL_HOST, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+            {{- end }}
+            {{- end }}
+            {{- end }}
+            {{- with .Values.tier.secretName }}
+            - {name: STROM_TIER_ACCESS_KEY, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: accessKey}}}
+            - {name: STROM_TIER_SECRET_KEY, valueFrom: {secretKeyRef: {name: {{ quote . }}, key: secretKey}}}
+            {{- end }}
+            {{- range .Values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
+          ports:
+            - {name: controller, containerPort: 9093}
+            - {name: admin, containerPort: 9644}
+            {{- if $isBroker }}
+            - {name: kafka, containerPort: 9092}
+            - {name: internal, containerPort: 9095}
+            {{- if .Values.external.enabled }}
+            - {name: external, containerPort: 9094}
+            {{- end }}
+            {{- end }}
+          # After a crash the node checks the ends of its logs. That can take minutes on a large disk.
+          startupProbe:
+            httpGet: {path: /healthz, port: admin, scheme: {{ include "strom.scheme" . }}}
+            periodSeconds: 2
+            failureThreshold: 1800
+          livenessProbe:
+            httpGet: {path: /healthz, port: admin, scheme: {{ include "strom.scheme" . }}}
+            timeoutSeconds: 10
+            failureThreshold: 6
+          # An update or an eviction stops the next pod only when this one has caught up.
+          readinessProbe:
+            httpGet: {path: /insyncz, port: admin, scheme: {{ include "strom.scheme" . }}}
+            periodSeconds: 5
+            timeoutSeconds: 5
+      volumes:
+        {{- include "strom.volumes" (list . list false) | nindent 8 }}
+        {{- if $discovers }}
+        - name: kubernetes
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt}
+        {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $pool.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ $pool.storage.size }}}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,120 @@
+# docs/manual/helm.md explains these values. Those marked "fixed" cannot change in an upgrade.
+
+# Build examples/Containerfile, and push it to your registry.
+image:
+  repository: strom
+  tag: "" # the chart's appVersion
+  digest: "" # sha256:..., in the place of the tag
+  pullPolicy: IfNotPresent
+  pullSecrets: [] # names of Secrets
+
+# Fixed. By default it follows from the namespace and the release's name.
+clusterId: ""
+clusterDomain: cluster.local
+
+# Settings of all nodes, such as `num.partitions: 6`. Secret ones belong into extraEnv.
+config: {}
+
+brokers:
+  replicas: 3
+  storage: # fixed
+    size: 100Gi
+    className: "" # the default class
+  resources:
+    requests: {cpu: 500m, memory: 2Gi}
+    limits: {memory: 2Gi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {} # replaces the preference for different machines
+
+controllers:
+  replicas: 0 # 1, 3 or 5; with 0 the first three brokers vote. Whether it is 0 is fixed.
+  storage: # fixed
+    size: 10Gi
+    className: ""
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 512Mi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+# Spreads the pods over the zones, and makes each broker's zone its rack.
+racks:
+  enabled: false
+  nodeLabel: topology.kubernetes.io/zone
+
+# A Service for each broker, and one for the first connection.
+external:
+  enabled: false
+  type: LoadBalancer # or NodePort
+  port: 9094 # of the load balancers
+  nodePort: 30010 # for the first connection; broker N has this port + 1 + N
+  # With neither of these two, a broker advertises the address of its load balancer or its machine.
+  domain: "" # a broker is POD.DOMAIN
+  hosts: [] # a name or an IPv4 address for each broker
+  annotations: {}
+  sourceRanges: [] # the networks that the load balancers admit
+  allowAnonymous: false # needed if clients show neither a password nor a certificate
+
+tls:
+  enabled: false # fixed
+  secretName: "" # a Secret with tls.crt, tls.key and ca.crt
+  certManager:
+    issuerRef: {} # {name: ..., kind: ClusterIssuer}, in the place of secretName
+    extraNames: []
+  requireClientCertificates: false
+
+# Logins by SCRAM, and ACLs.
+auth:
+  enabled: false # fixed
+  secretName: "" # a Secret with a password under each user's name, and one under strom-nodes
+  users: []
+  superUsers: [] # those of the users who need no ACLs
+  deleteOtherUsers: false
+
+tier:
+  url: "" # s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, or file:///FOLDER in one of extraVolumes
+  endpoint: ""
+  region: ""
+  secretName: "" # a Secret with accessKey and secretKey
+
+http:
+  services: [] # registry, catalog, api, console
+  hosts: [] # further names by which clients call them, such as that of an Ingress
+
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+
+disruptionBudget:
+  enabled: true
+
+upgrade:
+  minReadySeconds: 5 # how long a pod must be in sync before the next one restarts
+  allowDownNodes: false # upgrade even if the first restart will stop writes
+
+serviceAccount:
+  annotations: {}
+
+podLabels: {}
+podAnnotations: {}
+jobPodAnnotations: {}
+priorityClassName: ""
+terminationGracePeriodSeconds: 300
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
