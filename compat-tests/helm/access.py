@@ -14,6 +14,8 @@ from lib.certificates import Certificates
 from tier.servers import BUCKET, KEY, SECRET, Moto
 
 ODD = """ a"b\\c'$(HOME) $$ `d` ;,=[e]#&%s ü\\ """
+# librdkafka drops spaces at the start of a setting.
+ADMINS = "-" + ODD
 ISSUED = {"enabled": True, "certManager": {"issuerRef": {"name": "ours"}}}
 
 
@@ -82,13 +84,13 @@ def tls_and_users_with_odd_passwords_from_outside(release):
     values = {"auth": auth, "external": {"enabled": True, "domain": "kafka.test"}, "http": {"services": ["registry"]}}
     objects = release.rendered(**values, tls=ISSUED, serviceMonitor={"enabled": True})
     authority, _ = issue(release, objects["Certificate", "strom"])
-    passwords = {"strom-nodes": ODD + "\n", "admin": ODD * 2, "007": "apples\r\n"}
+    passwords = {"strom-nodes": ODD + "\n", "admin": ADMINS, "007": "apples\r\n"}
     release.secret("passwords", passwords)
     release.roll_out(**values, tls={"enabled": True, "secretName": "strom-tls"}, controllers={"replicas": 3})
     addresses, tls = expose(release), ssl.create_default_context(cafile=authority.authority)
     client = {"bootstrap.servers": addresses["strom-external"], "security.protocol": "SASL_SSL"}
     client["ssl.ca.location"] = authority.authority
-    admin = client | login("admin", ODD * 2)
+    admin = client | login("admin", ADMINS)
     check_addresses(addresses, admin)
     with Load(release, admin):
         assert is_refused(release, client | login("admin", ODD), "_AUTHENTICATION")
@@ -99,7 +101,7 @@ def tls_and_users_with_odd_passwords_from_outside(release):
 
         host = f"strom.{release.namespace}.svc"
         web = http.client.HTTPSConnection(host, 9644, context=tls)
-        assert (get(web, "/subjects"), get(web, "/subjects", f"admin:{ODD * 2}")) == (401, 200)
+        assert (get(web, "/subjects"), get(web, "/subjects", f"admin:{ADMINS}")) == (401, 200)
         (scrape,) = objects["ServiceMonitor", "strom"]["spec"]["endpoints"]
         place = scrape["tlsConfig"]["serverName"], release.pods["strom-0"].port(scrape["port"])
         assert get(http.client.HTTPSConnection(*place, context=tls), scrape["path"]) == 200
@@ -161,13 +163,14 @@ def the_tier_and_the_console_work(release):
         tier = {"url": f"s3://{BUCKET}/a: #b", "endpoint": f"http://{GATEWAY}:{store.port}", "region": "us-east-1"}
         release.roll_out(
             brokers={"replicas": 1}, controllers={"replicas": 1}, tier=tier | {"secretName": "store"},
-            http={"services": ["console", "registry"]}, config={"remote.log.manager.task.interval.ms": 500},
+            http={"services": ["console", "registry"]},
+            config={"remote.log.manager.task.interval.ms": 500, "log.initial.task.delay.ms": 500},
         )
         client = store.client()
 
         def has_segment():
-            objects = client.list_objects_v2(Bucket=BUCKET, Prefix="a: #b/")["Contents"]
-            return any(TOPIC in each["Key"] for each in objects)
+            keys = [each["Key"] for each in client.list_objects_v2(Bucket=BUCKET)["Contents"]]
+            return any(key.startswith("a: #b/") and key.endswith(".segment") for key in keys)
 
         with Load(release, topic_options=["--config", "remote.storage.enable=true", "--config", "segment.ms=2000"]):
             release.wait(has_segment, "the store has a segment")

@@ -36,7 +36,7 @@ class Kubelet:
                 pod = json.loads(line)["object"]
                 metadata = pod["metadata"]
                 if metadata["uid"] not in self.pods:
-                    index = int(metadata["labels"].get("apps.kubernetes.io/pod-index", 0))
+                    index = int(metadata.get("labels", {}).get("apps.kubernetes.io/pod-index", 0))
                     self.pods[metadata["uid"]] = Pod(self, pod, f"machine-{index % 3}", next(numbers))
                 if "deletionTimestamp" in metadata:
                     self.pods[metadata["uid"]].deleted.set()

@@ -19,7 +19,7 @@ def selects(service, pod):
     """Whether a Service leads to a pod now."""
     spec = service["spec"]
     is_published = pod.is_ready or spec.get("publishNotReadyAddresses")
-    return is_published and spec["selector"].items() <= pod.metadata["labels"].items()
+    return is_published and spec["selector"].items() <= pod.metadata.get("labels", {}).items()
 
 
 class Names:

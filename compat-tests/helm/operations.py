@@ -1,9 +1,12 @@
 """The runbooks of docs/manual/helm-runbooks.md, under load."""
 
+import re
 import signal
 from urllib.error import HTTPError
 
+import yaml
 from helm.load import TOPIC, Load, login
+from helm.tools import ROOT
 
 THREE = range(3)
 REPLICAS_REMAIN = "replicas remain on the brokers that would go: "
@@ -19,12 +22,15 @@ def three_brokers_roll_and_refuse_to_shrink(release):
     release.expect(brokers=THREE, voters=THREE)
     before = nodes(release)
     assert all(pod.passes(probe) for pod in before for probe in ("startupProbe", "livenessProbe"))
+    assert all(pod.spec["containers"][0]["readinessProbe"]["httpGet"]["path"] == "/insyncz" for pod in before)
     with Load(release):
         advice = release.refuse(REPLICAS_REMAIN + "1 2.", brokers={"replicas": 1})
         assert "cluster drain 1 2 --execute --wait" in advice and nodes(release) == before
         release.roll_out(config={"log.retention.bytes": 10_000_000_000})
         assert not nodes(release) & before and all(pod.container.process.returncode == 0 for pod in before)
-    assert "10000000000" in release.strom("config", "describe", "--broker", "0", "--all")
+    settings = release.strom("config", "describe", "--broker", "0", "--all")
+    for setting in ("log.retention.bytes +10000000000", "min.insync.replicas +2", "default.replication.factor +3"):
+        assert re.search(setting, settings), setting
 
 
 def one_broker_grows_to_three_and_returns(release):
@@ -36,6 +42,7 @@ def one_broker_grows_to_three_and_returns(release):
         assert release.pods["strom-0"] is first
         release.strom("topic", "reassign", TOPIC, "--replicas", "3", "--wait")
         release.helm("rollback", "1", refusal=REPLICAS_REMAIN)
+        release.helm("rollback", "2")
         release.replace("strom-0", loses_volume=True)
         release.expect(brokers=THREE, voters=THREE)
 
@@ -145,6 +152,36 @@ def kept_volumes_survive_a_new_size_and_a_reinstall(release):
     release.roll_out(auth=auth)
     load.settings |= {"security.protocol": "SASL_PLAINTEXT"} | login("admin", "apples")
     load.check()
+    release.secret("passwords", {"strom-nodes": "plums", "admin": "apples"}, is_new=False)
+    before = nodes(release)
+    release.api("DELETE", f"{release.base}/pods")
+    release.wait(lambda: sum(pod.is_ready for pod in nodes(release) - before) == 3, "the nodes have a new password")
+    load.check()
+
+
+def two_of_three_volumes_are_lost(release):
+    def lose_volumes():
+        release.uninstall()
+        claims = f"{release.base}/persistentvolumeclaims"
+        for number in (0, 1):
+            release.api("DELETE", f"{claims}/data-strom-{number}")
+        release.wait(lambda: len(release.api("GET", claims)["items"]) == 1, "the claims are gone")
+
+    release.roll_out()
+    release.expect(brokers=THREE, voters=THREE)
+    with Load(release) as load:
+        load.await_writes()
+    lose_volumes()
+    release.apply()
+    release.wait(lambda: sum("waiting for the cluster" in pod.log() for pod in nodes(release)) == 3, "all pods wait")
+    assert not any(pod.is_ready for pod in nodes(release))
+    lose_volumes()
+    manifest = (ROOT / "docs/manual/helm-runbooks.md").read_text().split("```yaml")[1].split("```")[0]
+    release.api("POST", f"{release.base}/pods", yaml.safe_load(manifest))
+    release.wait(lambda: "node 2 is the only voter now" in release.pods["recover"].log(), "the node is recovered")
+    release.roll_out()
+    release.expect(brokers=THREE, voters=THREE)
+    load.check()
 
 
 SHORT = [three_brokers_roll_and_refuse_to_shrink]
@@ -152,6 +189,7 @@ LONG = [
     one_broker_grows_to_three_and_returns,
     two_brokers_grow_to_five_and_shrink_to_three,
     each_volume_is_lost_in_turn,
+    two_of_three_volumes_are_lost,
     separate_controllers_grow_roll_and_lose_a_volume,
     nothing_else_is_stopped_while_a_broker_is_down,
     a_bad_setting_stops_one_pod_and_is_rolled_back,

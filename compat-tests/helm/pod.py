@@ -1,13 +1,13 @@
 """A pod: runs its containers, probes them, and tells the API server."""
 
 import contextlib
-import http.client
 import os
 import shutil
 import signal
 import ssl
 import threading
 import time
+from http.client import HTTPConnection, HTTPException, HTTPSConnection
 from pathlib import Path
 from urllib.error import HTTPError
 
@@ -87,8 +87,8 @@ class Pod:
         get = self.spec["containers"][0][probe]["httpGet"]
         place = {"host": self.address, "port": self.port(get["port"]), "timeout": 5}
         is_plain = get["scheme"] == "HTTP"
-        client = http.client.HTTPConnection(**place) if is_plain else http.client.HTTPSConnection(**place, context=TRUSTING)
-        with contextlib.closing(client), contextlib.suppress(OSError, http.client.HTTPException):
+        client = HTTPConnection(**place) if is_plain else HTTPSConnection(**place, context=TRUSTING)
+        with contextlib.closing(client), contextlib.suppress(OSError, HTTPException):
             client.request("GET", get["path"])
             return client.getresponse().status == 200
         return False

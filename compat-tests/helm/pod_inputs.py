@@ -34,7 +34,7 @@ class PodInputs:
     def variables(self, container, machine):
         fields = {"metadata.name": self.metadata["name"], "spec.nodeName": machine, "status.hostIP": GATEWAY}
         variables = {"KUBERNETES_SERVICE_HOST": GATEWAY, "KUBERNETES_SERVICE_PORT": "443"}
-        for variable in container["env"]:
+        for variable in container.get("env", []):
             match variable.get("valueFrom"):
                 case {"fieldRef": {"fieldPath": field}}:
                     value = fields[field]

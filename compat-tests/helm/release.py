@@ -42,8 +42,9 @@ class Release:
     def helm(self, verb, *words, values=None, refusal=None):
         """Returns the output. With `refusal`, Helm must fail with that text, and its errors are returned."""
         chart = [] if values is None else [CHART, "--values", "-"]
+        place = ["--namespace", self.namespace, "--kubeconfig", self.api.kubeconfig]
         done = subprocess.run(
-            [tools.path("helm"), verb, self.name, *chart, *words, "-n", self.namespace, "--kubeconfig", self.api.kubeconfig],
+            [tools.path("helm"), verb, self.name, *chart, *words, *place],
             input=json.dumps(values), capture_output=True, text=True, check=False, env={"HOME": self.kubelet.home},
         )
         if refusal:
@@ -113,7 +114,8 @@ class Release:
 
     def follow(self, advice):
         """Runs the first command that a refusal names."""
-        self.strom(*re.search(rf"kubectl -n {self.namespace} exec strom-0 -- /chart/strom ([\w -]+)", advice)[1].split())
+        command = re.search(rf"kubectl -n {self.namespace} exec strom-0 -- /chart/strom ([\w -]+)", advice)[1]
+        self.strom(*command.split())
 
     def expect(self, brokers, voters):
         """Waits until the cluster has these nodes, and no problem."""

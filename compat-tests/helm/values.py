@@ -88,7 +88,7 @@ def the_hooks_work_as_argo_cd_runs_them(release):
         job = release.rendered(**values)["Job", "strom-check-upgrade"]
         job["metadata"]["name"] = name = f"check-{len(release.pods)}"
         path = create(release, job)
-        ends = release.wait(lambda: release.api("GET", path)["status"].keys() & {"failed", "succeeded"}, "the hook ends")
+        ends = release.wait(lambda: release.api("GET", path)["status"].keys() & {"failed", "succeeded"}, "the Job ends")
         return "failed" in ends and next(pod.log() or "?" for pod in release.pods.values() if pod.name.startswith(name))
 
     assert not check(tls=ISSUED, auth=AUTH)
@@ -96,7 +96,9 @@ def the_hooks_work_as_argo_cd_runs_them(release):
         if item["kind"] != "Job":
             create(release, item)
     release.settle()
-    release.strom("topic", "create", "orders")
+    # Only the topic of the offsets gets replicas on the last broker.
+    release.strom("topic", "create", "orders", "--replica-assignment", "0")
+    release.strom("group", "--reset-offsets", "--group", "billing", "--topic", "orders", "--to-earliest", "--execute")
     assert not check()
     assert "cluster drain 2" in check(brokers={"replicas": 2})
     assert "tls.enabled=false" in check(tls=ISSUED)
