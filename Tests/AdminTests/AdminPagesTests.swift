@@ -151,7 +151,7 @@ import Testing
         let bounded = lines.filter { $0.hasPrefix("strom_memory_state_ceiling_bytes{") }
         #expect(
             bounded
-                == [("groups", 4), ("transactions", 4), ("metadata", 2)].map {
+                == [("groups", 4), ("transactions", 4), ("metadata", 2), ("shares", 4)].map {
                     "strom_memory_state_ceiling_bytes{account=\"\($0)\"} \(memory.stateCeiling / $1)"
                 })
     }

@@ -106,6 +106,20 @@ extension Draft {
         return changes.map { ($0.name, values[$0.name]) }
     }
 
+    /// Retention or compaction would remove the positions of share groups.
+    private func checkShareState(_ values: [String: String], replacing present: [String: String])
+        throws(SettingError)
+    {
+        let topic = InternalTopic.all(configuration).first { $0.name == TopicName.shareGroupState }
+        for (name, value) in topic?.cleanup ?? []
+        where values[name] != value && values[name] != present[name] {
+            throw .conflict(
+                [name],
+                "\(TopicName.shareGroupState) needs \(name)=\(value ?? ""): its coordinators delete old records"
+            )
+        }
+    }
+
     private func checkDeadLetterTopic(_ name: String) throws(SettingError) {
         guard !name.isEmpty else { return }
         let (key, prefix) = (GroupSettings.deadLetterTopic, configuration.shares.deadLetterPrefix)
@@ -127,6 +141,9 @@ extension Draft {
             let values = try TopicSettings.apply(changes, to: present, broker: brokerLayers)
             try checkValidation(values)
             try checkTiering(values, of: resource.name)
+            if resource.name == TopicName.shareGroupState {
+                try checkShareState(values, replacing: present)
+            }
             try checkLake(values, replacing: present, of: resource.name)
             try checkMemory(
                 for: values, "max.message.bytes", present: largestMessage(overrides: present))

@@ -36,6 +36,10 @@ extension Controller {
                     guard !twice.contains(topic.name) else {
                         throw .invalidRequest("Duplicate topic name.")
                     }
+                    guard topic.name != TopicName.shareGroupState else {
+                        throw .invalidRequest(
+                            "With more partitions, share groups would not find their state.")
+                    }
                     try trial.grow(topic)
                     results.append((topic.name, nil))
                 } catch {

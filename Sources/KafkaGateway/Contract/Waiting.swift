@@ -1,3 +1,4 @@
+package import KafkaProtocol
 package import Syscalls
 package import Telemetry
 
@@ -23,7 +24,7 @@ package protocol Waiting {
     /// may still read the answer.
     var canEndEarly: Bool { get }
 
-    /// Whether further Produce requests of its connection may begin behind it.
+    /// Whether further Produce requests of its connection, and other pipelined ones, may begin behind it.
     ///
     /// So may they behind a Produce that has appended all it had: records are appended in the order
     /// in which one connection sent them. Reads and writes of share state follow each other in the same way, so that
@@ -64,4 +65,11 @@ extension Waiting {
     package mutating func noteMove(of place: Int) {}
 
     package func abandon() {}
+}
+
+extension ApiKey {
+    /// Whether its requests may begin while earlier ones of the connection wait for their commits.
+    package var isPipelined: Bool {
+        self == .produce || self == .writeShareGroupState || self == .readShareGroupState
+    }
 }

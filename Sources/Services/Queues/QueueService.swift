@@ -14,6 +14,7 @@ struct QueueSurroundings: Sendable {
     let clock: @Sendable () -> Instant
     let memory: MemoryLedger
     let log: Log
+    let deadLetters: DeadLetterWriter
     let meter: QueueMeter = QueueMeter()
 }
 
@@ -22,7 +23,6 @@ package final class QueueService: Service {
     package let sessions: ShareSessions
     private let partitions = Lock<[SharePartitionKey: SharePartition]>([:])
     private let surroundings: QueueSurroundings
-    private let deadLetters: DeadLetterWriter
 
     /// A share partition is forgotten when nobody has used it for so long.
     private static let idleMs: Int64 = 60_000
@@ -37,8 +37,8 @@ package final class QueueService: Service {
         sessions = ShareSessions(
             limit: context.configuration.shares.maxShareSessions, context.memory)
         surroundings = QueueSurroundings(
-            clock: context.clock, memory: context.memory, log: context.log)
-        deadLetters = DeadLetterWriter(context.execution)
+            clock: context.clock, memory: context.memory, log: context.log,
+            deadLetters: DeadLetterWriter(context.execution))
     }
 
     // MARK: Share partitions
@@ -60,7 +60,8 @@ package final class QueueService: Service {
     ) throws(ShareFailure) -> SharePartition {
         if let known = partition(key, rules, now: now), known.replica === replica { return known }
         guard
-            surroundings.memory.mayKeep(SharePartition.byteCount(of: key), in: .shares, isNew: true)
+            surroundings.memory.mayKeep(
+                SharePartition.byteCount(of: key), in: .shares, isNew: false)
         else { throw .noMemory }
         let isUnclean =
             broker.image.topics[key.topicID]?.partition(key.partition)?.uncleanEpoch
@@ -128,7 +129,7 @@ package final class QueueService: Service {
                 remove(partition, now: now)
             } else if !isIdle {
                 partition.proceed(now: now)
-                if hasLetters { deadLetters.add(partition, on: broker) }
+                if hasLetters { surroundings.deadLetters.add(partition, on: broker) }
             }
         }
         alerts.publish(to: broker.alerts, surroundings.log)
@@ -140,7 +141,7 @@ package final class QueueService: Service {
     }
 
     package func stop() {
-        deadLetters.stop()
+        surroundings.deadLetters.stop()
         for partition in partitions.withLock({ Array($0.values) }) {
             remove(partition, now: surroundings.clock())
         }
@@ -161,6 +162,6 @@ extension DeliveryRules {
             backoffMs: min(settings.retryBackoffMs, Int64(Int32.max)),
             maxBackoffMs: min(settings.retryBackoffMaxMs, Int64(Int32.max)),
             hasDeadLetters: settings.deadLetterTopic != nil,
-            readsCommitted: settings.readsCommitted)
+            readsCommitted: settings.readsCommitted, beginsAtEnd: settings.offsetReset == .latest)
     }
 }

@@ -29,9 +29,8 @@ package final class SharePartition: Sendable {
     /// Where the log ended when the first consumer asked.
     let firstEnd: Offset
     let surroundings: QueueSurroundings
-    let commits: CommitWaits
+    weak let broker: LocalBroker?
     private let isUnclean: Bool
-    private let store: any ShareStateStore
     private let shared: Lock<Shared>
 
     /// `isUnclean` says that the leader's election may have lost records.
@@ -40,7 +39,8 @@ package final class SharePartition: Sendable {
         on broker: LocalBroker, _ surroundings: QueueSurroundings
     ) {
         (self.key, self.replica, self.isUnclean) = (key, replica, isUnclean)
-        (store, commits, self.surroundings) = (broker.shareStates, broker.commits, surroundings)
+        self.broker = broker
+        self.surroundings = surroundings
         let status = replica.status
         (leaderEpoch, firstEnd) = (status.leaderEpoch, status.highWatermark)
         shared = Lock(Shared(state: SharePartitionState(rules), lastUse: surroundings.clock()))
@@ -151,6 +151,7 @@ package final class SharePartition: Sendable {
     }
 
     private func begin(_ call: SharePartitionState.Call) {
+        guard let store = broker?.shareStates else { return }
         switch call {
         case .read(let check):
             store.read(key, leaderEpoch: leaderEpoch.rawValue) { [self] code, stored in
@@ -158,7 +159,9 @@ package final class SharePartition: Sendable {
                     return close(now: surroundings.clock())
                 }
                 end(call, with: code) {
-                    $0.take(stored, check: check, logEnd: logEnd, intactEnd: intactEnd, now: $1)
+                    $0.take(stored, check: check, logEnd: logEnd, intactEnd: intactEnd)
+                    // The fetch may be over, and a later one would find a later end.
+                    if $0.checks.done > 0, $0.rules.beginsAtEnd { $0.begin(at: firstEnd.rawValue) }
                 }
             }
         case .write(let changes, _):
@@ -189,14 +192,15 @@ package final class SharePartition: Sendable {
 
     private func end(
         _ call: SharePartitionState.Call, with code: ErrorCode,
-        succeed: (inout SharePartitionState, Instant) -> Void = { _, _ in }
+        succeed: (inout SharePartitionState) -> Void = { _ in }
     ) {
         let now = surroundings.clock()
-        let callers = withLock { shared in
+        let (callers, hasLetters) = withLock { shared in
             shared.state.end(call, with: code, now: now)
-            if code == .none { succeed(&shared.state, now) }
-            return exchange(&shared.callers, with: [])
+            if code == .none { succeed(&shared.state) }
+            return (exchange(&shared.callers, with: []), shared.state.wantsDeadLetters(now: now))
         }
+        if hasLetters, let broker { surroundings.deadLetters.add(self, on: broker.core) }
         Mailbox.post(.advanced(callWatch), to: callers)
         proceed(now: now)
     }

@@ -75,7 +75,7 @@ struct SharePartitionState: Sendable {
         return call
     }
 
-    /// Ends a call; a read that has succeeded goes on with ``take(_:check:logEnd:intactEnd:now:)``.
+    /// Ends a call; a read that has succeeded goes on with ``take(_:check:logEnd:intactEnd:)``.
     mutating func end(_ call: Call, with code: ErrorCode, now: Instant) {
         guard code == .none else {
             if case .write(let changes, _) = call { inFlight?.putBack(changes.batches) }
@@ -96,7 +96,7 @@ struct SharePartitionState: Sendable {
     ///
     /// A state that reaches beyond `logEnd` would hide new records, so it begins anew, at `intactEnd` or before.
     mutating func take(
-        _ stored: ShareState, check: Int, logEnd: Int64, intactEnd: Int64, now: Instant
+        _ stored: ShareState, check: Int, logEnd: Int64, intactEnd: Int64
     ) {
         guard checks.done == 0 else {
             let starts = storedStart...(inFlight?.records.start ?? storedStart)
@@ -113,7 +113,7 @@ struct SharePartitionState: Sendable {
         checks.done = check
         guard stored.startOffset >= 0 else { return }
         storedStart = stored.startOffset
-        inFlight = InFlightRecords(start: stored.startOffset, stored.batches, rules, now: now)
+        inFlight = InFlightRecords(start: stored.startOffset, stored.batches, rules)
         deadLetters = stored.batches.filter {
             $0.state == .archiving && $0.firstOffset <= $0.lastOffset
         }
@@ -122,9 +122,9 @@ struct SharePartitionState: Sendable {
     /// Lets a group begin that has no start.
     ///
     /// The start is stored at once. Otherwise the next leader would choose a later one, and skip records.
-    mutating func begin(at start: Int64, now: Instant) {
+    mutating func begin(at start: Int64) {
         guard inFlight == nil else { return }
-        inFlight = InFlightRecords(start: start, [], rules, now: now)
+        inFlight = InFlightRecords(start: start, [], rules)
         inFlight?.touch()
     }
 
@@ -161,7 +161,10 @@ extension ShareFailure {
         case .fencedLeaderEpoch, .fencedStateEpoch: self.init(.notLeaderOrFollower)
         case .unknownTopicOrPartition, .groupIdNotFound: self.init(code)
         case .invalidRequest:
-            self.init(.unknownServerError, "The share group has no state for this partition.")
+            self.init(
+                .unknownServerError,
+                "The share group has no state for this partition. If that lasts, reset its offsets."
+            )
         default: return nil
         }
     }

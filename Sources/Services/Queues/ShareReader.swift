@@ -15,7 +15,7 @@ package struct ShareReader {
         case records(FileSlice, [AcquiredRange], revision: Int)
         /// The loop is told of these objects when there may be records.
         case nothing(watching: [ObjectIdentifier])
-        /// The group has no start in this partition: see ``ShareReader/begin(at:now:)``.
+        /// The group has no start in this partition: see ``ShareReader/begin(at:)``.
         case needsStart
         /// The share partition has ended after it had worked; a new one may work again.
         case outdated
@@ -23,6 +23,7 @@ package struct ShareReader {
     }
 
     package let partition: SharePartition
+    package let hasAwaitedLoad: Bool
     /// The read of the coordinator that it waits for.
     private let check: Int
 
@@ -32,12 +33,14 @@ package struct ShareReader {
     /// A member for which the partition `isNew` waits until it is certain that nobody has reset the group.
     package init(_ partition: SharePartition, isNew: Bool) {
         self.partition = partition
-        check = partition.withLock { isNew ? $0.state.askForCheck() : $0.state.checks.wanted }
+        (check, hasAwaitedLoad) = partition.withLock {
+            (isNew ? $0.state.askForCheck() : $0.state.checks.wanted, $0.state.checks.done == 0)
+        }
     }
 
     /// Lets the group begin at an offset; nil for where the log ended when its first consumer asked.
-    package func begin(at offset: Offset?, now: Instant) {
-        partition.withLock { $0.state.begin(at: (offset ?? partition.firstEnd).rawValue, now: now) }
+    package func begin(at offset: Offset?) {
+        partition.withLock { $0.state.begin(at: (offset ?? partition.firstEnd).rawValue) }
     }
 
     /// How many bytes a fetch could get, up to a limit, without locking any; nil if that is not known yet.
@@ -53,12 +56,12 @@ package struct ShareReader {
         return result.hasMore || result.error != nil ? limit : result.slice?.count ?? 0
     }
 
-    /// Locks records; the first batch of an answer (`isFirst`) may exceed `maxBytes`.
+    /// Locks records; the first batch of an answer may exceed `maxBytes`.
     ///
     /// If another broker could lead by now (`mayBeReplaced`), each delivery waits for a write, which the coordinator
     /// refuses to an old leader. So that one never delivers what was accepted at its successor.
     package func acquire(
-        _ demand: Demand, maxBytes: Int, isFirst: Bool, mayBeReplaced: Bool, now: Instant,
+        _ demand: Demand, maxBytes: Int, mayBeReplaced: Bool, now: Instant,
         tell mailbox: Mailbox<LoopEvent>
     ) throws(ReplicaError) -> Outcome {
         let own = ObjectIdentifier(partition)
@@ -74,7 +77,7 @@ package struct ShareReader {
                 if watch(before: .max, tell: mailbox) { return .nothing(watching: [own]) }
                 continue
             }
-            let result = read(at: wanted.lowerBound, maxBytes: maxBytes, isFirst: isFirst)
+            let result = read(at: wanted.lowerBound, maxBytes: maxBytes, isFirst: demand.isFirst)
             if result.logStartOffset.rawValue > wanted.lowerBound {
                 partition.withLock {
                     $0.state.inFlight?.follow(logStart: result.logStartOffset.rawValue)

@@ -27,8 +27,10 @@ package struct ShareConsumerID: Hashable, Sendable {
 package struct ShareSession: Sendable {
     package let owner: LockOwner
     package fileprivate(set) var targets: [ShareTarget] = []
-    /// So many targets at the end came with the last request.
+    /// No fetch has read so many targets at the end.
     package fileprivate(set) var newCount: Int = 0
+    /// How many fetches have read.
+    package fileprivate(set) var turn: Int = 0
     /// That of the next request.
     fileprivate var epoch: Int32 = 0
     fileprivate let connection: ObjectIdentifier
@@ -40,12 +42,12 @@ package struct ShareSession: Sendable {
     fileprivate mutating func advance(
         adding added: [ShareTarget], forgetting forgotten: [ShareTarget]
     ) {
-        (epoch, newCount) = (epoch == .max ? 1 : epoch + 1, 0)
+        epoch = epoch == .max ? 1 : epoch + 1
         guard !forgotten.isEmpty || !added.isEmpty && added != targets else { return }
         var known = Set(forgotten)
         let kept = targets.filter { known.insert($0).inserted }
         let new = added.filter { known.insert($0).inserted }
-        (targets, newCount) = (kept + new, new.count)
+        (targets, newCount) = (kept + new, min(newCount, kept.count) + new.count)
     }
 }
 
@@ -69,7 +71,8 @@ package final class ShareSessions: Sendable {
     /// The epoch 0 begins one, and the member keeps its locks. The epoch -1 only finds it.
     package func advance(
         _ consumer: ShareConsumerID, epoch: Int32, on connection: ObjectIdentifier,
-        adding added: [ShareTarget] = [], forgetting forgotten: [ShareTarget] = []
+        adding added: [ShareTarget] = [], forgetting forgotten: [ShareTarget] = [],
+        reads: Bool = false
     ) throws(ShareFailure) -> ShareSession {
         try state.withLock { state throws(ShareFailure) in
             let old = state.sessions[consumer]
@@ -86,10 +89,12 @@ package final class ShareSessions: Sendable {
             let growth = session.byteCount(of: consumer) - (old?.byteCount(of: consumer) ?? 0)
             guard session.targets.count <= Self.mostTargets,
                 old != nil || state.sessions.count < limit,
-                memory.mayKeep(growth, in: .shares, isNew: old == nil)
+                memory.mayKeep(growth, in: .shares, isNew: true)
             else { throw ShareFailure(.shareSessionLimitReached) }
             memory.enter(growth, in: .shares)
-            state.sessions[consumer] = session
+            var next = session
+            if reads { (next.newCount, next.turn) = (0, session.turn + 1) }
+            state.sessions[consumer] = next
             return session
         }
     }

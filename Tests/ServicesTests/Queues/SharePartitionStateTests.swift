@@ -12,7 +12,7 @@ import Testing
         let call = state.beginCall(now: now)
         try #require(call == .read(check: state.checks.wanted))
         state.end(try #require(call), with: .none, now: now)
-        state.take(stored, check: state.checks.wanted, logEnd: 100, intactEnd: 90, now: now)
+        state.take(stored, check: state.checks.wanted, logEnd: 100, intactEnd: 90)
     }
 
     /// One that has delivered the offsets 10 to 19, of which 12 is rejected.
@@ -30,7 +30,7 @@ import Testing
     @Test func `the start of a new group is stored at once`() throws {
         var state = SharePartitionState(DeliveryRules())
         try read(ShareState(), into: &state)
-        state.begin(at: 70, now: now)
+        state.begin(at: 70)
         #expect(
             state.beginCall(now: now)
                 == .write(ShareState(startOffset: 70, deliveryCompleteCount: 0), revision: 1))

@@ -126,7 +126,7 @@ final class ServedConnection {
     private func mayBegin(_ request: Request) -> Bool {
         guard heldUntil == nil else { return false }
         guard let last = owed.last(where: { $0.waiting != nil })?.waiting else { return true }
-        return request.apiKey == .produce && last.letsProducesBegin
+        return request.apiKey.isPipelined && last.letsProducesBegin
     }
 
     private func begin(_ request: Request, in gateway: SimulatedGateway) {

@@ -1,3 +1,4 @@
+import ClusterMetadata
 import Syscalls
 import ClusterBroker
 import ClusterCoordination
@@ -55,6 +56,9 @@ package enum DeleteGroups: Api {
             row.groupId = id
             do throws(GroupError) {
                 let partition = try context.groups(of: id)
+                if !context.image.hasShareGroups, (try? partition.shareGroup(id)) != nil {
+                    throw .unsupportedVersion
+                }
                 let goal = try partition.delete(id, wallTime: context.loop.wallTime).goal
                 goals.append((partition.replica, goal))
             } catch {

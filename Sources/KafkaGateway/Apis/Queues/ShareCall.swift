@@ -50,12 +50,14 @@ struct ShareCall {
     }
 
     /// Who leads instead, with its address, after a failure that says so (KIP-951).
+    ///
+    /// After other failures it is -1: franz-go would turn to broker 0.
     func leader<Endpoint: NodeEndpoint>(
         of target: ShareTarget, after failure: ShareFailure?, _ endpoints: inout [Endpoint]
     ) -> (id: Int32, epoch: Int32) {
         guard let failure,
             let leader = context.leader(after: failure.code, .id(target.topicID), target.partition)
-        else { return (0, 0) }
+        else { return failure == nil ? (0, 0) : (-1, -1) }
         context.tellAddress(of: leader.id, in: &endpoints)
         return (leader.id, leader.epoch.rawValue)
     }

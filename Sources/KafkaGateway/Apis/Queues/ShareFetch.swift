@@ -24,9 +24,13 @@ package enum ShareFetch: Api {
                 each: 800)
         else { return .close }
         do throws(ShareFailure) {
-            let call = try ShareCall(group: request.groupId, member: request.memberId, in: context)
+            var call = try ShareCall(group: request.groupId, member: request.memberId, in: context)
             try check(request)
-            var pending = Pending(request, try session(of: request, call), call)
+            let quota = context.quota(.consumerByteRate)
+            if let quota {
+                call.context.throttle(context.loop.quotas.delay(of: quota, now: context.loop.now))
+            }
+            var pending = Pending(request, try session(of: request, call), call, quota)
             if request.shareSessionEpoch == -1 {
                 call.queues.endSession(of: call.consumer, now: context.loop.now)
             }
@@ -44,11 +48,8 @@ package enum ShareFetch: Api {
     }
 
     private static func check(_ request: ShareFetchRequest) throws(ShareFailure) {
-        if request.isRenewAck,
-            (request.maxBytes, request.minBytes, request.maxRecords, request.maxWaitMs) != (
-                0, 0, 0, 0
-            )
-        {
+        let limits = (request.maxBytes, request.minBytes, request.maxRecords, request.maxWaitMs)
+        if request.isRenewAck, limits != (0, 0, 0, 0) {
             throw ShareFailure(
                 .invalidRequest,
                 "maxBytes, minBytes, maxRecords and maxWaitMs must be set to 0 if isRenewAck is true."
@@ -80,7 +81,13 @@ package enum ShareFetch: Api {
             },
             forgetting: request.forgottenTopicsData.flatMap { topic in
                 topic.partitions.map { ShareTarget(topic.topicId, $0) }
-            })
+            }, reads: reads(request, call))
+    }
+
+    /// Whether it may lock records; a client that is over its quota may not.
+    private static func reads(_ request: ShareFetchRequest, _ call: ShareCall) -> Bool {
+        request.shareSessionEpoch >= 0 && request.maxRecords > 0 && request.maxBytes > 0
+            && call.context.throttleMs == 0
     }
 }
 
@@ -95,12 +102,12 @@ extension ShareFetch {
         private let minBytes: Int
         private let quota: ClientQuota?
 
-        init(_ request: ShareFetchRequest, _ session: ShareSession, _ call: ShareCall) {
+        init(
+            _ request: ShareFetchRequest, _ session: ShareSession, _ call: ShareCall,
+            _ quota: ClientQuota?
+        ) {
             let loop = call.context.loop
-            (self.call, quota) = (call, call.context.quota(.consumerByteRate))
-            // A client that is over its quota locks nothing.
-            if let quota { self.call.context.throttle(loop.quotas.delay(of: quota, now: loop.now)) }
-            let reads = request.shareSessionEpoch >= 0 && self.call.context.throttleMs == 0
+            (self.call, self.quota) = (call, quota)
             let maxBytes = min(
                 Int(request.maxBytes), loop.configuration.requests.fetchMaxBytes,
                 Fetch.Pending.mostBytes,
@@ -110,8 +117,7 @@ extension ShareFetch {
                 batchSize: Int64(request.batchSize),
                 isExact: request.shareAcquireMode == 1)
             reading = ShareFetchReading(
-                of: session, turn: Int(request.shareSessionEpoch), demand,
-                maxBytes: reads ? maxBytes : 0)
+                of: session, demand, maxBytes: ShareFetch.reads(request, call) ? maxBytes : 0)
             minBytes = min(Int(request.minBytes), maxBytes)
             deadline = loop.now.advanced(byMilliseconds: Int64(max(request.maxWaitMs, 0)))
             for topic in request.topics {

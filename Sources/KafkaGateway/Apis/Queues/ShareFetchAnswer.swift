@@ -10,6 +10,7 @@ struct ShareFetchAnswer {
         let target: ShareTarget
         var partition = ShareFetchResponse.Responses.Partitions()
         var slice: FileSlice?
+        var leader: (id: Int32, epoch: Int32) = (0, 0)
     }
 
     private var entries: [Entry] = []
@@ -47,26 +48,23 @@ struct ShareFetchAnswer {
             entries.append(Entry(target: target))
         }
         change(&entries[place])
-        let leader = call.leader(of: target, after: failure, &response.nodeEndpoints)
-        guard leader != (0, 0) else { return }
-        (
-            entries[place].partition.currentLeader.leaderId,
-            entries[place].partition.currentLeader.leaderEpoch
-        ) = leader
+        guard failure != nil, entries[place].leader.epoch <= 0 else { return }
+        entries[place].leader = call.leader(of: target, after: failure, &response.nodeEndpoints)
     }
 
     consuming func reply() -> Reply {
         var slices: [FileSlice] = []
         // Clients expect each topic once.
-        for var entry in entries.count > 2
-            ? entries.sorted(by: { $0.target.topicID < $1.target.topicID }) : entries
-        {
+        if entries.count > 2 { entries = entries.sorted { $0.target.topicID < $1.target.topicID } }
+        for var entry in entries {
             if response.responses.last?.topicId != entry.target.topicID {
                 var topic = ShareFetchResponse.Responses()
                 topic.topicId = entry.target.topicID
                 response.responses.append(topic)
             }
             entry.partition.partitionIndex = entry.target.partition
+            entry.partition.currentLeader.leaderId = entry.leader.id
+            entry.partition.currentLeader.leaderEpoch = entry.leader.epoch
             entry.partition.records = entry.slice.map { .spliced(byteCount: $0.count) } ?? .empty
             if let slice = entry.slice { slices.append(slice) }
             let last = response.responses.count - 1

@@ -12,7 +12,7 @@ import Syscalls
 struct ShareFetchReading {
     struct Part {
         let target: ShareTarget
-        /// Whether it came into the session with this request.
+        /// Whether no earlier fetch of the session has read it.
         let isNew: Bool
         var failure: ShareFailure?
         var records: (slice: FileSlice, ranges: [AcquiredRange], revision: Int)?
@@ -26,11 +26,15 @@ struct ShareFetchReading {
     private var demand: Demand
     private let maxBytes: Int
 
-    /// Each `turn` begins with another partition, so that none starves.
-    init(of session: ShareSession, turn: Int, _ demand: Demand, maxBytes: Int) {
-        let count = demand.maxRecords > 0 && maxBytes > 0 ? session.targets.count : 0
+    private static let lasting: [ErrorCode] = [
+        .unknownServerError, .kafkaStorageError, .corruptMessage,
+    ]
+
+    /// Each fetch begins with another partition, so that none starves.
+    init(of session: ShareSession, _ demand: Demand, maxBytes: Int) {
+        let count = maxBytes > 0 ? session.targets.count : 0
         parts = (0..<count).map { place in
-            let index = (place + turn) % count
+            let index = (place + session.turn) % count
             return Part(target: session.targets[index], isNew: index >= count - session.newCount)
         }
         (self.demand, self.maxBytes) = (demand, maxBytes)
@@ -49,8 +53,9 @@ struct ShareFetchReading {
             }
         }
         for part in parts { part.reader?.partition.proceed(now: call.context.loop.now) }
-        // As in Kafka, the failure of one partition waits with the others.
-        return byteCount > 0 || parts.allSatisfy { $0.failure != nil }
+        // As in Kafka, the failure of one partition waits with the others. One that no client can mend waits too.
+        return byteCount > 0
+            || parts.allSatisfy { $0.failure.map { !Self.lasting.contains($0.code) } ?? false }
     }
 
     private mutating func attempt(_ index: Int, _ body: (inout Self) throws(ShareFailure) -> Void) {
@@ -85,7 +90,10 @@ struct ShareFetchReading {
             case .records(let slice, let ranges, let revision):
                 parts[index].records = (slice, ranges, revision)
                 byteCount += slice.count
-                return demand.maxRecords -= Int64(ranges.reduce(0) { $0 + $1.offsets.count })
+                demand.note(ranges, call.rules)
+                // As in Kafka, a fetch that has waited for states to load ends with the first partition's records.
+                if reader.hasAwaitedLoad { demand.maxRecords = 0 }
+                return
             case .nothing(let objects): return watched += objects
             case .needsStart: continue
             case .failed(let failure): throw failure
@@ -100,11 +108,11 @@ struct ShareFetchReading {
         let (loop, replica) = (call.context.loop, reader.partition.replica)
         do throws(ReplicaError) {
             let outcome = try reader.acquire(
-                demand, maxBytes: maxBytes - byteCount, isFirst: byteCount == 0,
+                demand, maxBytes: maxBytes - byteCount,
                 mayBeReplaced: loop.image.brokers.count > 1, now: loop.now, tell: loop.mailbox)
             if case .needsStart = outcome {
                 _ = replica.progress(tell: loop.mailbox)
-                reader.begin(at: try call.offsetReset.start(in: replica, loop), now: loop.now)
+                reader.begin(at: try call.offsetReset.start(in: replica, loop))
             }
             return outcome
         } catch .awaitsTier, .offsetNotAvailable {

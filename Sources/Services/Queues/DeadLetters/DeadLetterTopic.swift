@@ -13,8 +13,12 @@ import Syscalls
 struct DeadLetterFault: Error {
     /// A sentence without a capital and a period.
     let reason: String
+    /// Whether the topic's leader has refused this broker's time.
+    let isOfClock: Bool
 
-    init(_ reason: String) { self.reason = reason }
+    init(_ reason: String, isOfClock: Bool = false) {
+        (self.reason, self.isOfClock) = (reason, isOfClock)
+    }
 }
 
 /// The partition of a dead-letter topic that takes the letters of one share partition.
@@ -85,7 +89,10 @@ struct DeadLetterTopic: Sendable {
                 return done(DeadLetterFault("no leader of its partition \(index) answers"))
             }
             let code = ErrorCode(rawValue: answer.errorCode)
-            done(code == .none ? nil : DeadLetterFault("broker \(leader) answers \(code)"))
+            guard code != .none else { return done(nil) }
+            done(
+                DeadLetterFault(
+                    "broker \(leader) answers \(code)", isOfClock: code == .invalidTimestamp))
         }
     }
 }

@@ -73,13 +73,16 @@ final class DeadLetterWriter: Sendable {
         guard !due.isEmpty, let name = settings.deadLetterTopic, name != source.topic else {
             return end(due, of: partition, with: .success(.max), on: broker)
         }
+        guard let commits = partition.broker?.commits else { return }
         let topic = try DeadLetterTopic(name, for: key.partition, on: broker)
+        // A wrong clock costs the letters their timestamps, and does not stop the group.
+        let isClockWrong = partition.withLock { $0.state.letterTrouble?.fault.isOfClock == true }
         var letters = DeadLetterBatch(
             for: due,
             .init(
                 groupID: key.groupID, source: source, deliveryLimit: settings.deliveryCountLimit,
                 copiesRecords: settings.copiesDeadLetters, maxBytes: topic.maxBytes,
-                time: broker.wallTime))
+                time: isClockWrong ? .none : broker.wallTime))
         try fill(&letters, from: partition)
         let (reached, count, byteCount) = (
             letters.end, letters.builder.recordCount, letters.builder.byteCount
@@ -88,7 +91,7 @@ final class DeadLetterWriter: Sendable {
             throw DeadLetterFault("its max.message.bytes is too small")
         }
         broker.memory.enter(byteCount, in: .shares)
-        topic.write(letters, partition.commits) { [self] fault in
+        topic.write(letters, commits) { [self] fault in
             broker.memory.enter(-byteCount, in: .shares)
             if fault == nil { partition.surroundings.meter.deadLetters.add(count) }
             end(

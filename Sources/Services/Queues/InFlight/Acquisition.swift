@@ -12,10 +12,21 @@ package struct Demand: Sendable {
     let batchSize: Int64
     /// Whether ``maxRecords`` holds exactly; if not, the last batch is given whole (KIP-1206).
     let isExact: Bool
+    /// Whether the fetch has no records yet.
+    private(set) var isFirst: Bool = true
 
     package init(owner: LockOwner, maxRecords: Int64, batchSize: Int64, isExact: Bool) {
         (self.owner, self.maxRecords, self.isExact) = (owner, maxRecords, isExact)
         self.batchSize = isExact ? .max : batchSize
+    }
+
+    /// Notes what the fetch has got from a partition.
+    package mutating func note(_ ranges: [AcquiredRange], _ rules: DeliveryRules) {
+        isFirst = false
+        for range in ranges {
+            maxRecords -= Int64(range.offsets.count)
+            if rules.isLastChance(after: range.deliveryCount - 1) { maxRecords = 0 }
+        }
     }
 }
 
@@ -72,7 +83,9 @@ struct Acquisition {
         guard let portion = rules.portion(of: delivery.batchSize, after: delivery.count) else {
             return (wanted > 0 || !demand.isExact) && (room > 0 || !isNew)
         }
-        guard ranges.isEmpty else { return false }
+        guard ranges.isEmpty, demand.isFirst || !rules.isLastChance(after: delivery.count) else {
+            return false
+        }
         (wanted, isThrottled) = (demand.isExact ? min(wanted, portion) : portion, true)
         return true
     }

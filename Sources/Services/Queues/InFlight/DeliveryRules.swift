@@ -7,12 +7,15 @@ package struct DeliveryRules: Equatable, Sendable {
     var maxBackoffMs: Int64 = 0
     var hasDeadLetters: Bool = false
     var readsCommitted: Bool = false
+    var beginsAtEnd: Bool = false
 
     /// How long a record rests after so many deliveries have failed.
     func delayMs(after deliveries: Int16) -> Int64 {
-        guard deliveries > 0 else { return 0 }
-        return min(backoffMs << min(deliveries - 1, 24), max(maxBackoffMs, backoffMs))
+        min(backoffMs << min(deliveries - 1, 24), max(maxBackoffMs, backoffMs))
     }
+
+    /// Whether the next delivery is the last one, and so the only record of its answer.
+    func isLastChance(after deliveries: Int16) -> Bool { deliveries >= max(2, deliveryLimit - 1) }
 
     /// How many records of a batch one fetch may get after so many deliveries; nil for any number.
     ///
@@ -20,7 +23,7 @@ package struct DeliveryRules: Equatable, Sendable {
     func portion(of batchSize: Int32, after deliveries: Int16) -> Int64? {
         let threshold = max(2, (deliveryLimit + 1) / 2)
         guard deliveries >= threshold else { return nil }
-        guard deliveries < deliveryLimit - 1 else { return 1 }
+        guard !isLastChance(after: deliveries) else { return 1 }
         return max(1, Int64(batchSize) >> (deliveries - threshold + 1))
     }
 }

@@ -8,7 +8,7 @@ import Syscalls
 ///         ↑          ↓  ↘
 ///         └─── delayed    archiving → archived
 ///
-/// Locks are not stored. All other changes gather until ``takeChanges(stateEpoch:)``.
+/// Locks and delays are not stored. All other changes gather until ``takeChanges(stateEpoch:)``.
 struct InFlightRecords: Sendable {
     var rules: DeliveryRules
     private(set) var records: RecordRuns
@@ -18,7 +18,7 @@ struct InFlightRecords: Sendable {
     var exhaustedCount: Int = 0
     private var changes: [StateBatch] = []
 
-    init(start: Int64, _ batches: [StateBatch], _ rules: DeliveryRules, now: Instant) {
+    init(start: Int64, _ batches: [StateBatch], _ rules: DeliveryRules) {
         self.rules = rules
         records = RecordRuns(start: start)
         for batch in batches where batch.firstOffset <= batch.lastOffset {
@@ -28,7 +28,7 @@ struct InFlightRecords: Sendable {
                 delivery.batchSize = Int32(clamping: offsets.count)
                 delivery.phase =
                     switch batch.state {
-                    case .available, .acquired: rules.rest(after: delivery.count, now: now)
+                    case .available, .acquired: .available
                     case .acknowledged: .acknowledged
                     case .archiving: .archiving
                     case .archived: .archived

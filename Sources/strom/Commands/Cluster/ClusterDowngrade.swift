@@ -12,7 +12,7 @@ struct ClusterDowngrade: ParsableCommand {
             unless --unsafe is used.
 
             EXAMPLES
-              strom cluster downgrade --release-version 4.0 --dry-run
+              strom cluster downgrade --feature share.version=0 --dry-run
               strom cluster downgrade --feature transaction.version=0
             """)
 

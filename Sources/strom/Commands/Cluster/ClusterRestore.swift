@@ -23,6 +23,9 @@ struct ClusterRestore: ParsableCommand {
             command lists their offsets. Users and tokens are not restored. A retention
             that came from the old brokers' settings is set on each topic.
 
+            Share groups are not restored. Use `strom group reset --share` before their
+            consumers start, or these may skip records.
+
             Schemas return as they were at the last catalog. The ids of new ones begin a
             million higher, so that no id of a lost schema is given again.
 

@@ -13,7 +13,7 @@ import Testing
         var inFlight: InFlightRecords
 
         init(_ rules: DeliveryRules = DeliveryRules()) {
-            inFlight = InFlightRecords(start: 0, [], rules, now: now)
+            inFlight = InFlightRecords(start: 0, [], rules)
         }
 
         @discardableResult
@@ -138,7 +138,7 @@ import Testing
             let changes = queue.inFlight.takeChanges(stateEpoch: 0)
             stored += changes.batches
             let loaded = InFlightRecords(
-                start: changes.startOffset, stored, queue.inFlight.rules, now: queue.now)
+                start: changes.startOffset, stored, queue.inFlight.rules)
             let finished = loaded.records.runs.filter(\.delivery.isFinished).flatMap(\.offsets)
             try #require(Set(finished).union(0..<changes.startOffset) == accepted)
             try #require(changes.deliveryCompleteCount == finished.count)

@@ -12,7 +12,7 @@ struct ConsumeTests {
 
     @Test func `a place before the end is no flag`() throws {
         #expect(try consume("t", "--from", "-10").from == .beforeEnd(10))
-        #expect(try consume("t").from == .beginning)
+        #expect(try consume("t").from == nil)
     }
 
     @Test func `the isolation level has Kafka's names`() throws {
