@@ -36,6 +36,8 @@ package struct NodeAlert: Sendable, Equatable {
         case failingLake
         /// A share group cannot write its dead letters or its state.
         case failingQueue
+        /// The state of a share group with members is lost, or cannot be initialized.
+        case missingShareState
     }
 
     package let kind: Kind

@@ -1,5 +1,3 @@
-import Telemetry
-import ClusterAlerts
 import Bytes
 import ClusterCoordination
 package import ClusterGroups
@@ -21,19 +19,20 @@ package final class ShareGroupDriver: Sendable {
     private let groups: GroupDriver
     private let commits: CommitWaits
     private let states: ShareStateClient
-    /// Commands whose groups were busy.
+    /// Commands whose groups were busy, and deletions that found no coordinator.
     private let postponed: Lock<[@Sendable () -> Void]> = Lock([])
-    private let nextWarning: Lock<Instant> = Lock(Instant(nanoseconds: .min))
+    private let audit: ShareStateAudit
 
     init(_ core: BrokerCore, groups: GroupDriver, commits: CommitWaits, states: ShareStateClient) {
         (self.core, self.groups, self.commits, self.states) = (core, groups, commits, states)
+        audit = ShareStateAudit(core, states: states)
     }
 
     /// How long a request should wait for a command.
     package var timeoutMs: Int64 { 4 * core.configuration.shares.writeTimeoutMs }
 
     var tasks: [PeriodicTask] {
-        [
+        audit.tasks + [
             PeriodicTask { [postponed] _ in
                 for run in postponed.withLock({ exchange(&$0, with: []) }) { run() }
             }
@@ -46,6 +45,7 @@ package final class ShareGroupDriver: Sendable {
         startOffsets: [SharePartitionKey: Int64] = [:], attempts: Int = 10,
         then: @escaping @Sendable (Results) -> Void
     ) {
+        guard core.image.hasShareGroups else { return then(.failure(.unsupportedVersion)) }
         do throws(GroupError) {
             let step = try partition.order(
                 command, of: groupID, topics: topics, wallTime: core.wallTime)
@@ -86,6 +86,11 @@ package final class ShareGroupDriver: Sendable {
                 order, Dictionary(uniqueKeysWithValues: zip(keys, answers)), groupID, partition,
                 then)
         }
+        guard order.stateEpoch != nil else {
+            let deadline = core.clock().advanced(
+                byMilliseconds: core.configuration.shares.writeTimeoutMs)
+            return delete(calls, of: groupID, in: partition, until: deadline, then: complete)
+        }
         commits.after(partition.goal(offset)) { [weak self] isCommitted in
             guard isCommitted else {
                 return complete(keys.map { _ in .init(.coordinatorNotAvailable) })
@@ -94,12 +99,40 @@ package final class ShareGroupDriver: Sendable {
         }
     }
 
+    /// Has the share coordinators delete state, and repeats that while one is away.
+    ///
+    /// A deletion has no epoch, and would remove what the group's next coordinator has stored. So each attempt follows
+    /// a commit in the group's log, which a deposed coordinator does not get.
+    private func delete(
+        _ calls: [ShareStateCall], of groupID: String, in partition: OffsetsPartition,
+        until deadline: Instant, then: @escaping @Sendable ([ShareStateAnswer]) -> Void
+    ) {
+        let refusals = calls.map { _ in ShareStateAnswer(.coordinatorNotAvailable) }
+        guard let offset = try? partition.restate(groupID, topics: topics, wallTime: core.wallTime)
+        else { return then(refusals) }
+        let again: @Sendable () -> Void = { [weak self] in
+            self?.delete(calls, of: groupID, in: partition, until: deadline, then: then)
+        }
+        let take: @Sendable ([ShareStateAnswer]) -> Void = { [weak self] answers in
+            guard let self, self.core.clock() < deadline,
+                answers.contains(where: { $0.code == .coordinatorNotAvailable })
+            else { return then(answers) }
+            self.postponed.withLock { $0.append(again) }
+        }
+        commits.after(partition.goal(offset)) { [weak self] isCommitted in
+            guard isCommitted else { return then(refusals) }
+            self?.states.ask(all: calls, then: take)
+        }
+    }
+
     private func complete(
         _ order: ShareStateOrder, _ answers: [SharePartitionKey: ShareStateAnswer],
         _ groupID: String,
         _ partition: OffsetsPartition, _ then: @escaping @Sendable (Results) -> Void
     ) {
-        if order.stateEpoch != nil { report(answers.values.first { $0.isFailure }, of: groupID) }
+        if order.stateEpoch != nil {
+            audit.note(answers.values.first { $0.isFailure }, of: groupID)
+        }
         var done = PartitionSet()
         for (key, answer) in answers where !answer.isFailure {
             done.insert(key.partition, of: key.topicID)
@@ -111,21 +144,6 @@ package final class ShareGroupDriver: Sendable {
         } catch {
             then(.failure(error))
         }
-    }
-
-    /// Members only see that they get no partitions, so the operator is told why: once a minute at most.
-    private func report(_ failure: ShareStateAnswer?, of groupID: String) {
-        guard let failure else { return }
-        let now = core.clock()
-        let isDue = nextWarning.withLock { next in
-            guard next <= now else { return false }
-            next = now.advanced(byMilliseconds: 60_000)
-            return true
-        }
-        guard isDue else { return }
-        core.brokerLog.log.warning(
-            "cannot initialize the state of a share group",
-            ["group": groupID, "reason": failure.message ?? "\(failure.code)"])
     }
 
     private func tell(

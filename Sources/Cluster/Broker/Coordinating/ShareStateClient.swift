@@ -13,7 +13,8 @@ import Syscalls
 /// Brings calls to the share coordinators, on this broker or on others.
 ///
 /// A call that finds its coordinator away or loading is repeated in each round of periodic tasks, until
-/// `share.coordinator.write.timeout.ms` is over. No answer is given from within the call that asks for it.
+/// `share.coordinator.write.timeout.ms` is over; only ``ShareGroupDriver`` repeats a deletion. No answer is given from
+/// within the call that asks for it.
 package final class ShareStateClient: ShareStateStore {
     private struct Pending {
         let call: ShareStateCall
@@ -133,7 +134,7 @@ package final class ShareStateClient: ShareStateStore {
             default: return pending.then(answer)
             }
         }
-        guard core.clock() >= pending.deadline else {
+        guard pending.call.kind == .delete || core.clock() >= pending.deadline else {
             return postponed.withLock { $0.append(pending) }
         }
         commits.after(nil) { _ in pending.then(.init(.coordinatorNotAvailable)) }

@@ -65,6 +65,28 @@ extension OffsetsPartition {
         }.goal
     }
 
+    /// Writes a share group's epoch again; the commit of the returned offset proves that it is coordinated here.
+    package func restate(_ groupID: String, topics: TopicDirectory, wallTime: Timestamp)
+        throws(GroupError) -> Offset
+    {
+        try changeShare(groupID, creates: false, topics, wallTime) { group throws(GroupError) in
+            let (epoch, hash) = (group.roster.epoch, group.roster.subscriptionHash)
+            group.roster.records.append(.epoch(epoch, subscriptionHash: hash))
+            return nil
+        }.goal
+    }
+
+    /// The ids of the share groups that have members, in no order.
+    package var shareGroupsInUse: [String] {
+        state.withLock { state in
+            var ids: [String] = []
+            for (id, group) in state.groups.all where group.share != nil && !group.isEmpty {
+                ids.append(id)
+            }
+            return ids
+        }
+    }
+
     /// A share group as it is; nil where there is none, or one of another kind.
     package func shareGroup(_ id: String) throws(GroupError) -> ShareGroup? {
         try read { $0.groups[id]?.share }

@@ -1,0 +1,97 @@
+"""What an operator does to a cluster with share groups, and what the status command then says."""
+
+import contextlib
+import json
+import subprocess
+
+from conformance.lib.broker import connect
+from conformance.lib.shares import ACCEPT, Queue, Worker, counted
+from crew import SETTINGS
+from failover import GROUPS, STATE, await_copies, leader, partition
+from lib.cluster import Cluster, Node, until
+from lib.strom import binary
+
+world = contextlib.nullcontext
+
+
+def strom(node, *words):
+    told = subprocess.run([binary(), *words, "--json", "-b", node.bootstrap], capture_output=True, check=False)
+    return json.loads(told.stdout)
+
+
+def alerts(node):
+    return [each for each in strom(node, "cluster", "status")["problems"] if "missingShareState" in each.values()]
+
+
+def begun(node):
+    """A queue without members that has finished two records of five."""
+    queue = Queue(to=node.bootstrap).put(2)
+    queue.worker().gets(counted(range(2))).acknowledge((0, 1, ACCEPT)).leave()
+    return queue.put(3)
+
+
+def test_the_status_tells_of_lost_state_and_a_reset_mends_it(_):
+    with Node(SETTINGS) as node:
+        queue = begun(node)
+        worker = queue.worker()
+        Queue(to=node.bootstrap).worker()
+        request = {"GroupId": queue.group, "Topics": [{"TopicId": queue.id, "Partitions": [{"Partition": 0}]}]}
+        queue.c.call("DeleteShareGroupState", 0, request)
+        [alert] = until(lambda: alerts(node), "the alert", pause=0.3)
+        assert f"{queue.topic}:0" in str(alert), alert
+        worker.leave()
+        queue.reset({0: 2})
+        queue.worker().gets(counted(range(2, 5)))
+        until(lambda: not alerts(node), "the end of the alert", pause=0.3)
+
+
+def test_the_status_tells_why_members_get_no_partitions(_):
+    with Node(SETTINGS) as node:
+        begun(node)
+        strom(node, "config", "set", "--topic", STATE, "max.message.bytes=70")
+        worker = Worker(Queue(to=node.bootstrap))
+        worker.join()
+        [alert] = until(lambda: worker.beat() and alerts(node), "the alert", pause=0.3)
+        assert "larger than a record" in str(alert), alert
+
+
+def test_a_group_that_cannot_be_deleted_without_the_feature_keeps_its_position(_):
+    with Node(SETTINGS) as node:
+        queue = begun(node)
+        strom(node, "cluster", "downgrade", "--feature", "share.version=0")
+        assert queue.c.call("DeleteGroups", 1, {"GroupsNames": [queue.group]})["Results"][0]["ErrorCode"]
+        strom(node, "cluster", "upgrade")
+        queue.worker().gets(counted(range(2, 5)))
+
+
+def move(node, topic, *nodes):
+    replicas = [each.node for each in nodes]
+    topics = [{"Name": topic, "Partitions": [{"PartitionIndex": 0, "Replicas": replicas}]}]
+    with connect(to=node.bootstrap) as c:
+        c.call("AlterPartitionReassignments", 0, {"Topics": topics})
+    until(lambda: partition(node, topic)["ReplicaNodes"] == replicas, f"the move of {topic}", pause=0.05)
+
+
+def test_a_paused_coordinator_does_not_delete_what_its_successor_has_stored(_):
+    with Cluster.joined(1, SETTINGS) as cluster:
+        old = cluster.nodes[0]
+        queue = begun(old)
+        keeper, third = cluster.join(SETTINGS), cluster.join(SETTINGS)
+        await_copies(cluster, GROUPS, STATE)
+        follower = cluster.join(SETTINGS)
+        move(old, STATE, keeper, follower)
+        assert leader(cluster.nodes, GROUPS) is old
+        # With too few replicas the keeper refuses the deletion, and the group's coordinator repeats it.
+        follower.end()
+        until(lambda: partition(keeper, STATE)["IsrNodes"] == [keeper.node], "one replica in sync")
+        deletion = connect(to=old.bootstrap)
+        deletion.send("DeleteGroups", 1, {"GroupsNames": [queue.group]})
+        until(lambda: not queue.offsets(), "the start of the deletion")
+        assert strom(keeper, "cluster", "status")["problems"]
+        old.pause()
+        queue.c = connect(to=leader([keeper, third], GROUPS).bootstrap)
+        strom(keeper, "config", "set", "--topic", STATE, "min.insync.replicas=1")
+        until(lambda: queue.reset({0: 3})["Responses"][0]["Partitions"][0]["ErrorCode"] == 0, "the reset")
+        old.resume()
+        deletion.receive(30)
+        assert (told := queue.offsets())[queue.topic, 0]["StartOffset"] == 3, told
