@@ -98,8 +98,12 @@ extension OffsetsPartition.State {
             topicsInUse?.contains(partition.topic) == false && !offsets.isPending(id, partition)
                 && isExpired(committed, group, settings.offsetsRetentionMs, now)
         }.keys.sorted()
-        let isLeftEmpty =
+        var isLeftEmpty =
             gone.count == offsets[id].count && !offsets.isPending(id) && group?.isEmpty ?? true
+        // A member that was given its id is about to join with it (KIP-394).
+        if case .classic(let classic)? = group, !classic.pendingMembers.isEmpty {
+            isLeftEmpty = false
+        }
         var records = gone.map { CoordinatorRecord.offset(group: id, $0, nil) }
         if isLeftEmpty {
             records += group?.tombstones(id) ?? []

@@ -50,15 +50,22 @@ extension StreamsGroup {
     }
 
     /// Where interactive queries find the state of each partition.
+    ///
+    /// The threads of a process share an entry: of several with one endpoint, Kafka Streams 4.2 keeps only the last.
     private var endpoints: [StreamsGroupHeartbeatResponse.PartitionsByUserEndpoint] {
-        sortedMembers.compactMap { _, member in
-            guard let endpoint = member.profile.userEndpoint else { return nil }
-            var entry = StreamsGroupHeartbeatResponse.PartitionsByUserEndpoint()
-            entry.userEndpoint = endpoint
-            entry.activePartitions = inputs(of: member.progress.assigned.ids(standby: false))
-            entry.standbyPartitions = inputs(of: member.progress.assigned.ids(standby: true))
-            return entry
+        var all: [StreamsGroupHeartbeatResponse.PartitionsByUserEndpoint] = []
+        var places: [String: Int] = [:]
+        for (_, member) in sortedMembers {
+            guard let endpoint = member.profile.userEndpoint else { continue }
+            let address = "\(endpoint.host):\(endpoint.port)"
+            let place = places[address] ?? all.count
+            if place == all.count { all.append(.init()) }
+            places[address] = place
+            all[place].userEndpoint = endpoint
+            all[place].activePartitions += inputs(of: member.progress.assigned.ids(standby: false))
+            all[place].standbyPartitions += inputs(of: member.progress.assigned.ids(standby: true))
         }
+        return all
     }
 
     private func inputs(of tasks: [StreamsTaskIds]) -> [StreamsPartitions] {

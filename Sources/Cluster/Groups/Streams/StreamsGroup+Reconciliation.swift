@@ -25,6 +25,7 @@ extension StreamsGroup {
             value.standbyTasks = target.ids(standby: true)
             records.append(StreamsGroupRecord(.target, of: id, value))
         }
+        countTasks()
         assignmentEpoch = epoch
         var value = StreamsGroupTargetAssignmentMetadataValue()
         value.assignmentEpoch = epoch

@@ -32,6 +32,8 @@ package struct StreamsGroup: Sendable {
     ///
     /// As in Kafka, it is not written.
     var endpointEpoch: Int32 = 0
+    /// The number of tasks in the last assignment, including those of members that have left since.
+    var taskCount: Int = 0
     /// When the last member left; says nothing while there are others.
     var emptySince: Timestamp = Timestamp(rawValue: -1)
     /// What must be written before anybody is answered.
@@ -60,10 +62,17 @@ package struct StreamsGroup: Sendable {
     }
 
     /// About what it takes, in bytes.
+    ///
+    /// It has room for each task in a target and in two members, so that a full ledger stops no handover.
     package var byteCount: Int {
         var sum = Group.leastByteCount + id.utf8.count + (topology?.byteCount ?? 0)
-        for (id, member) in members { sum += id.keptByteCount + member.byteCount }
-        return sum
+        var entries = 0
+        for (id, member) in members {
+            sum += id.keptByteCount + member.byteCount
+            entries += member.target?.count ?? 0
+            entries += member.progress.assigned.count + member.progress.revoked.count
+        }
+        return sum + 64 * max(entries, 3 * taskCount)
     }
 
     var nextDeadline: Instant {
@@ -76,6 +85,13 @@ package struct StreamsGroup: Sendable {
             members[id]?.deadline = now.advanced(byMilliseconds: settings.sessionTimeoutMs)
             members[id]?.timeRevocation(now)
         }
+        countTasks()
+        // Members hold counts of the previous coordinator, so this one counts on from the time of the last record.
+        endpointEpoch = Int32(truncatingIfNeeded: emptySince.rawValue) & 0x3FFF_FFFF
+    }
+
+    mutating func countTasks() {
+        taskCount = members.values.reduce(0) { $0 + ($1.target?.count ?? 0) }
     }
 
     /// Removes members that fell silent, or did not give up tasks in time.
@@ -93,10 +109,11 @@ package struct StreamsGroup: Sendable {
     }
 
     mutating func remove(_ memberID: String, _ wallTime: Timestamp) {
+        if members[memberID]?.profile.userEndpoint != nil { endpointEpoch &+= 1 }
         members[memberID] = nil
         records += [.assignment, .target, .member].map { StreamsGroupRecord($0, of: memberID) }
         moveEpoch()
-        if members.isEmpty { (emptySince, shutdownRequester) = (wallTime, nil) }
+        if members.isEmpty { (emptySince, shutdownRequester, taskCount) = (wallTime, nil, 0) }
     }
 
     /// The first epoch is 2: members have 1 while the first assignment is delayed.

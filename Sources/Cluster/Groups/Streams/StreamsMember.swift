@@ -75,17 +75,13 @@ struct StreamsMember: Sendable {
             : .distantFuture
     }
 
-    /// About what it takes.
-    ///
-    /// The room for its target counts as taken, so that a full ledger stops no member on its way.
+    /// About what it takes without its tasks, which the group counts.
     var byteCount: Int {
-        let wanted = target?.count ?? 0
-        let held = max(wanted, progress.assigned.count + progress.revoked.count)
         let texts: [String?] = [
             profile.rackId, profile.clientId, profile.clientHost, profile.processId,
             profile.userEndpoint?.host,
         ]
-        let fixed = 768 + 64 * (wanted + held) + profile.clientTags.byteCount
+        let fixed = 768 + profile.clientTags.byteCount
         return texts.reduce(fixed) { $0 + ($1?.keptByteCount ?? 0) }
     }
 }
