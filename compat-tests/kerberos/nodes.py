@@ -1,9 +1,11 @@
 """Brokers and controllers that log in to each other."""
 import pathlib
+import re
 import signal
 import time
 
 from conformance.lib.broker import connect, eventually
+from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import binary
 from lib.timing import at_most
@@ -12,11 +14,11 @@ from realm import AUTHORIZER, BROKER, log, output, run, running
 world = running
 
 
-def three(kdc, *more):
+def three(kdc, *more, protocol="SASL_PLAINTEXT"):
     """Clients use the first listener, which needs no KDC."""
     ports = [list(free_ports(3)) for _ in range(3)]
     shared = [
-        "listener.security.protocol.map=OPEN:PLAINTEXT,INNER:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+        f"listener.security.protocol.map=OPEN:PLAINTEXT,INNER:{protocol},CONTROLLER:{protocol}",
         "inter.broker.listener.name=INNER", "controller.listener.names=CONTROLLER", "sasl.enabled.mechanisms=GSSAPI",
         "sasl.mechanism.inter.broker.protocol=GSSAPI", "sasl.mechanism.controller.protocol=GSSAPI",
         "sasl.kerberos.service.name=kafka", f"strom.sasl.jaas.file={kdc.file(f'KafkaServer {{ {kdc.module()} }};')}",
@@ -90,3 +92,14 @@ def test_nodes_get_new_tickets_when_the_kdc_returns_after_theirs_expired(kdc):
         finally:
             kdc.start()
         replicate(cluster, "after the end")
+
+
+def test_nodes_and_commands_log_in_over_tls(kdc):
+    certificates = Certificates(f"{kdc.home}/certificates")
+    trust = f"ssl.truststore.location={certificates.authority}"
+    with three(kdc, trust, f"ssl.keystore.location={certificates.broker('127.0.0.1')}", protocol="SASL_SSL") as cluster:
+        begin(cluster)
+        replicate(cluster, "encrypted")
+        inner = re.search(r"INNER://([^,]+)", " ".join(cluster.nodes[0].settings))[1]
+        login = kdc.properties("security.protocol=SASL_SSL", trust, f"sasl.jaas.config={kdc.module()}")
+        assert output(run(binary(), "consume", "t", "-b", inner, "--command-config", login)) == "encrypted\n"

@@ -144,3 +144,14 @@ def test_an_absent_or_silent_collector_shows_and_delays_no_stop(_):
         subprocess.run([binary(), "topic", "create", "t", "-b", broker.bootstrap], check=True, capture_output=True)
         begun = time.monotonic()
         assert broker.end() == 0 and time.monotonic() - begun < at_most(0.2)
+
+
+def test_a_certificate_without_https_is_not_ignored(_):
+    with Collector() as collector:
+        try:
+            with started(collector.setting, "strom.otlp.certificate=ca.pem"):
+                raise AssertionError("the broker pushes without encryption")
+        except NotReady as problem:
+            assert "is not https" in str(problem) and not collector.requests
+        with started(collector.setting, OTEL_EXPORTER_OTLP_CERTIFICATE="ca.pem") as broker:
+            assert broker.says("is not https")

@@ -20,7 +20,7 @@ from opentelemetry.proto.metrics.v1.metrics_pb2 import MetricsData
 world = contextlib.nullcontext
 CODECS = [bytes, gzip.compress, snappy.compress, lambda data: lz4.frame.compress(data, block_linked=False),
           zstandard.compress]
-INVALID_RECORD, TOO_LARGE = 87, 118
+INVALID_RECORD, THROTTLED, TOO_LARGE = 87, 89, 118
 
 
 @contextlib.contextmanager
@@ -165,3 +165,28 @@ def test_a_slow_collector_costs_bounded_memory_and_only_the_flood_is_dropped(_):
         until(lambda: pushes(broker, "forwarded") + pushes(broker, "dropped") == 252, "all are counted", pause=0.1)
         assert len(collector.metrics("app.quiet")) == 2 and broker.says("metrics of clients were dropped")
         until(lambda: scrape(broker)[account] == 0, "the memory is free", pause=0.1)
+
+
+def test_new_instances_and_connections_cannot_keep_a_loop_busy(_):
+    large, small = (zstandard.compress(payload(gauge("app.a", description="x" * size))) for size in (1_000_000, 1))
+    with subscribed("strom.loops=1") as (_, broker, flood), contextlib.ExitStack() as stack:
+        def codes_at_once(connections):
+            told = [each.call("GetTelemetrySubscriptions", 0) for each in connections]
+            for each, own in zip(connections, told):
+                fields = {name: own[name] for name in ("ClientInstanceId", "SubscriptionId")}
+                each.send("PushTelemetry", 0, fields | {"CompressionType": 4, "Metrics": large})
+            return {each.receive()[1]["ErrorCode"] for each in connections}
+
+        others = [stack.enter_context(connect(to=broker.bootstrap, timeout=60)) for _ in range(30)]
+        assert codes_at_once([flood] * 30) == {0, THROTTLED} and push(others[0], small, 4) == 0
+        assert THROTTLED in codes_at_once(others) and broker.says("too many arrive")
+        until(lambda: push(flood, large, 4) == 0, "the budget returns", pause=0.2)
+
+
+def test_pushes_pass_while_the_collector_puts_off_the_page_of_the_broker(_):
+    with subscribed(answer=lambda body: (429 if b"strom_" in body else 200, {}, b"")) as (collector, _, connection):
+        collector.first()
+        assert push(connection, payload(gauge("app.a"))) == 0
+        until(lambda: collector.metrics("app.a"), "the push", pause=0.1)
+        collector.answer = lambda _: (200, {}, b"")
+        until(lambda: collector.metrics("strom_requests_total"), "the page", pause=0.1)

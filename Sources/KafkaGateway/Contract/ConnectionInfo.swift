@@ -33,6 +33,7 @@ package final class ConnectionInfo {
     package var meter: TimeMeter?
     /// The clients that push their metrics over this connection.
     var instances: [ClientInstance] = []
+    private(set) lazy var metricsBudget: ExpansionBudget = .ofConnection()
     /// Whether share sessions may end with this connection.
     var hasShareSessions = false
     /// What another broker copies over this connection.

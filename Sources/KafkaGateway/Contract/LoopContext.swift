@@ -55,6 +55,7 @@ package final class LoopContext {
     let security: SecurityHooks
     /// Which metrics clients are to push.
     private(set) lazy var subscriptions: MetricsSubscriptions = MetricsSubscriptions()
+    private(set) lazy var metricsBudget: ExpansionBudget = .ofLoop()
     /// Judges the schemas of records; the first topic that validates starts it.
     private(set) lazy var validator: SchemaValidator? =
         broker.service(RegistryService.self)?.validator(on: broker.core)

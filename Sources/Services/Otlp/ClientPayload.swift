@@ -11,6 +11,7 @@ package struct ClientPayload {
     /// Why a push is refused.
     package enum Flaw: Error, Equatable {
         case tooLarge
+        case tooFrequent
         case malformed(String)
     }
 
@@ -22,14 +23,10 @@ package struct ClientPayload {
 
     private static let deepest: Int = 16
 
-    /// Returns the subscribed metrics with the labels, as an ExportMetricsServiceRequest; empty if there are none.
-    ///
-    /// `prefixes` are those of the subscribed names, or `*`. The payload may expand to `limit` bytes, and with its
-    /// labels to twice as much.
-    package static func request(
-        of payload: [UInt8], _ codec: KafkaProtocol.Codec, limit: Int, prefixes: [String],
-        labels: [String: String]
-    ) throws(Flaw) -> [UInt8] {
+    /// Decompresses a push to at most `limit` bytes.
+    package static func expanded(_ payload: [UInt8], _ codec: KafkaProtocol.Codec, limit: Int)
+        throws(Flaw) -> [UInt8]
+    {
         var buffer = ByteBuffer()
         do throws(RecordBatchError) {
             unsafe try Decompression.expand(
@@ -38,10 +35,19 @@ package struct ClientPayload {
             if case .expandsTooFar = error { throw .tooLarge }
             throw .malformed("it is not in the format of \(codec.name)")
         }
+        return buffer.copiedBytes
+    }
+
+    /// Returns the subscribed metrics with the labels, as an ExportMetricsServiceRequest; empty if there are none.
+    ///
+    /// `prefixes` are those of the subscribed names, or `*`. The request may have twice `limit` bytes.
+    package static func request(
+        of metrics: [UInt8], limit: Int, prefixes: [String], labels: [String: String]
+    ) throws(Flaw) -> [UInt8] {
         // Prometheus makes job and instance of the service's attributes.
         let reserved = Array(labels.keys) + ["service.namespace", "job", "instance", "__name__"]
         var copier = ClientPayload(
-            input: buffer.copiedBytes, prefixes: prefixes,
+            input: metrics, prefixes: prefixes,
             reserved: reserved.map { folded(Array($0.utf8)[...]) })
         var attributes: [UInt8] = []
         attributes.put(1, attributes: labels)

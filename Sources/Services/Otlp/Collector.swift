@@ -41,14 +41,22 @@ package final class Collector {
     /// For the log: without path and query, which may have a token.
     var name: String { "\(settings.endpoint.scheme.rawValue)://\(settings.endpoint.authority)" }
 
-    /// Says which library or certificate is missing; it asks no server.
+    /// Says which library or certificate is missing or unused; it asks no server.
     package static func problem(with settings: OtlpConfiguration) -> String? {
         do throws(Failure) {
             _ = try makeClient(settings)
-            return nil
+            return unusedCertificates(in: settings)
         } catch {
             return error.reason
         }
+    }
+
+    /// Whoever names a certificate expects the headers to be encrypted.
+    static func unusedCertificates(in settings: OtlpConfiguration) -> String? {
+        guard settings.endpoint.scheme != .https, settings.tls != TLSConfiguration() else {
+            return nil
+        }
+        return "the certificates for OTLP have no effect, because its endpoint is not https"
     }
 
     /// Sends an ExportMetricsServiceRequest, and returns how many of its points the collector has left out.

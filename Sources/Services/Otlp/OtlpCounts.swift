@@ -22,7 +22,7 @@ final class OtlpCounts: Sendable {
     private static let pushes: Metric = Metric(
         "strom_otlp_client_pushes_total", .counter, by: "result",
         help:
-            "Pushes of clients' metrics: forwarded, refused as malformed or too large, or dropped because the collector did not take them."
+            "Pushes of clients' metrics: forwarded, refused as malformed, too large or too frequent, or dropped because the collector did not take them."
     )
 
     func write(to page: inout MetricsPage) {

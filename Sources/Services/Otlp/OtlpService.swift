@@ -39,6 +39,7 @@ package final class OtlpService: Service {
             "kafka.cluster.id": broker.clusterID, "kafka.node.id": "\(broker.nodeID)",
         ]
         for (name, value) in settings.attributes { attributes[name] = value }
+        if let problem = Collector.unusedCertificates(in: settings) { log.warning(problem) }
         let translation = PageTranslation(attributes, version: version, since: start)
         try ThreadGroup.startDetached(name: "strom-otlp") { [settings, outbox, log] in
             Pusher(Collector(settings, version: version), outbox, page, translation, log).run(
@@ -53,7 +54,7 @@ package final class OtlpService: Service {
         if !metrics.isEmpty { outbox.add(metrics, from: sender) }
     }
 
-    /// Counts a push whose metrics were too large or malformed.
+    /// Counts a push that had a ``ClientPayload/Flaw``.
     package func noteRefusal() { outbox.counts.refused.add(1) }
 
     /// Asks for a last push, while the event loops still tell their figures.

@@ -41,12 +41,23 @@ final class Pusher {
     func run(everyMs intervalMs: Int64) {
         log.info("pushing metrics", ["collector": collector.name])
         var due = Instant.now()
+        // A collector that cannot take the broker's large page may still take the pushes of clients.
+        var (ownFailures, isTurnOfClients) = (0, false)
         while outbox.wait(until: pausedUntil, orPushes: false),
             outbox.wait(until: batches.isEmpty ? due : .now(), orPushes: true)
         {
             let now = Instant.now()
-            if due <= now, pushOwn() { due = now.advanced(byMilliseconds: intervalMs) }
-            if pausedUntil <= .now() { _ = pushClients() }
+            if due <= now, !isTurnOfClients {
+                ownFailures = pushOwn() ? 0 : ownFailures + 1
+                let delayMs =
+                    ownFailures == 0
+                    ? intervalMs : Self.backoff.delayMs(afterFailures: ownFailures) / 2
+                (due, isTurnOfClients) = (now.advanced(byMilliseconds: delayMs), true)
+            }
+            if pausedUntil <= .now() {
+                _ = pushClients()
+                isTurnOfClients = false
+            }
             let drops = outbox.counts.dropped.value
             if drops > loggedDrops,
                 warn(

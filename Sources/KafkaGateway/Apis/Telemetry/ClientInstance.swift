@@ -68,6 +68,7 @@ extension RequestContext {
         labels["client_id"] = String(
             decoding: (header.clientID ?? "").utf8.prefix(255), as: UTF8.self)
         labels["principal"] = connection.principal.description
+        // Not node_id: clients use that for the broker which a data point is about.
         labels["broker_id"] = "\(broker.nodeID)"
         labels["kafka.cluster.id"] = broker.clusterID
         labels["service.name"] = "kafka-client"

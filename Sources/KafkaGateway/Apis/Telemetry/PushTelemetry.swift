@@ -57,13 +57,34 @@ package enum PushTelemetry: OpenApi {
         else { return .none }
         do throws(ClientPayload.Flaw) {
             let metrics = try ClientPayload.request(
-                of: request.metrics, codec, limit: context.largestPush, prefixes: demand.metrics,
+                of: try expanded(request.metrics, codec, in: context),
+                limit: context.largestPush, prefixes: demand.metrics,
                 labels: context.telemetryLabels(of: instance.id))
             service.forward(metrics, from: "\(context.connection.peerAddress)".hashValue)
             return .none
         } catch {
             return refuse(error, in: context)
         }
+    }
+
+    private static func expanded(_ payload: [UInt8], _ codec: Codec, in context: RequestContext)
+        throws(ClientPayload.Flaw) -> [UInt8]
+    {
+        guard codec != Codec.none else { return payload }
+        let (connection, loop) = (context.connection, context.loop)
+        let now = loop.now
+        if connection.metricsBudget.isSpent(now: now) || loop.metricsBudget.isSpent(now: now) {
+            throw .tooFrequent
+        }
+        // What fails here is not read, and so costs much less.
+        var cost = context.largestPush / 32
+        defer {
+            connection.metricsBudget.spend(cost)
+            loop.metricsBudget.spend(cost)
+        }
+        let metrics = try ClientPayload.expanded(payload, codec, limit: context.largestPush)
+        cost = metrics.count
+        return metrics
     }
 
     /// Warns the operator, once a minute for each address.
@@ -77,6 +98,8 @@ package enum PushTelemetry: OpenApi {
                     .telemetryTooLarge,
                     "they exceed \(context.largestPush) bytes (telemetry.max.bytes)"
                 )
+            case .tooFrequent:
+                (.throttlingQuotaExceeded, "too many arrive; raise the subscription's interval.ms")
             case .malformed(let reason): (.invalidRecord, reason)
             }
         let peer = context.connection.peerAddress
