@@ -15,7 +15,10 @@ import Syscalls
 /// A call that finds its coordinator away or loading is repeated in each round of periodic tasks, until
 /// `share.coordinator.write.timeout.ms` is over; only ``ShareGroupDriver`` repeats a deletion. No answer is given from
 /// within the call that asks for it.
-package final class ShareStateClient: ShareStateStore {
+///
+/// Any thread may call it, and no call blocks. `then` is called once, on any thread and with no lock held; it must not
+/// wait. After `coordinatorNotAvailable` a write may or may not have taken effect.
+package final class ShareStateClient: Sendable {
     private struct Pending {
         let call: ShareStateCall
         let deadline: Instant
@@ -48,6 +51,7 @@ package final class ShareStateClient: ShareStateStore {
         (self.core, self.commits, self.topicCreator) = (core, commits, topicCreator)
     }
 
+    /// Replaces the state by a start offset, unless its state epoch is higher.
     package func initialize(
         _ key: SharePartitionKey, stateEpoch: Int32, startOffset: Int64,
         then: @escaping @Sendable (ErrorCode) -> Void
@@ -56,6 +60,9 @@ package final class ShareStateClient: ShareStateStore {
         ask(ShareStateCall(.initialize, key, state: state)) { then($0.code) }
     }
 
+    /// Reads the committed state, and fences the leaders of earlier epochs.
+    ///
+    /// The answer is `invalidRequest` if the group's coordinator has not initialized the state.
     package func read(
         _ key: SharePartitionKey, leaderEpoch: Int32,
         then: @escaping @Sendable (ErrorCode, ShareState) -> Void
@@ -68,6 +75,9 @@ package final class ShareStateClient: ShareStateStore {
         }
     }
 
+    /// Merges a change into the state, and answers when it is committed.
+    ///
+    /// The start offset never goes back, and a finished record stays finished.
     package func write(
         _ state: ShareState, of key: SharePartitionKey, leaderEpoch: Int32,
         then: @escaping @Sendable (ErrorCode) -> Void

@@ -1,5 +1,4 @@
 package import Bytes
-package import KafkaProtocol
 
 /// A partition as one share group consumes it (KIP-932).
 package struct SharePartitionKey: Hashable, Sendable {
@@ -57,29 +56,4 @@ package struct ShareState: Equatable, Sendable {
         (self.stateEpoch, self.startOffset) = (stateEpoch, startOffset)
         (self.deliveryCompleteCount, self.batches) = (deliveryCompleteCount, batches)
     }
-}
-
-/// Keeps the state of share partitions for their leaders.
-///
-/// Any thread may call it, and no call blocks. `then` is called once, on any thread and with no lock held; it must not
-/// wait. After `coordinatorNotAvailable` a write may or may not have taken effect.
-package protocol ShareStateStore: Sendable {
-    /// Replaces the state by a start offset, unless its state epoch is higher.
-    func initialize(
-        _ key: SharePartitionKey, stateEpoch: Int32, startOffset: Int64,
-        then: @escaping @Sendable (ErrorCode) -> Void)
-
-    /// Reads the committed state, and fences the leaders of earlier epochs.
-    ///
-    /// The answer is `invalidRequest` if the group's coordinator has not initialized the state.
-    func read(
-        _ key: SharePartitionKey, leaderEpoch: Int32,
-        then: @escaping @Sendable (ErrorCode, ShareState) -> Void)
-
-    /// Merges a change into the state, and answers when it is committed.
-    ///
-    /// The start offset never goes back, and a finished record stays finished.
-    func write(
-        _ state: ShareState, of key: SharePartitionKey, leaderEpoch: Int32,
-        then: @escaping @Sendable (ErrorCode) -> Void)
 }
