@@ -19,6 +19,21 @@ extension BrokerConfiguration {
         }
         return nil
     }
+
+    /// Why changed settings would keep the other nodes out of a listener, if their principals are like this node's.
+    func kerberosLockout(at listener: String, after started: BrokerConfiguration) -> String? {
+        guard let old = started.logins[listener]?.ownKerberosUser, let login = logins[listener],
+            let principal = login.own?.kerberos?.principal, !principal.isEmpty
+        else { return nil }
+        let front = "nodes such as \(principal) would be locked out of the listener \(listener): "
+        guard let new = login.ownKerberosUser else {
+            return front + "sasl.kerberos.principal.to.local.rules gives them no name"
+        }
+        guard let users = authorization?.superUsers, users.contains(ExactName(old.description)),
+            !users.contains(ExactName(new.description))
+        else { return nil }
+        return front + "super.users lacks \(new.description)"
+    }
 }
 
 extension SaslConfiguration {

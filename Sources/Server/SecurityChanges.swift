@@ -51,6 +51,7 @@ struct SecurityChanges: Sendable {
                 return "the source of this node's tokens for the listener \(name) changes only "
                     + "with a restart"
             }
+            if let problem = wanted.kerberosLockout(at: name, after: started) { return problem }
             if old?.own != nil, new?.own == nil {
                 return "this node would have no login for the listener \(name) of the other nodes: "
                     + "its sasl.jaas.config needs the options username and password"

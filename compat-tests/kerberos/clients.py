@@ -172,3 +172,13 @@ def test_what_cannot_work_is_refused_at_the_start_and_as_a_change(kdc):
         assert "cannot use Kerberos" in kdc.strom(broker, *change, kdc.listener(keytab="/none")[2]).stderr
         output(kdc.strom(broker, *change, f"listener.name.sasl_plaintext.{RULES}=RULE:[1:$1]"))
         output(kdc.strom(broker, "topic", "list", principal=f"alice@{PARTNER}"))
+
+
+def test_misspelt_rules_do_not_fall_back_to_the_default(kdc):
+    own = "listener.name.sasl_plaintext"
+    names = RULES[:-1], f"{own}.{RULES[:-1]}", f"{own[:-1]}.{RULES}", f"{own}.gsapi.{RULES}"
+    for name in names:
+        assert "would have no effect" in refusal(kdc.listener(f"{name}=RULE:[1:$1]"))
+    with Broker(kdc.listener()) as broker:
+        for name in names[1:3]:
+            assert "no effect" in kdc.strom(broker, "config", "set", "--broker", "1", f"{name}=RULE:[1:$1]").stderr

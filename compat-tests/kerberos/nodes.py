@@ -103,3 +103,15 @@ def test_nodes_and_commands_log_in_over_tls(kdc):
         inner = re.search(r"INNER://([^,]+)", " ".join(cluster.nodes[0].settings))[1]
         login = kdc.properties("security.protocol=SASL_SSL", trust, f"sasl.jaas.config={kdc.module()}")
         assert output(run(binary(), "consume", "t", "-b", inner, "--command-config", login)) == "encrypted\n"
+
+
+def test_rules_that_lock_the_nodes_out_are_refused(kdc):
+    def change(rules):
+        setting = f"sasl.kerberos.principal.to.local.rules={rules}"
+        return run(binary(), "config", "set", "-b", cluster.bootstrap, "--broker", "1", setting)
+
+    with three(kdc) as cluster:
+        begin(cluster)
+        assert "gives them no name" in change("RULE:[1:$1]").stderr
+        assert "super.users lacks User:other" in change("RULE:[2:other]").stderr
+        output(change("RULE:[2:$1]"))

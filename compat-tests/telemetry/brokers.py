@@ -115,7 +115,7 @@ def test_certificates_of_both_sides(_):
                 assert broker.says("cannot push metrics") and not collector.requests
             late = pathlib.Path(home, "late.pem")
             try:
-                with started(collector.setting, f"strom.otlp.certificate={late}"):
+                with started(collector.setting, f"strom.otlp.certificate={late}", OTEL_SERVICE_NAME="any"):
                     raise AssertionError("a setting with a missing file is accepted")
             except NotReady as problem:
                 assert "late.pem" in str(problem)

@@ -11,7 +11,7 @@ package struct GivenSettings: Sendable {
     package private(set) var notes: [String] = []
     /// Ports on which the first listener takes connections too, if they are free.
     package internal(set) var sparePorts: [UInt16] = []
-    /// Whether a variable of OpenTelemetry has given a value.
+    /// Whether a variable of OpenTelemetry names the collector or a certificate, whose mistakes must not stop the start.
     package private(set) var hasOtlpVariables: Bool = false
     var origins: [String: SettingOrigin] = [:]
     /// Every data directory that was given.
@@ -69,7 +69,9 @@ package struct GivenSettings: Sendable {
     private mutating func adopt(_ variables: OtlpVariables) {
         for (key, value, name) in variables.settings { give(key, value, .variable(name)) }
         warnings += variables.warnings
-        hasOtlpVariables = !variables.settings.isEmpty
+        hasOtlpVariables = variables.settings.contains { setting in
+            [".endpoint", ".certificate", ".key"].contains { setting.key.hasSuffix($0) }
+        }
     }
 
     /// `STROM_` replaces `KAFKA_`, and that replaces `KAFKA_CFG_`.

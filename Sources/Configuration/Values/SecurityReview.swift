@@ -62,10 +62,9 @@ package struct SecurityReview {
     private static let authorization = [
         "authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found",
     ]
-    /// Kafka's files often have these without using them, so they never stop a start.
-    private static let kerberos = [
-        "sasl.kerberos.service.name", "sasl.kerberos.principal.to.local.rules",
-    ]
+    /// Kafka's files often have these without using them, so they stop a start only where GSSAPI is offered.
+    private static let kerberos = ["sasl.kerberos.service.name", kerberosRules]
+    private static let kerberosRules: String = "sasl.kerberos.principal.to.local.rules"
     /// The settings that should protect something.
     private static let protections =
         BrokerSettings.security.filter { row in
@@ -89,6 +88,12 @@ package struct SecurityReview {
         "create.topic.policy.class.name", "alter.config.policy.class.name", "security.providers",
         "ssl.provider",
     ]
+
+    /// The protections of this node: without its rules for Kerberos, `admin/laptop` would be the user `admin`.
+    private var guarded: [String] {
+        configuration.logins.values.contains { $0.kerberos != nil }
+            ? Self.protections + [Self.kerberosRules] : Self.protections
+    }
 
     package init(_ configuration: BrokerConfiguration) {
         self.configuration = configuration
@@ -156,7 +161,7 @@ package struct SecurityReview {
         if let admin, key.hasPrefix(SettingValues.prefix(of: admin)) {
             return ": the admin listener changes only with a restart"
         }
-        guard Self.protections.contains(key), let need = Need(key) else { return nil }
+        guard guarded.contains(key), let need = Need(key) else { return nil }
         if let admin, listeners[admin] != nil, own(admin) == nil,
             ["ssl.enabled.protocols", "ssl.cipher.suites"].contains(key)
         {
@@ -178,7 +183,7 @@ package struct SecurityReview {
         if ListenerSettingName.isCandidate(name),
             let parts = ListenerSettingName(name, among: names)
         {
-            guard Self.protections.contains(parts.key) else {
+            guard guarded.contains(parts.key) else {
                 return switch finding(name, parts, value) {
                 case .lost(let reason), .harmless(let reason): .harmless(reason)
                 case nil: nil
@@ -316,7 +321,7 @@ package struct SecurityReview {
             return .lost(
                 "it is not a setting; the API has strom.api.read.only and strom.api.masked.fields")
         }
-        let candidates = Self.protections + choices(madeBy: value)
+        let candidates = guarded + choices(madeBy: value)
         let key =
             Self.meant(by: text, among: candidates)
             ?? (bare == text
@@ -334,7 +339,7 @@ package struct SecurityReview {
         // Behind a listener's prefix the key can begin at any dot. Plugins have prefixes of their own.
         for dot in bare.indices where bare.hasPrefix("listener") && bare[dot] == "." {
             let tail = String(bare[dot...].dropFirst())
-            guard let key = Self.meant(by: tail, among: Self.protections) else { continue }
+            guard let key = Self.meant(by: tail, among: guarded) else { continue }
             return .lost("it is not a setting; did you mean listener.name.LISTENER.\(key)?")
         }
         return nil
