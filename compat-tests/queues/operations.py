@@ -79,11 +79,12 @@ def test_a_paused_coordinator_does_not_delete_what_its_successor_has_stored(_):
         keeper, third = cluster.join(SETTINGS), cluster.join(SETTINGS)
         await_copies(cluster, GROUPS, STATE)
         follower = cluster.join(SETTINGS)
-        move(old, STATE, keeper, follower)
+        move(old, STATE, keeper, follower, third)
+        strom(keeper, "config", "set", "--topic", STATE, "min.insync.replicas=3")
         assert leader(cluster.nodes, GROUPS) is old
         # With too few replicas the keeper refuses the deletion, and the group's coordinator repeats it.
         follower.end()
-        until(lambda: partition(keeper, STATE)["IsrNodes"] == [keeper.node], "one replica in sync")
+        until(lambda: follower.node not in partition(keeper, STATE)["IsrNodes"], "two replicas in sync")
         deletion = connect(to=old.bootstrap)
         deletion.send("DeleteGroups", 1, {"GroupsNames": [queue.group]})
         until(lambda: not queue.offsets(), "the start of the deletion")
