@@ -65,7 +65,8 @@ def held_back(_: int) -> None:
     with Cluster.joined(2, ["strom.feature.upgrade.enable=false"]) as cluster:
         second = cluster.nodes[1]
         assert level(second) == 0
-        assert strom(second, "cluster", "upgrade")["features"] == [{"feature": FEATURE, "from": 0, "to": 1}]
+        held = ("share.version", "streams.version", FEATURE)
+        assert strom(second, "cluster", "upgrade")["features"] == [{"feature": name, "from": 0, "to": 1} for name in held]
         assert level(second) == 1
         lower = [binary(), "cluster", "downgrade", "--feature", f"{FEATURE}=0", "--unsafe", "-b", second.bootstrap]
         told = subprocess.run(lower, capture_output=True, text=True, check=False)

@@ -96,3 +96,25 @@ def test_a_paused_coordinator_does_not_delete_what_its_successor_has_stored(_):
         old.resume()
         deletion.receive(30)
         assert (told := queue.offsets())[queue.topic, 0]["StartOffset"] == 3, told
+
+
+def test_after_an_unclean_election_a_group_gets_the_new_records_at_offsets_that_it_had_finished(_):
+    with Cluster.joined(1, SETTINGS) as cluster:
+        first = cluster.nodes[0]
+        queue = begun(first)
+        ahead, _ = cluster.join(SETTINGS), cluster.join(SETTINGS)
+        await_copies(cluster, GROUPS, STATE)
+        behind = cluster.join(SETTINGS)
+        worker = queue.worker()
+        move(first, queue.topic, ahead, behind)
+        behind.end()
+        queue.c = connect(to=leader([first, ahead], queue.topic).bootstrap)
+        queue.put(3)
+        worker.reconnect(ahead.bootstrap).gets(counted(range(2, 8))).acknowledge((3, 7, ACCEPT))
+        ahead.end()
+        behind.start()
+        strom(first, "topic", "elect", queue.topic, "--unclean")
+        queue.c = connect(to=leader([first, behind], queue.topic).bootstrap)
+        queue.c.await_leaders(queue.topic)
+        queue.put(5)
+        worker.reconnect(behind.bootstrap).gets(counted([2, *range(5, 10)]))

@@ -24,6 +24,15 @@ package final class ShareCoordinator: Coordinator {
         guard let index, let partition = partitions[index] else {
             return (ShareStateAnswer(.notCoordinator), nil)
         }
+        var call = call
+        // The leader must not take a state that was set after an unclean election for one from before.
+        if call.kind == .initialize,
+            let read = image.topics[call.key.topicID]?.partition(call.key.partition),
+            read.uncleanEpoch != .none
+        {
+            call = ShareStateCall(
+                .initialize, call.key, leaderEpoch: read.leaderEpoch.rawValue, state: call.state)
+        }
         return partition.perform(call, exists: call.key.exists(in: image), now: now)
     }
 

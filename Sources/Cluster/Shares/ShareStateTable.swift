@@ -77,6 +77,7 @@ struct ShareStateTable {
             if let entry, entry.state.stateEpoch == state.stateEpoch {
                 snapshot.leaderEpoch = entry.leaderEpoch
             }
+            snapshot.leaderEpoch = max(snapshot.leaderEpoch, call.leaderEpoch)
             return (answer, snapshot)
         case (.delete, _?): return (answer, .init(kind: .tombstone, key: key))
         case (.summarize, _), (_, nil):

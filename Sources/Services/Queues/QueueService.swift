@@ -63,11 +63,8 @@ package final class QueueService: Service {
             surroundings.memory.mayKeep(
                 SharePartition.byteCount(of: key), in: .shares, isNew: false)
         else { throw .noMemory }
-        let isUnclean =
-            broker.image.topics[key.topicID]?.partition(key.partition)?.uncleanEpoch
-            == replica.leaderEpoch
         let new = SharePartition(
-            key, of: replica, isUnclean: isUnclean, rules, on: broker, surroundings)
+            key, of: replica, rules, on: broker, surroundings)
         guard replica.obstacle(inEpoch: new.leaderEpoch) == nil else {
             throw ShareFailure(.notLeaderOrFollower)
         }

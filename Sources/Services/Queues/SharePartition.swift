@@ -30,20 +30,23 @@ package final class SharePartition: Sendable {
     let firstEnd: Offset
     let surroundings: QueueSurroundings
     weak let broker: LocalBroker?
-    private let isUnclean: Bool
+    /// That of the last election that may have lost records.
+    private let uncleanEpoch: LeaderEpoch
     private let shared: Lock<Shared>
 
-    /// `isUnclean` says that the leader's election may have lost records.
     init(
-        _ key: SharePartitionKey, of replica: Replica, isUnclean: Bool, _ rules: DeliveryRules,
+        _ key: SharePartitionKey, of replica: Replica, _ rules: DeliveryRules,
         on broker: LocalBroker, _ surroundings: QueueSurroundings
     ) {
-        (self.key, self.replica, self.isUnclean) = (key, replica, isUnclean)
+        (self.key, self.replica) = (key, replica)
+        uncleanEpoch =
+            broker.image.topics[key.topicID]?.partition(key.partition)?.uncleanEpoch ?? .none
         self.broker = broker
         self.surroundings = surroundings
         let status = replica.status
         (leaderEpoch, firstEnd) = (status.leaderEpoch, status.highWatermark)
-        shared = Lock(Shared(state: SharePartitionState(rules), lastUse: surroundings.clock()))
+        let state = SharePartitionState(rules, mayBeCut: uncleanEpoch != .none)
+        shared = Lock(Shared(state: state, lastUse: surroundings.clock()))
         surroundings.memory.enter(Self.byteCount(of: key), in: .shares)
     }
 
@@ -153,13 +156,20 @@ package final class SharePartition: Sendable {
     private func begin(_ call: SharePartitionState.Call) {
         guard let store = broker?.shareStates else { return }
         switch call {
+        case .findCut:
+            store.lastLeaderEpoch(of: key) { [self] code, last in
+                // The epoch 0 also stands for a reset in any epoch.
+                let unclean = uncleanEpoch.rawValue
+                let cut = last < unclean ? endOfLog(inEpoch: last > 0 ? last : unclean - 1) : nil
+                end(call, with: code) { $0.cut = cut ?? .max }
+            }
         case .read(let check):
             store.read(key, leaderEpoch: leaderEpoch.rawValue) { [self] code, stored in
-                guard let (logEnd, intactEnd) = logEnds else {
+                guard let logEnd = endOfLog(inEpoch: leaderEpoch.rawValue) else {
                     return close(now: surroundings.clock())
                 }
                 end(call, with: code) {
-                    $0.take(stored, check: check, logEnd: logEnd, intactEnd: intactEnd)
+                    $0.take(stored, check: check, logEnd: logEnd)
                     // The fetch may be over, and a later one would find a later end.
                     if $0.checks.done > 0, $0.rules.beginsAtEnd { $0.begin(at: firstEnd.rawValue) }
                 }
@@ -178,16 +188,11 @@ package final class SharePartition: Sendable {
         }
     }
 
-    /// Where the log ends, and up to where it has the records of earlier leaders; nil if the epoch is over.
-    private var logEnds: (Int64, Int64)? {
-        func end(of epoch: Int32) -> Int64? {
-            (try? replica.endOffset(
-                forEpoch: LeaderEpoch(rawValue: epoch), currentLeaderEpoch: leaderEpoch))?.endOffset
-                .rawValue
-        }
-        return end(of: leaderEpoch.rawValue).map {
-            ($0, isUnclean ? end(of: leaderEpoch.rawValue - 1) ?? $0 : $0)
-        }
+    /// Nil if this broker's own epoch is over.
+    private func endOfLog(inEpoch epoch: Int32) -> Int64? {
+        let end = try? replica.endOffset(
+            forEpoch: LeaderEpoch(rawValue: epoch), currentLeaderEpoch: leaderEpoch)
+        return end?.endOffset.rawValue
     }
 
     private func end(

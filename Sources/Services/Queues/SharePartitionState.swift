@@ -7,6 +7,8 @@ import Syscalls
 /// It has one call to the coordinator under way at a time. The changes that gather meanwhile share the next write.
 struct SharePartitionState: Sendable {
     enum Call: Equatable, Sendable {
+        /// Asks whether the state is from before an unclean election.
+        case findCut
         case read(check: Int)
         case write(ShareState, revision: Int)
         /// Lets the state begin anew, because the log has lost its end.
@@ -30,7 +32,11 @@ struct SharePartitionState: Sendable {
     /// Since when calls fail, and why the last one did.
     private(set) var trouble: (since: Instant, code: ErrorCode)?
     private var stateEpoch: Int32 = 0
+    /// From where on the log has other records than those that the stored state is about; nil until that is known.
+    var cut: Int64?
     private var rewind: Int64?
+    /// What a rewind has erased of the records before the cut.
+    private var rescued: [StateBatch] = []
     /// When the next call may begin; never while one is under way.
     private var nextCall: Instant?
     private var wasRead: Bool = false
@@ -40,7 +46,9 @@ struct SharePartitionState: Sendable {
     /// After so long it reads before it writes: a group that was deleted and created again would take the write.
     private static let trustMs: Int64 = 5000
 
-    init(_ rules: DeliveryRules) { self.rules = rules }
+    init(_ rules: DeliveryRules, mayBeCut: Bool = false) {
+        (self.rules, cut) = (rules, mayBeCut ? nil : .max)
+    }
 
     var revision: Int { inFlight?.revision ?? 0 }
 
@@ -64,7 +72,9 @@ struct SharePartitionState: Sendable {
             (_, wasRead) = (askForCheck(), false)
         }
         var call: Call?
-        if let rewind {
+        if cut == nil {
+            call = .findCut
+        } else if let rewind {
             call = .rewind(stateEpoch: stateEpoch, to: rewind)
         } else if checks.done < checks.wanted, !(mustWrite && wasRead) {
             (call, wasRead) = (.read(check: checks.wanted), true)
@@ -75,7 +85,7 @@ struct SharePartitionState: Sendable {
         return call
     }
 
-    /// Ends a call; a read that has succeeded goes on with ``take(_:check:logEnd:intactEnd:)``.
+    /// Ends a call; a read that has succeeded goes on with ``take(_:check:logEnd:)``.
     mutating func end(_ call: Call, with code: ErrorCode, now: Instant) {
         guard code == .none else {
             if case .write(let changes, _) = call { inFlight?.putBack(changes.batches) }
@@ -94,9 +104,9 @@ struct SharePartitionState: Sendable {
 
     /// Takes what a read has found.
     ///
-    /// A state that reaches beyond `logEnd` would hide new records, so it begins anew, at `intactEnd` or before.
+    /// A state that reaches beyond `logEnd` or the ``cut`` would hide new records, so it loses that part.
     mutating func take(
-        _ stored: ShareState, check: Int, logEnd: Int64, intactEnd: Int64
+        _ stored: ShareState, check: Int, logEnd: Int64
     ) {
         guard checks.done == 0 else {
             let starts = storedStart...(inFlight?.records.start ?? storedStart)
@@ -106,14 +116,22 @@ struct SharePartitionState: Sendable {
             return checks.done = check
         }
         stateEpoch = stored.stateEpoch
-        guard stored.startOffset <= logEnd, stored.batches.allSatisfy({ $0.lastOffset < logEnd })
-        else {
-            return rewind = min(stored.startOffset, intactEnd)
+        let end = min(cut ?? .max, logEnd)
+        guard stored.startOffset <= end, stored.batches.allSatisfy({ $0.lastOffset < end }) else {
+            rescued = stored.batches.filter { $0.firstOffset < end }
+            for index in rescued.indices {
+                rescued[index].lastOffset = min(rescued[index].lastOffset, end - 1)
+            }
+            return rewind = min(stored.startOffset, end)
         }
         checks.done = check
         guard stored.startOffset >= 0 else { return }
         storedStart = stored.startOffset
-        inFlight = InFlightRecords(start: stored.startOffset, stored.batches, rules)
+        inFlight = InFlightRecords(start: stored.startOffset, stored.batches + rescued, rules)
+        if !rescued.isEmpty {
+            inFlight?.putBack(exchange(&rescued, with: []))
+            inFlight?.touch()
+        }
         deadLetters = stored.batches.filter {
             $0.state == .archiving && $0.firstOffset <= $0.lastOffset
         }

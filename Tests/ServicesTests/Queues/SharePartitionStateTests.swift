@@ -12,7 +12,7 @@ import Testing
         let call = state.beginCall(now: now)
         try #require(call == .read(check: state.checks.wanted))
         state.end(try #require(call), with: .none, now: now)
-        state.take(stored, check: state.checks.wanted, logEnd: 100, intactEnd: 90)
+        state.take(stored, check: state.checks.wanted, logEnd: 100)
     }
 
     /// One that has delivered the offsets 10 to 19, of which 12 is rejected.
@@ -66,9 +66,9 @@ import Testing
         #expect((state.failure != nil) == ends)
     }
 
-    @Test func `a group that is ahead of the log goes back to where that was cut`() throws {
+    @Test func `a group that is ahead of the log goes back to its end`() throws {
         var state = SharePartitionState(DeliveryRules())
         try read(ShareState(stateEpoch: 3, startOffset: 101), into: &state)
-        #expect(state.beginCall(now: now) == .rewind(stateEpoch: 3, to: 90))
+        #expect(state.beginCall(now: now) == .rewind(stateEpoch: 3, to: 100))
     }
 }

@@ -75,6 +75,13 @@ package final class ShareStateClient: Sendable {
         }
     }
 
+    /// Tells the epoch of the leader that has last read the state; 0 if none has.
+    package func lastLeaderEpoch(
+        of key: SharePartitionKey, then: @escaping @Sendable (ErrorCode, Int32) -> Void
+    ) {
+        ask(ShareStateCall(.summarize, key)) { then($0.code, $0.leaderEpoch) }
+    }
+
     /// Merges a change into the state, and answers when it is committed.
     ///
     /// The start offset never goes back, and a finished record stays finished.
