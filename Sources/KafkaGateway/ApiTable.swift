@@ -60,44 +60,34 @@ package struct ApiTable: Sendable {
 
         /// The row of an API; made where the API's type is known, so that its way is specialised.
         package init<Served: Api>(_ api: Served.Type, needs rights: [Right]) {
-            self.init(
-                api.key, api.versions, announced: api.announced,
-                flexibleFrom: Served.Request.flexibleFrom, needs: rights
-            ) { frame, position, context in
-                var request: Served.Request?
-                let isDecoded = decode(frame.bytes, from: position, context.loop.memory) { reader in
-                    request = try? Served.Request(from: &reader, version: context.version)
-                    return request != nil
-                }
-                guard isDecoded, let request else { return .close }
+            self.rights = rights
+            key = api.key
+            versions = api.versions
+            announced = api.announced
+            firstFlexibleVersion = Served.Request.flexibleFrom
+            isForNodes = ApiTable.neededByNodes.contains(api.key)
+            let listeners = ApiFacts.of(key: api.key.rawValue)?.listeners ?? []
+            isForBrokers = listeners.contains(.broker)
+            isForControllers = listeners.contains(.controller)
+            begin = { frame, position, context in
+                guard
+                    let (request, parts) = decode(
+                        Served.Request.self, frame.bytes, position, context.version,
+                        context.loop.memory),
+                    context.loop.memory.take(
+                        forWork: parts.multipliedReportingOverflow(by: ApiTable.partByteCount)
+                            .partialValue)
+                else { return .close }
                 if Served.isForController(request), !context.broker.controller.isActive,
                     !Served.isRefusedByBroker(request, in: context)
                 {
                     return .forward
                 }
                 guard let access = Access(context) else {
-                    return Served.beginOutOfLine(request, frame: &frame, in: context)
+                    return Served.begin(request, frame: &frame, in: context)
                 }
                 return beginAuthorized(Served.self, request, access, &frame, context)
             }
-        }
-
-        /// What does not depend on the API's type, and so is in the program once.
-        @inline(never) private init(
-            _ key: ApiKey, _ versions: ClosedRange<Int16>, announced: ClosedRange<Int16>,
-            flexibleFrom: Int16, needs rights: [Right],
-            begin: @escaping @Sendable (inout MutableRawSpan, Int, RequestContext) -> Outcome
-        ) {
-            self.key = key
-            self.versions = versions
-            self.announced = announced
-            self.rights = rights
-            self.begin = begin
-            firstFlexibleVersion = flexibleFrom
-            isForNodes = ApiTable.neededByNodes.contains(key)
-            let listeners = ApiFacts.of(key: key.rawValue)?.listeners ?? []
-            isForBrokers = listeners.contains(.broker)
-            isForControllers = listeners.contains(.controller)
         }
     }
 }
@@ -165,25 +155,20 @@ extension ApiTable {
     static let partByteCount = 400
 }
 
-/// Decodes a body, and takes the memory for answering its elements; false where it is malformed, or takes more
+/// Decodes a body, and says how many elements its arrays have; nil where it is malformed, or takes more
 /// memory than there is for it.
-///
-/// `read` says whether it could read the body. All APIs share one copy of this function.
-@inline(never) private func decode(
-    _ frame: RawSpan, from position: Int, _ memory: LoopMemory, by read: (inout ByteReader) -> Bool
-) -> Bool {
-    @inline(never) func parts(within budget: Int) -> Int? {
+private func decode<Request: RequestMessage>(
+    _: Request.Type, _ frame: RawSpan, _ position: Int, _ version: Int16, _ memory: LoopMemory
+) -> (Request, parts: Int)? {
+    func decode(within budget: Int) -> (Request, parts: Int)? {
         var reader = ByteReader(frame, budget: budget)
         reader.skip(position)
-        return read(&reader) ? reader.partCount : nil
+        guard let request = try? Request(from: &reader, version: version) else { return nil }
+        return (request, reader.partCount)
     }
     let most = ByteReader.budget(forFrameOf: frame.byteCount)
+    guard most > memory.allowance else { return decode(within: most) }
     // Of large requests most are few parts with many bytes each, which are not copied.
-    var count = parts(within: min(most, memory.allowance))
-    if count == nil, most > memory.allowance, let budget = memory.budget(upTo: most) {
-        count = parts(within: budget)
-    }
-    guard let count else { return false }
-    return memory.take(
-        forWork: count.multipliedReportingOverflow(by: ApiTable.partByteCount).partialValue)
+    if let request = decode(within: memory.allowance) { return request }
+    return memory.budget(upTo: most).flatMap(decode)
 }

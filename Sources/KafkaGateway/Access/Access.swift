@@ -6,7 +6,7 @@ import Security
 /// The rights of the client of one request.
 ///
 /// It exists only if there is an authorizer. ``ApiTable`` then passes each decoded request to `beginAuthorized`, which
-/// calls the API's ``Api/authorize(_:_:)``; those stand in this folder, and ask this type. Fetch alone checks its topics
+/// calls the API's ``Api/authorize(_:_:)``; those stand in this folder, and ask this type. Fetches check their topics
 /// later, in each read, since a session does not name them again.
 package struct Access {
     let loop: LoopContext
@@ -115,11 +115,11 @@ func beginAuthorized<Served: Api>(
 ) -> Outcome {
     var (request, context) = (request, context)
     switch Served.authorize(&request, access) {
-    case nil: return Served.beginOutOfLine(request, frame: &frame, in: context)
+    case nil: return Served.begin(request, frame: &frame, in: context)
     case .whole(let response): return .reply(context.reply(response))
     case .partial(let amend): context.amendment = Amendment(amend)
     }
-    let outcome = Served.beginOutOfLine(request, frame: &frame, in: context)
+    let outcome = Served.begin(request, frame: &frame, in: context)
     // A producer that wants no answers learns by the end of its connection.
     if case .silence = outcome { return .close }
     return outcome

@@ -52,11 +52,4 @@ extension Api {
     package static func isRefusedByBroker(_ request: Request, in context: RequestContext) -> Bool {
         false
     }
-
-    /// Calls ``begin(_:frame:in:)``, so that the ways with and without an authorizer share one copy of it.
-    @inline(never) static func beginOutOfLine(
-        _ request: Request, frame: inout MutableRawSpan, in context: RequestContext
-    ) -> Outcome {
-        begin(request, frame: &frame, in: context)
-    }
 }

@@ -56,9 +56,7 @@ package enum Produce: Api {
     }
 
     /// Appends what may be appended, and answers or waits for the disks.
-    ///
-    /// Inlined, it would be there for each way that leads to it.
-    @inline(never) static func append(
+    static func append(
         _ request: ProduceRequest, on terms: Terms, frame: inout MutableRawSpan,
         in context: RequestContext
     ) -> Outcome {
