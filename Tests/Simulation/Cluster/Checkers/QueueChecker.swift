@@ -35,7 +35,7 @@ final class QueueChecker: @unchecked Sendable {
 
     init(reportingTo checkers: RecordCheckers) { self.checkers = checkers }
 
-    /// SH1: a finished record is not delivered again. SH2: nor is a locked one, by the same leader.
+    /// A finished record is not delivered again (SH1), nor is a locked one by the same leader (SH2).
     func delivered(_ place: Place, count: Int16, isSent: Bool, _ lock: Lock, now: Int64) {
         let history = histories[place] ?? History()
         if history.finishedAt < lock.askedAt {
@@ -67,7 +67,7 @@ final class QueueChecker: @unchecked Sendable {
         histories[place]?.finishedAt = now
     }
 
-    /// SH3: each committed record is accepted or has a dead letter. SH4: no other is delivered or has a letter.
+    /// Each committed record is accepted or has a dead letter (SH3), and no other is delivered or has one (SH4).
     func check(committed: [Place], letters: [Place: Int16]) throws {
         for place in committed where letters[place] == nil {
             try hold(
