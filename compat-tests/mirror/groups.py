@@ -50,6 +50,42 @@ def without_the_right_to_read_state():
         assert done.returncode == 0, done
 
 
+def with_a_queue_that_has_stored_no_start():
+    """A share group that has not had a record yet gets what is written between the move and its first fetch."""
+    with Broker() as source, Broker() as target:
+        admin(source, "produce", "jobs", text="before the group\n")
+        options = "jobs", "--from", source.bootstrap, "--strict"
+        with share_member(source, "workers", "jobs"):
+            admin(target, "mirror", "--until-caught-up", *options)
+        admin(target, "mirror", "finish", *options)
+        admin(target, "produce", "jobs", text="after the move\n")
+        with share_member(target, "workers", "jobs"):
+            assert deliveries(target) == [(1, 1)]
+
+
+def with_deleted_start_offsets():
+    """Start offsets that were deleted in the old cluster are named until they are deleted in the new one."""
+    with Broker() as source, Broker() as target:
+        admin(source, "produce", "jobs", text="job\n")
+        assert deliveries(source) == [(0, 1)]
+        options = "jobs", "--from", source.bootstrap, "--strict"
+        admin(target, "mirror", "--until-caught-up", *options)
+        for broker, code in (source, 1), (target, 0):
+            admin(broker, "group", "offsets", "workers", "--topic", "jobs", "--delete")
+            done = run(target, "mirror", "finish", *options)
+            assert done.returncode == code and ("only in the new cluster" in done.stderr) == bool(code), done
+
+
+def with_a_refused_setting():
+    """A setting of a group that the new cluster refuses is named, and the others are copied."""
+    with Broker([*PROTECTED, "group.share.max.record.lock.duration.ms=90000"]) as source, Broker(PROTECTED) as target:
+        admin(source, "produce", "jobs", text="job\n")
+        admin(source, "config", "set", "--group", "workers", "share.record.lock.duration.ms=90000", "share.isolation.level=read_committed")
+        assert deliveries(source) == [(0, 1)]
+        assert "share.record.lock.duration.ms" in mirror(source, target, "--until-caught-up", user="admin").stderr
+        assert "share.isolation.level" in admin(target, "config", "describe", "--group", "workers", "--changed")
+
+
 def with_a_streams_group():
     """A streams group finds its offsets and its settings in the new cluster."""
     with Broker() as source, Broker() as target:
@@ -64,4 +100,5 @@ def with_a_streams_group():
             assert (group["type"], group["lag"]) == ("streams", 1), group
 
 
-CASES = [with_a_share_group, without_the_right_to_read_state, with_a_streams_group]
+CASES = [with_a_share_group, without_the_right_to_read_state, with_a_queue_that_has_stored_no_start, with_deleted_start_offsets,
+         with_a_refused_setting, with_a_streams_group]

@@ -3,6 +3,7 @@ import contextlib
 import json
 import os
 import signal
+import socket
 import subprocess
 import time
 
@@ -87,6 +88,16 @@ def records_that_cannot_be_written_return_to_the_queue(broker):
         with open(target, "wb") as output:
             assert run("consume", "q-closed", "--share", "q-closed", broker=broker, stdout=output).returncode == code
     assert deliveries(broker, "q-closed") == [(0, 3), (1, 3)]
+
+
+@case
+def a_registry_that_is_down_uses_up_no_attempts(broker):
+    fill(broker, "q-decode", ["\0\0\0\0\1a"])
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        decode = "--decode", "--registry", f"http://127.0.0.1:{closed.getsockname()[1]}"
+        assert "cannot reach" in strom("consume", "q-decode", "--share", "q-decode", *decode, broker=broker, code=1)
+    assert deliveries(broker, "q-decode") == [(0, 1)]
 
 
 WIDE = [f"{n:03000}" for n in range(100)]  # more than a pipe holds

@@ -187,6 +187,8 @@ struct Consume: ParsableCommand {
         }
         if let share {
             try validateShare(run.isolation)
+            // Each run that fails with records in hand uses up one of their delivery attempts.
+            try decoder?.checkRegistry()
             let member = QueueMember(client, group: share)
             try member.begin(source.partitions(by: client), at: from)
             try QueueRun(self, as: member, decoder: decoder).read(source)

@@ -8,6 +8,7 @@ import Text
 
 /// Turns the keys and values that have a schema into JSON.
 final class RecordDecoder {
+    private let client: RegistryClient
     private let catalog: SchemaCatalog
     private let parts: [RecordPart]
     /// How many records were left as they are although they name a schema.
@@ -17,7 +18,19 @@ final class RecordDecoder {
 
     init(_ parts: [RecordPart], by client: RegistryClient) {
         self.parts = parts
+        self.client = client
         catalog = SchemaCatalog(client)
+    }
+
+    /// Throws if the registry is down or refuses the login, by asking for an id that it need not have.
+    func checkRegistry() throws(Failure) {
+        do throws(RegistryError) {
+            _ = try client.schema(.id(1), near: nil)
+        } catch {
+            // The user may have rights on other schemas.
+            if case .refused(_, 403, _, _) = error { return }
+            guard error.isMissing else { throw Failure(error) }
+        }
     }
 
     /// Decodes what can be decoded, and names the rest on standard error.

@@ -20,9 +20,12 @@ struct MirroredQueues {
                 let starts = try MirrorSide.old.needing("DESCRIBE on group \(group.id)") {
                     () throws(ClientError) in try source.startOffsets(of: group.id)
                 }.filter { topics.contains($0.topic) }
+                let ends = try unstoredStarts(of: group.id, starts)
+                let begun = starts.filter { $0.offset.rawValue >= 0 || ends[$0.place] != nil }
+                losses += leftovers(of: group.id, beside: Set(begun.map(\.place)))
                 guard !starts.isEmpty else { continue }
                 losses += updateSettings(of: group.id)
-                losses += try updateState(of: group.id, starts)
+                losses += try updateState(of: group.id, begun, unstored: ends)
             } catch {
                 losses.append(
                     "the state of share group \(group.id) is not copied: \(error.message)")
@@ -55,16 +58,61 @@ struct MirroredQueues {
                         changes.append((original.name, own(original)))
                     }
                 }
-                if !changes.isEmpty { try target.change(.group(group), changes) }
-                return losses
+                return try changes.isEmpty ? losses : losses + apply(changes, to: group)
             }
         } catch {
             return ["the settings of group \(group) are not copied: \(error.message)"]
         }
     }
 
-    private func updateState(
+    /// Changes settings; a value that the new cluster refuses does not keep the others out.
+    private func apply(
+        _ changes: [(key: String, value: String?)], to group: String
+    ) throws(ClientError) -> [String] {
+        do throws(ClientError) {
+            try target.change(.group(group), changes)
+            return []
+        } catch {
+            guard case .refused(.invalidConfig, _, _) = error else { throw error }
+            guard changes.count > 1 else { return ["a setting is not copied: \(error.message)"] }
+        }
+        var losses: [String] = []
+        for change in changes { losses += try apply([change], to: group) }
+        return losses
+    }
+
+    /// The ends of the partitions in which a group with `latest` still waits for its first record.
+    ///
+    /// Kafka stores no start until then. Without one, the copy would skip what is written before its first fetch.
+    private func unstoredStarts(
         of group: String, _ starts: [CommittedOffset]
+    ) throws(ClientError) -> [PartitionName: FoundOffset] {
+        let places = starts.filter { $0.offset.rawValue < 0 }.map(\.place)
+        // Settings that cannot be read are named as a loss of their own.
+        guard !places.isEmpty,
+            let settings = try? source.configs(of: .group(group), keys: [QueueMember.resetSetting]),
+            settings.first?.value == "latest"
+        else { return [:] }
+        return try source.offsets(.end, of: places)
+    }
+
+    /// Names start offsets that only the new cluster has, as after they were deleted in the old one.
+    private func leftovers(of group: String, beside begun: Set<PartitionName>) -> [String] {
+        // The user needs no right on a group that reads no copied topic.
+        for copy in (try? target.startOffsets(of: group, skippingErrors: true)) ?? []
+        where copy.offset.rawValue >= 0 && topics.contains(copy.topic)
+            && !begun.contains(copy.place)
+        {
+            return [
+                "share group \(group) has a start in \(copy.place) only in the new cluster, so it may skip records: "
+                    + "run `strom group offsets \(group) --topic \(copy.topic) --delete` there, and `strom mirror` again"
+            ]
+        }
+        return []
+    }
+
+    private func updateState(
+        of group: String, _ starts: [CommittedOffset], unstored: [PartitionName: FoundOffset]
     ) throws(ClientError) -> [String] {
         let right = "READ on group \(group) and on its topics, and CLUSTER_ACTION on the cluster"
         let copies = try MirrorSide.new.needing(right) { () throws(ClientError) in
@@ -78,6 +126,9 @@ struct MirroredQueues {
             } catch {
                 guard case .refused(.clusterAuthorizationFailed, _, _) = error else { throw error }
                 mayRead = false
+            }
+            if original.start < 0, let found = unstored[start.place] {
+                original.start = found.offset.rawValue
             }
             let end: Int64? = board == nil ? Int64.max : board?[start.place]?.next.rawValue
             guard original.start >= 0, let end else { continue }

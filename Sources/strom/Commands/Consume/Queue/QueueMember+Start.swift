@@ -5,7 +5,8 @@ import KafkaProtocol
 import RecordText
 
 extension QueueMember {
-    private static let resetSetting: String = "share.auto.offset.reset"
+    /// Says where a group begins in a partition without a start offset.
+    static let resetSetting: String = "share.auto.offset.reset"
 
     /// Before it joins, gives the group a start in the partitions that it does not know yet.
     ///
