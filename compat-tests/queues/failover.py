@@ -89,6 +89,20 @@ def test_a_new_leader_goes_on_and_the_paused_one_confirms_nothing(cluster):
     successor.acknowledge((2, 2, RELEASE)).gets({2: 2})
 
 
+def test_a_leader_that_does_not_know_of_its_successor_delivers_nothing(cluster):
+    queue, worker = replicated(cluster)
+    queue.put(1)
+    worker.gets({0: 1}).acknowledge((0, 0, ACCEPT))
+    # This is the first thing that a successor does.
+    topics = [{"TopicId": queue.id, "Partitions": [{"Partition": 0, "LeaderEpoch": 1000}]}]
+    with connect(to=leader(cluster.nodes, STATE).bootstrap) as c:
+        read = c.call("ReadShareGroupState", 0, {"GroupId": queue.group, "Topics": topics})
+    expect(read["Results"][0]["Partitions"][0]["ErrorCode"], 0)
+    queue.put(1)
+    assert not any(part["AcquiredRecords"] for part in parts(worker.fetch()).values())
+    expect(parts(worker.fetch(MaxWaitMs=15000))[0]["ErrorCode"], NOT_LEADER)
+
+
 def finish_without(cluster, topic=None):
     """Kills the leader of a topic, by default the queue's, in the middle of the work."""
     queue, _ = replicated(cluster)

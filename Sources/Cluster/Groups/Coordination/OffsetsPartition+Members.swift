@@ -105,9 +105,14 @@ extension OffsetsPartition {
                     try group.heartbeatClassic(
                         memberID: memberID, instanceID: instanceID, generation: generation,
                         now: now)
-                case let other:
-                    known = other
+                // A case for all other kinds would keep the value alive, and each heartbeat would copy the members.
+                case .share(let group):
+                    known = .share(group)
                     throw .unknownMember
+                case .streams(let group):
+                    known = .streams(group)
+                    throw .unknownMember
+                case nil: throw .unknownMember
                 }
             }
         }
