@@ -80,8 +80,9 @@ def test_a_new_leader_goes_on_and_the_paused_one_confirms_nothing(cluster):
     old = leader(cluster.nodes, queue.topic)
     old.pause()
     try:
-        worker.ask((2, 2, ACCEPT), MaxRecords=0)
+        # Right after the signal, some of its threads still run.
         new = leader(cluster.others(old.node), queue.topic)
+        worker.ask((2, 2, ACCEPT), MaxRecords=0)
         successor = Worker(queue, c=connect(to=new.bootstrap)).gets({2: 1, 4: 2}).gets_nothing()
     finally:
         old.resume()
