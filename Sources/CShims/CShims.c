@@ -483,7 +483,8 @@ int shims_set_thread_name(const char *name) { return pthread_setname_np(pthread_
 // From Linux 6.12 on, a thread that wakes up takes the processor at once only from one with a longer slice.
 void shims_give_way(void) {
     enum { STEP = 10, LONGEST_SLICE_NS = 100 * 1000 * 1000 };
-    int niceness = nice(STEP);
+    // It counts from the main thread, because a thread inherits the niceness of the one that starts it.
+    int niceness = nice(getpriority(PRIO_PROCESS, (id_t)getpid()) + STEP - getpriority(PRIO_PROCESS, 0));
     // sched_setattr(2), for which glibc 2.36 has no function.
     struct {
         uint32_t size, policy;
