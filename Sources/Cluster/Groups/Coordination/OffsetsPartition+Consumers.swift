@@ -66,10 +66,13 @@ extension OffsetsPartition {
                         return .answered(answer)
                     }
                     return .hasChanges(patterns: group.outdatedPatterns(topics))
-                case let other:
-                    known = other
-                    return .hasChanges(patterns: [])
+                // A case for all other kinds would keep the value alive, and each heartbeat would copy the members.
+                case .classic(let group): known = .classic(group)
+                case .share(let group): known = .share(group)
+                case .streams(let group): known = .streams(group)
+                case nil: break
                 }
+                return .hasChanges(patterns: [])
             }
         }
     }

@@ -63,8 +63,7 @@ extension ClientConnection {
         guard !isStopping, muteTimer == nil, !isOutgoingFull else { return false }
         guard let last = waits.last else { return true }
         guard waits.count < Self.mostWaits, replies.count < Self.mostWaits,
-            frame.apiKey.isPipelined || frame.apiKey == .writeShareGroupState
-                || frame.apiKey == .readShareGroupState
+            frame.apiKey.isPipelined
         else { return false }
         return last.waiting.letsProducesBegin
     }
