@@ -34,7 +34,7 @@ struct BackgroundThreads {
 
     /// Does what is due now and then for groups and transactions.
     private static func coordinate(_ broker: LocalBroker, _ log: Log) {
-        var hasForgottenCode = false
+        var (hasForgottenCode, isDismissed) = (false, false)
         while broker.scheduler.wait(in: .coordination, now: .now()) {
             broker.scheduler.tick(
                 .coordination, now: .now(), wallTime: .now(),
@@ -42,6 +42,11 @@ struct BackgroundThreads {
             // The first round belongs to the start: much of its code runs only once.
             if !hasForgottenCode { Machine.forgetCode() }
             hasForgottenCode = true
+            if !isDismissed, broker.isServing, broker.core.isDecommissioned {
+                isDismissed = true
+                log.info("this node was decommissioned")
+                Signals.requestStop()
+            }
             guard let failure = broker.failure else { continue }
             // Nothing that was acknowledged is lost, and nothing more can be decided.
             log.error("the broker stops because it cannot continue", ["reason": failure.message])

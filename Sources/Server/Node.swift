@@ -71,13 +71,19 @@ package final class Node {
         if joining == nil, !broker.isServing {
             joining = Joining(broker, isNew: directories.isNew)
         }
+        let isDone: Bool?
         do {
-            let isDone = try joining?.advance(now: now, isElsewhere: isElsewhere)
-            if isDone == false { return .waiting }
+            isDone = try joining?.advance(now: now, isElsewhere: isElsewhere)
         } catch {
             try forgetIdentity(after: error)
             return .mustBeginAnew
         }
+        guard !broker.core.isDecommissioned else {
+            throw Failure(
+                "node \(broker.nodeID) was decommissioned",
+                advice: "To add this machine again, start it with empty data directories.")
+        }
+        if isDone == false { return .waiting }
         joining = nil
         FirstStart.forget(on: directory.disk)
         return .serving

@@ -1,4 +1,5 @@
 package import Configuration
+import KafkaClient
 import Kerberos
 import Syscalls
 package import Telemetry
@@ -14,7 +15,7 @@ package struct Startup {
     let notes: [String]
     /// Whether the broker refuses to start with an empty data directory.
     let requiresData: Bool
-    /// Whether `--join` is given.
+    /// Whether `--join` or `strom.join` is given.
     let isJoining: Bool
     /// Whether the cluster that the node joins has chosen the node's id.
     let hasChosenNode: Bool
@@ -47,8 +48,9 @@ package struct Startup {
         {
             KerberosLibrary.configure(from: path)
         }
-        isJoining = !sources.join.isEmpty
-        hasChosenNode = !given.namesNode && !sources.join.isEmpty
+        let join = sources.join.isEmpty ? try Self.joinAddresses(in: given) : sources.join
+        isJoining = !join.isEmpty
+        hasChosenNode = !given.namesNode && !join.isEmpty
         let directory = Self.dataDirectory(of: given)
         metadataLocation = MetadataLocation([directory] + Self.logDirectories(of: given), on: host)
         isNew = metadataLocation.first.properties == nil
@@ -56,7 +58,7 @@ package struct Startup {
         let wait = JoinWait(
             limitMs: Int64(Self.value(JoinWait.setting, given)) ?? 0,
             log: { [given] in Self.logs(given, on: host).log("broker") })
-        try NodeIdentity.complete(&given, from: metadataLocation, joining: sources.join, wait)
+        try NodeIdentity.complete(&given, from: metadataLocation, joining: join, wait)
         var configuration: BrokerConfiguration
         let unused: [SettingError]
         do {
@@ -179,6 +181,18 @@ package struct Startup {
         return given
     }
 
+    private static func joinAddresses(in given: GivenSettings) throws(Failure) -> [BootstrapAddress]
+    {
+        let name = "strom.join"
+        return try listItems(value(name, given)).map { item throws(Failure) in
+            guard let address = BootstrapAddress(item), !address.host.contains("/") else {
+                throw Failure(
+                    given.explained(.badValue(name, value: item, allowed: "a list of HOST:PORT")))
+            }
+            return address
+        }
+    }
+
     /// Takes the logins of the JAAS file that the settings name.
     private static func adoptLogins(_ given: inout GivenSettings) throws(Failure) {
         guard let file = given.jaasFile else { return }
@@ -246,6 +260,9 @@ extension Startup {
         let remote = "remote.log.storage.system.enable"
         if configuration.tier == nil, value(remote, given).lowercased() == "true" {
             surprises.append("\(remote) has no effect, because strom.tier names no object store")
+        }
+        for name in NodeMode.settings where !value(name, given).isEmpty {
+            surprises.append("\(name) has no effect here: `strom cluster` sets it for all brokers")
         }
         return surprises
             + ReadablePasswords.warnings(settingsFile: sources.configFile, jaasFile: given.jaasFile)

@@ -28,6 +28,11 @@ package struct Signals: ~Copyable {
         shims_end_at_next_signal()
     }
 
+    /// Sends SIGTERM to this process.
+    package static func requestStop() {
+        kill(getpid(), SIGTERM)
+    }
+
     /// Makes the signals readable until ``endAtNext()`` is called.
     ///
     /// Create one value only.

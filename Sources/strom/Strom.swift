@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import Configuration
 import KafkaClient
 import SchemaClient
 import Server

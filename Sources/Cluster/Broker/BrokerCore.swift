@@ -11,6 +11,7 @@ package import ClusterTransactions
 package import Configuration
 package import KafkaMessages
 package import LogEngine
+import Raft
 package import Syscalls
 package import Telemetry
 
@@ -76,6 +77,12 @@ package final class BrokerCore: Sendable {
 
     /// Whether clients can use the broker.
     var isServing: Bool { hasJoined && !pauseDetector.isWithdrawn }
+
+    /// Whether the cluster has let this node go, with the data directories that it has.
+    package var isDecommissioned: Bool {
+        let own = quorum.state.withLock { $0.node.local.key.directoryUuid }
+        return image.isDecommissioned(nodeID, directories: member.registration.directories + [own])
+    }
 
     /// Whether tasks must end.
     ///

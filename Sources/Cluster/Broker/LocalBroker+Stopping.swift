@@ -34,7 +34,7 @@ package struct Leaving {
         self.broker = broker
         waits = WaitLog(of: broker, firstMs: 1_000)
         broker.hasJoined = false
-        guard broker.isClustered else { return }
+        guard broker.isClustered, !broker.isDecommissioned else { return }
         broker.member.change { lifecycle, now in lifecycle.leave(at: now) }
         stage = .partitions(until: broker.clock().advanced(byMilliseconds: Self.longestLeaveMs))
     }

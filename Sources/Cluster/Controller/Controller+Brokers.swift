@@ -1,4 +1,4 @@
-import Bytes
+package import Bytes
 package import ClusterMetadata
 import Configuration
 import KafkaMessages
@@ -88,11 +88,13 @@ extension Controller {
 
     /// Forgets a broker that takes no part any more, and will not come back.
     ///
-    /// Where others are in sync with what it held, it is in sync no more.
+    /// Where others are in sync with what it held, it is in sync no more. A node that is leaving, and has neither a
+    /// replica nor a vote, is decommissioned: it may still run, and need not be a broker. `observed` are the directories
+    /// with which it has fetched the metadata; nil if it votes.
     package func unregister(
-        _ id: Int32, now: Timestamp
+        _ id: Int32, observed: [Uuid]? = nil, now: Timestamp
     ) throws(ClusterError) -> Decision<Void> {
-        let check = try decide(now: now) { draft in draft.unregister(id) }
+        let check = try decide(now: now) { draft in draft.unregister(id, observed: observed) }
         if let error = check.value { throw error }
         let offset = try decideInPieces(now: now) { draft in draft.withdraw(id) }
         return Decision(value: (), offset: max(check.offset, offset))
@@ -173,12 +175,18 @@ extension Draft {
         return nil
     }
 
-    fileprivate mutating func unregister(_ id: Int32) -> ClusterError? {
-        guard let broker = image.brokers[id] else { return .brokerNotRegistered(id) }
-        guard broker.isFenced else {
+    fileprivate mutating func unregister(_ id: Int32, observed: [Uuid]?) -> ClusterError? {
+        let broker = image.brokers[id]
+        if image.mode(of: id) == .leaving, let observed, !holdsSomething(id) {
+            decommission(id, metadataDirectories: observed)
+        } else if broker == nil {
+            return .brokerNotRegistered(id)
+        } else if broker?.isFenced == false {
             return .invalidRequest(
                 "Broker id \(id) takes part in the cluster; stop it before it is unregistered.")
         }
+        forgetMode(of: id)
+        guard let broker else { return nil }
         var record = UnregisterBrokerRecord()
         record.brokerId = id
         record.brokerEpoch = broker.epoch

@@ -166,6 +166,7 @@ extension Draft {
             changes, to: present,
             reach: resource == .allBrokers ? .allBrokers : .thisBroker,
             given: configuration.layers.given)
+        try checkModes(values, of: resource)
         try checkMemory(for: values, "message.max.bytes", present: largestMessage())
         return values
     }

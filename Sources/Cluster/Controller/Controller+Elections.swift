@@ -39,6 +39,11 @@ extension Controller {
         _ = try decideInPieces(now: now) { draft in draft.electPreferredLeaders() }
     }
 
+    /// Takes the lead from nodes that are in maintenance or leaving, where another replica is in sync.
+    package func replaceDemotedLeaders(now: Timestamp) throws(ClusterError) {
+        _ = try decideInPieces(now: now) { draft in draft.replaceDemotedLeaders() }
+    }
+
     /// Finds leaders for the partitions that have none, since a topic may allow unclean ones now.
     package func electMissingLeaders(now: Timestamp) throws(ClusterError) {
         _ = try decideInPieces(now: now) { draft in draft.electMissingLeaders() }

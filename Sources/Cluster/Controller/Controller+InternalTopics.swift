@@ -27,7 +27,9 @@ extension Draft {
     /// - Returns: whether the topic lacked replicas.
     fileprivate mutating func replicate(_ name: String, times wanted: Int) -> Bool {
         guard let topic = image.topics[name] else { return false }
-        let brokers = image.brokers.values.filter(\.isUsable)
+        let brokers = image.brokers.values.filter {
+            $0.isUsable && image.mode(of: $0.id) != .leaving
+        }
         let settings = TopicConfigurations(image, on: configuration.nodeID, given: configuration)
         let replication = InternalReplication(
             wanted: wanted, leastInSync: settings[topic].minInsyncReplicas)

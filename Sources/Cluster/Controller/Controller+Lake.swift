@@ -36,6 +36,7 @@ extension Draft {
             throw .conflict(
                 [name], "\(name) needs a newer version of Strom on all nodes. \(reason)")
         }
+        if !image.hasLake { try checkUpgraded(for: name) }
         guard let settings = TableConfiguration(overrides: values) else { return }
         if let before = TableConfiguration(overrides: present) {
             guard settings.hasVariant, !before.hasVariant else { return }

@@ -53,6 +53,7 @@ extension Draft {
         let complaint = Placement.complaint(
             about: target, factor: nil, brokers: image.brokers.keys)
         if let complaint { throw .invalidReplicaAssignment(complaint) }
+        try checkStaying(target.filter { !partition.replicas.contains($0) })
         let present = partition.replicas.count - partition.adding.count
         guard allowsReplicationFactorChange || target.count == present else {
             throw .invalidReplicationFactor(

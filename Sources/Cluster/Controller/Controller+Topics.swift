@@ -204,6 +204,7 @@ extension Draft {
     /// One that is down gets replicas if there are too few others, and copies them when it is back.
     mutating func place(_ partitions: Int, factor: Int) throws(ClusterError) -> [[Int32]] {
         let brokers = image.brokers.values.filter { $0.isFenced || $0.isUsable }
+            .filter { image.mode(of: $0.id) != .leaving }
         guard brokers.contains(where: \.isUsable) else {
             throw .invalidReplicationFactor(
                 "Unable to replicate the partition \(factor) time(s): All brokers are currently "
@@ -213,9 +214,11 @@ extension Draft {
             throw .invalidReplicationFactor(
                 "Unable to replicate the partition \(factor) time(s): The target replication "
                     + "factor of \(factor) cannot be reached because only "
-                    + "\(brokers.count) broker(s) are registered.")
+                    + "\(brokers.count) broker(s) are registered"
+                    + (image.stayingBrokerCount < image.brokers.count ? " and not leaving." : "."))
         }
-        var placement = StripedPlacement(over: brokers, troubled: troubledBrokers, using: &random)
+        var placement = StripedPlacement(
+            over: brokers, troubled: troubledBrokers.union(image.demotedNodes), using: &random)
         return (0..<partitions).map { _ in placement.next(factor: factor, using: &random) }
     }
 
@@ -223,6 +226,7 @@ extension Draft {
         let complaint = Placement.complaint(
             about: brokers, factor: factor, brokers: image.brokers.keys)
         if let complaint { throw .invalidReplicaAssignment(complaint) }
+        try checkStaying(brokers)
         guard brokers.contains(where: isLive) else {
             throw .invalidReplicaAssignment(
                 "All brokers specified in the manual partition assignment are fenced or in "

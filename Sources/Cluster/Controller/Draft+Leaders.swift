@@ -96,6 +96,18 @@ extension Draft {
         }
     }
 
+    /// Gives the partitions that demoted brokers lead to other replicas in sync.
+    ///
+    /// - Returns: whether there was more than fits.
+    mutating func replaceDemotedLeaders() -> Bool {
+        changePartitions(elections()) { partition, election in
+            guard election.demoted.contains(partition.leader) else { return nil }
+            var election = election
+            election.prefersFirst = true
+            return election.result(of: partition, from: partition)
+        }
+    }
+
     /// Whether a broker leads a partition.
     func leadsSomething(_ broker: Int32) -> Bool {
         image.topics.all.contains { topic in topic.partitions.contains { $0.leader == broker } }
@@ -112,6 +124,7 @@ extension Draft {
         let configurations = TopicConfigurations(
             image, on: configuration.nodeID, given: configuration)
         let usable = image.brokers.compactMap { $0 != absent && $1.isUsable ? $0 : nil }
+        let demoted = image.demotedNodes
         return { topic in
             var known: ElectionSettings?
             let configuration = {
@@ -123,6 +136,7 @@ extension Draft {
                 canLead: { usable.contains($0) },
                 hasDirectory: { image.hasDirectory(of: $1, on: $0) },
                 allowsUnclean: { configuration().allowsUnclean })
+            election.demoted = demoted
             election.keepsHistory = keepsHistory
             election.waitsForDisks = { configuration().durability == .sync }
             if keepsEligibleLeaders {

@@ -10,9 +10,10 @@ extension Draft {
 
     /// Refuses the settings of a topic that validates, while a node cannot.
     func checkValidation(_ values: [String: String]) throws(SettingError) {
-        guard !hasValidation, values.contains(where: Self.turnsOn),
-            let complaint = unsupported(Self.update)
-        else { return }
+        guard !hasValidation, let setting = values.first(where: Self.turnsOn) else { return }
+        guard let complaint = unsupported(Self.update) else {
+            return try checkUpgraded(for: setting.key)
+        }
         throw .conflict(
             Self.switches,
             "schema validation needs the feature \(Self.update.feature) on all nodes. \(complaint) "

@@ -14,6 +14,8 @@ struct LeaderElection {
     var hasDirectory: (Int32, PartitionImage) -> Bool = { _, _ in true }
     /// Whether the first replica takes over from a leader that could go on.
     var prefersFirst = false
+    /// Brokers that become the leader only if no other can. With ``prefersFirst`` they also give way.
+    var demoted: [Int32] = []
     /// Whether a replica that may lack records leads rather than none (`unclean.leader.election.enable`).
     var allowsUnclean: () -> Bool
     /// How many replicas of a partition must be in sync before it takes records; nil where nobody keeps the
@@ -121,8 +123,14 @@ struct LeaderElection {
         func isFit(_ broker: Int32) -> Bool {
             complete.contains(broker) && mayLead(broker, partition)
         }
-        if prefersFirst, let first = partition.replicas.first, isFit(first) { return first }
-        return isFit(partition.leader) ? partition.leader : partition.replicas.first(where: isFit)
+        let wanted = partition.replicas.first { isFit($0) && !demoted.contains($0) }
+        if prefersFirst, let wanted,
+            wanted == partition.replicas.first || demoted.contains(partition.leader)
+        {
+            return wanted
+        }
+        guard !isFit(partition.leader) else { return partition.leader }
+        return wanted ?? partition.replicas.first(where: isFit)
     }
 
     /// A leader where no replica is known to have all records: the one that led last, or any if allowed.

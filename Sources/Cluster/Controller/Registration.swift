@@ -69,6 +69,9 @@ extension Registration {
         guard Set(directories).count == directories.count else {
             return .invalidRegistration("Duplicate directory ID in request")
         }
+        guard !image.isDecommissioned(id, directories: directories) else {
+            return .invalidRegistration("Broker \(id) was decommissioned")
+        }
         for other in image.brokers.values.sorted(by: { $0.id < $1.id }) where other.id != id {
             guard let directory = directories.first(where: other.directories.contains) else {
                 continue

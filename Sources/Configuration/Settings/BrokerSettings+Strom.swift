@@ -60,6 +60,18 @@ extension BrokerSettings {
             "If true, the broker refuses to start when the data directory is missing or has no data."
         ),
         Setting(
+            "strom.join", .list, "",
+            "Addresses of brokers of the cluster that this node joins, as HOST:PORT. The option --join replaces them."
+        ),
+        Setting(
+            NodeMode.maintenanceSetting, .list, "", update: .clusterWide,
+            "IDs of the nodes that lead only what no other node can. strom cluster maintenance sets it for all brokers; a node's own value does not count."
+        ),
+        Setting(
+            NodeMode.leavingSetting, .list, "", update: .clusterWide,
+            "IDs of the nodes that get no new replicas and no vote. strom cluster decommission sets it for all brokers; a node's own value does not count."
+        ),
+        Setting(
             "strom.quorum.growth.enable", .boolean, "true", update: .clusterWide,
             "If true, the metadata quorum grows to three voters by itself, unless controller.quorum.voters names the voters. The removal of a voter that runs sets it to false."
         ),

@@ -11,6 +11,10 @@ package struct DescribeNodeResponse: ResponseMessage {
     package var errorCode: Int16 = 0
     package var nodeId: Int32 = 0
     package var kinds: [Kinds] = []
+    package var version: String = ""
+    package var nodesInMaintenance: [Int32] = []
+    package var leavingNodes: [Int32] = []
+    package var decommissionedNodes: [Int32] = []
 
     package init() {}
 
@@ -18,14 +22,43 @@ package struct DescribeNodeResponse: ResponseMessage {
         errorCode = reader.int16()
         nodeId = reader.int32()
         kinds = reader.structs(true, version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: self.version = reader.string(true)
+            case 1: nodesInMaintenance = reader.int32s(true)
+            case 2: leavingNodes = reader.int32s(true)
+            case 3: decommissionedNodes = reader.int32s(true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.errorCode(errorCode)
         writer.int32(nodeId)
         writer.structs(kinds, true, version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !self.version.isEmpty {
+            writer.begin(0, &tags)
+            writer.string(self.version, true)
+            writer.end(&tags)
+        }
+        if !nodesInMaintenance.isEmpty {
+            writer.begin(1, &tags)
+            writer.int32s(nodesInMaintenance, true)
+            writer.end(&tags)
+        }
+        if !leavingNodes.isEmpty {
+            writer.begin(2, &tags)
+            writer.int32s(leavingNodes, true)
+            writer.end(&tags)
+        }
+        if !decommissionedNodes.isEmpty {
+            writer.begin(3, &tags)
+            writer.int32s(decommissionedNodes, true)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `kinds` holds.

@@ -1,5 +1,6 @@
 import Administration
 internal import ArgumentParser
+import Configuration
 import KafkaClient
 import Server
 import Syscalls

@@ -134,7 +134,7 @@ extension NewTopic {
         replicas wanted: Int, leastInSync: Int?, _ configuration: BrokerConfiguration,
         _ image: MetadataImage, onlyVoter: Int32?
     ) {
-        let brokers = image.brokers.count
+        let brokers = image.stayingBrokerCount
         replicationFactor = Int16(max(1, min(wanted, brokers)))
         isOwn = true
         let leastInSync =
@@ -142,7 +142,8 @@ extension NewTopic {
             ?? TopicConfigurations(image, on: configuration.nodeID, given: configuration)
             .common.minInsyncReplicas
         let replication = InternalReplication(wanted: wanted, leastInSync: leastInSync)
-        if let onlyVoter, image.brokers[onlyVoter] != nil, brokers > 1,
+        if let onlyVoter, image.brokers[onlyVoter] != nil, image.mode(of: onlyVoter) != .leaving,
+            brokers > 1,
             replication.factor(brokers: brokers) == nil
         {
             assignments = (0..<partitionCount).map { ($0, [onlyVoter]) }

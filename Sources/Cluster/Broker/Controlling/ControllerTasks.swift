@@ -25,7 +25,11 @@ enum ControllerTasks {
                 broker.brokerLog.log.info("an internal topic gets more replicas", ["topic": topic])
             }
         }
-        return [unclean, growth] + (replication.returnsLeaders ? [preferred] : [])
+        let demotion = PeriodicTask(everyMs: 1000) { round in
+            guard broker.controller.isActive, !broker.image.demotedNodes.isEmpty else { return }
+            try? broker.controller.replaceDemotedLeaders(now: round.wallTime)
+        }
+        return [unclean, growth, demotion] + (replication.returnsLeaders ? [preferred] : [])
     }
 
     /// Deletes delegation tokens that count no more.

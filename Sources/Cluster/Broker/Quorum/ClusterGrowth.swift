@@ -1,3 +1,4 @@
+import Bytes
 package import ClusterController
 package import ClusterMetadata
 import ClusterRaft
@@ -5,7 +6,7 @@ import Configuration
 import Raft
 package import Syscalls
 
-/// Turns a broker that was alone into a cluster when others join it.
+/// Turns a broker that was alone into a cluster when others join it, and lets them go.
 package final class ClusterGrowth: Sendable {
     private let core: BrokerCore
     private let admission: NodeAdmission
@@ -33,6 +34,27 @@ package final class ClusterGrowth: Sendable {
         let decision = try admission.register(other, at: instant, now: now)
         try registerHosts(now: now)
         return decision
+    }
+
+    /// Unregisters a broker, or completes the decommission of a node.
+    package func dismiss(_ id: Int32, now: Timestamp) throws(ClusterError)
+        -> Controller.Decision<Void>
+    {
+        let observed = core.quorum.state.withLock { state -> [Uuid]? in
+            let node = NodeID(rawValue: id)
+            guard id != core.nodeID, state.node.memberships.latest.voters[node] == nil else {
+                return nil
+            }
+            return state.node.followers.filter { $0.key.id == node }.map(\.key.directoryUuid)
+        }
+        return try core.controller.unregister(id, observed: observed, now: now)
+    }
+
+    /// Whether a node may get a vote: it is not leaving, and has not left.
+    func isStaying(_ replica: ReplicaKey) -> Bool {
+        let (image, id) = (core.image, replica.id.rawValue)
+        return image.mode(of: id) != .leaving
+            && !image.isDecommissioned(id, directories: [replica.directoryUuid])
     }
 
     /// A broker that is alone registers no hosts: it tells each client the address by which that one came.
@@ -72,7 +94,7 @@ package final class ClusterGrowth: Sendable {
             }
             return (NodeID(rawValue: controller.id), endpoints)
         }
-        let followers = runningFollowers
+        let followers = runningFollowers.filter(isStaying)
         let next = core.quorum.state.withLock { state in
             QuorumGrowth.next(
                 of: state.node.memberships.latest, followers: followers,

@@ -48,6 +48,12 @@ package final class QuorumServer: Sendable {
     package func answer(
         _ request: AddRaftVoterRequest, _ done: @escaping Done<AddRaftVoterResponse>
     ) {
+        guard growth.isStaying(ReplicaKey(request.voterId, directory: request.voterDirectoryId))
+        else {
+            var refusal = AddRaftVoterRequest.refusal(.policyViolation)
+            refusal.errorMessage = "Node \(request.voterId) is being decommissioned."
+            return done(refusal)
+        }
         pass(request) { [weak self] _, response in
             if let self, response.errorCode == 0, core.quorum.view.voterCount >= QuorumGrowth.size {
                 growth.setGrowth(nil)
@@ -94,7 +100,7 @@ package final class QuorumServer: Sendable {
             voter == core.quorum.state.withLock { $0.node.local.key }
             || growth.runningFollowers.contains(voter)
         let isShrinking =
-            isRunning && core.configuration.quorum.voters.isEmpty
+            isRunning && growth.isStaying(voter) && core.configuration.quorum.voters.isEmpty
             && core.quorum.view.voterCount <= QuorumGrowth.size
         if isShrinking { growth.setGrowth(false) }
         pass(request) { [weak self] _, response in

@@ -82,7 +82,7 @@ package struct MetadataImage: Sendable {
 
     /// How many replicas a new topic has if nothing says it.
     package var usualReplicationFactor: Int {
-        TopicCreationConfiguration.usualReplicationFactor(brokers: brokers.count)
+        TopicCreationConfiguration.usualReplicationFactor(brokers: stayingBrokerCount)
     }
 
     /// The lowest number of in-sync replicas with which a partition takes acks=all (P-4).

@@ -23,5 +23,5 @@ extension ReplicaKey {
     }
 
     /// The directory's id on the wire; zero if it is not known.
-    var directoryUuid: Uuid { directory.map { Uuid($0) } ?? .zero }
+    package var directoryUuid: Uuid { directory.map { Uuid($0) } ?? .zero }
 }

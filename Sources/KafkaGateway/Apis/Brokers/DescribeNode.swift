@@ -1,9 +1,11 @@
 import ClusterAlerts
 import ClusterBroker
+import ClusterMetadata
+import Configuration
 package import KafkaMessages
 package import KafkaProtocol
 
-/// DescribeNode (key 10060, Strom's own): the alerts of the node that is asked.
+/// DescribeNode (key 10060, Strom's own): the version and the alerts of the node that is asked, and the modes of all.
 package enum DescribeNode: Api {
     package static let key = ApiKey.describeNode
     package static let versions: ClosedRange<Int16> = 0...0
@@ -16,6 +18,10 @@ package enum DescribeNode: Api {
     ) -> Outcome {
         var response = DescribeNodeResponse()
         response.nodeId = context.broker.nodeID
+        response.version = Version.number
+        response.nodesInMaintenance = context.image.nodes(listedBy: NodeMode.maintenanceSetting)
+        response.leavingNodes = context.image.nodes(listedBy: NodeMode.leavingSetting)
+        response.decommissionedNodes = context.image.decommissionedNodes
         for kind in NodeAlert.Kind.allCases {
             let alerts = context.broker.alerts.all(of: kind)
             guard !alerts.isEmpty else { continue }

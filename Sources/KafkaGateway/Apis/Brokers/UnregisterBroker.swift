@@ -16,7 +16,7 @@ package enum UnregisterBroker: Api {
         in context: RequestContext
     ) -> Outcome {
         do throws(ClusterError) {
-            let decision = try context.broker.controller.unregister(
+            let decision = try context.broker.growth.dismiss(
                 request.brokerId, now: context.loop.wallTime)
             return AwaitedImage.outcome(
                 response(.none, ""), at: decision.offset, late: response(.requestTimedOut, ""),

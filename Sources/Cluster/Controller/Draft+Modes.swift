@@ -1,0 +1,69 @@
+import Bytes
+import ClusterMetadata
+import Configuration
+import KafkaMessages
+
+extension Draft {
+    /// Refuses lists of ``NodeMode/settings`` that the cluster cannot follow.
+    func checkModes(_ values: [String: String], of resource: ConfigResource) throws(SettingError) {
+        for name in NodeMode.settings {
+            let present = listItems(image.overrides(of: resource)[name] ?? "")
+            let listed = listItems(values[name] ?? "")
+            let added = listed.filter { !present.contains($0) }
+            guard !added.isEmpty else { continue }
+            guard resource == .allBrokers else {
+                throw .conflict([name], "\(name) is a setting of all brokers")
+            }
+            try checkUpgraded(for: name)
+            let known = (Array(image.brokers.keys) + image.controllers.keys).map { "\($0)" }
+            if let unknown = added.first(where: { !known.contains($0) }) {
+                throw .badValue(name, value: unknown, allowed: "IDs of this cluster's nodes")
+            }
+            if name == NodeMode.leavingSetting,
+                image.brokers.keys.allSatisfy({ listed.contains("\($0)") })
+            {
+                throw .conflict([name], "\(name) would leave the cluster without a broker")
+            }
+        }
+    }
+
+    /// Refuses a setting that would close the way back to the previous version, or that this one would ignore.
+    func checkUpgraded(for setting: String) throws(SettingError) {
+        guard image.clusterVersion < 1 else { return }
+        throw .conflict(
+            [setting],
+            "\(setting) needs `strom cluster upgrade`, after which no node can return to the previous version"
+        )
+    }
+
+    /// Refuses new replicas on a broker that is leaving.
+    func checkStaying(_ brokers: [Int32]) throws(ClusterError) {
+        guard let leaving = brokers.first(where: { image.mode(of: $0) == .leaving }) else { return }
+        throw .invalidReplicaAssignment("Broker \(leaving) is being decommissioned.")
+    }
+
+    /// Whether a broker has a replica.
+    func holdsSomething(_ broker: Int32) -> Bool {
+        image.topics.all.contains { $0.partitions.contains { $0.replicas.contains(broker) } }
+    }
+
+    /// Bars a node's data directories from the cluster, and leaves a new node with its id no settings.
+    mutating func decommission(_ node: Int32, metadataDirectories: [Uuid]) {
+        let directories = (image.brokers[node]?.directories ?? []) + metadataDirectories
+        let list = Set(directories.map(\.description)).sorted().joined(separator: ",")
+        let fact = "\(MetadataImage.decommissionPrefix)\(node)"
+        add(.config(ConfigRecord(.cluster, name: fact, value: list)))
+        for name in image.overrides(of: .broker(node)).keys.sorted() {
+            add(.config(ConfigRecord(.broker(node), name: name, value: nil)))
+        }
+    }
+
+    /// Takes a node from the lists of modes.
+    mutating func forgetMode(of node: Int32) {
+        for name in NodeMode.settings where image.nodes(listedBy: name).contains(node) {
+            let rest = image.nodes(listedBy: name).filter { $0 != node }.map { "\($0)" }
+            let value = rest.isEmpty ? nil : rest.joined(separator: ",")
+            add(.config(ConfigRecord(.allBrokers, name: name, value: value)))
+        }
+    }
+}
