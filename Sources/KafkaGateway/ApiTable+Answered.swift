@@ -115,6 +115,8 @@ extension ApiTable {
         Row(DeleteShareGroupOffsets.self, needs: [.delete(.group), .read(.topic)]),
         Row(LocateNodes.self, needs: [.clusterAction]),
         Row(DescribeNode.self, needs: [.describe(.cluster)]),
+        Row(ReportLoad.self, needs: [.clusterAction]),
+        Row(DescribeBalance.self, needs: [.describe(.cluster)]),
         Row(AskRegistry.self, needs: [.clusterAction]),
         Row(AlterLakeTable.self, needs: [.clusterAction]),
         Row(
@@ -131,7 +133,7 @@ extension ApiTable {
         .describeQuorum, .addRaftVoter, .removeRaftVoter, .updateRaftVoter, .brokerRegistration,
         .brokerHeartbeat, .controllerRegistration, .allocateProducerIds, .describeCluster,
         .alterPartition, .assignReplicasToDirs, .locateNodes, .describeNode, .alterLakeTable,
-        .actForClient,
+        .actForClient, .reportLoad,
     ]
 
     /// docs/manual/protocol.md: the rows as a page.

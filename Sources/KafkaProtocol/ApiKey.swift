@@ -55,6 +55,7 @@ extension ApiKey: CustomStringConvertible {
         (.askRegistry, "AskRegistry"), (.alterLakeTable, "AlterLakeTable"),
         (.askLake, "AskLake"), (.actForClient, "ActForClient"),
         (.describeHistory, "DescribeHistory"),
+        (.reportLoad, "ReportLoad"), (.describeBalance, "DescribeBalance"),
     ]
 
     /// The names, by number.
@@ -252,6 +253,8 @@ extension ApiKey {
 
     package static let locateNodes = ApiKey(rawValue: 10_040)
     package static let describeNode = ApiKey(rawValue: 10_060)
+    package static let reportLoad = ApiKey(rawValue: 10_061)
+    package static let describeBalance = ApiKey(rawValue: 10_062)
     package static let askRegistry = ApiKey(rawValue: 10_065)
     package static let alterLakeTable = ApiKey(rawValue: 10_066)
     package static let askLake = ApiKey(rawValue: 10_067)

@@ -1,3 +1,4 @@
+import BalanceService
 import Catalog
 package import ClusterBroker
 import LakeService
@@ -22,6 +23,7 @@ package enum Services {
         [
             TieringService.factory(store, segmentsInPage: segmentsInPage),
             MirrorService.factory,
+            BalanceService.factory,
             QueueService.factory,
             RegistryService.factory,
             LakeService.factory(own: lake, tier: store),

@@ -167,6 +167,7 @@ extension Draft {
             reach: resource == .allBrokers ? .allBrokers : .thisBroker,
             given: configuration.layers.given)
         try checkModes(values, of: resource)
+        try checkBalancing(values, of: resource)
         try checkMemory(for: values, "message.max.bytes", present: largestMessage())
         return values
     }

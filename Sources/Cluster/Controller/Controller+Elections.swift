@@ -60,7 +60,7 @@ extension Draft {
         }
     }
 
-    fileprivate mutating func hold(
+    mutating func hold(
         _ kind: Election, _ elections: (TopicImage) -> LeaderElection, _ logs: ReportedLogs,
         in name: TopicPartition
     ) -> ClusterError? {

@@ -16,6 +16,7 @@ package enum BrokerSettings {
         ("Server", server),
         ("Logs", logs),
         ("Replication", replication),
+        ("Balancing", balance),
         ("Groups and offsets", groups),
         ("Share groups", shareGroups),
         ("Transactions and producers", transactions),

@@ -55,6 +55,7 @@ extension BrokerHeartbeat: ClusterApi {}
 extension BrokerRegistration: ClusterApi {}
 extension ControllerRegistration: ClusterApi {}
 extension DescribeAcls: ClusterApi {}
+extension DescribeBalance: ClusterApi {}
 extension DescribeClientQuotas: ClusterApi {}
 extension DescribeHistory: ClusterApi {}
 extension DescribeLogDirs: ClusterApi {}
@@ -68,6 +69,7 @@ extension FetchSnapshot: ClusterApi {}
 extension ListConfigResources: ClusterApi {}
 extension ListPartitionReassignments: ClusterApi {}
 extension RemoveRaftVoter: ClusterApi {}
+extension ReportLoad: ClusterApi {}
 extension UnregisterBroker: ClusterApi {}
 extension LocateNodes: ClusterApi {}
 extension UpdateFeatures: ClusterApi {}
@@ -87,6 +89,7 @@ extension BrokerHeartbeatResponse: CodedResponse {}
 extension BrokerRegistrationResponse: CodedResponse {}
 extension ControllerRegistrationResponse: CodedResponse {}
 extension DescribeAclsResponse: CodedResponse {}
+extension DescribeBalanceResponse: CodedResponse {}
 extension DescribeClientQuotasResponse: CodedResponse {}
 extension DescribeHistoryResponse: CodedResponse {}
 extension DescribeLogDirsResponse: CodedResponse {}
@@ -100,6 +103,7 @@ extension FetchSnapshotResponse: CodedResponse {}
 extension ListConfigResourcesResponse: CodedResponse {}
 extension ListPartitionReassignmentsResponse: CodedResponse {}
 extension RemoveRaftVoterResponse: CodedResponse {}
+extension ReportLoadResponse: CodedResponse {}
 extension UnregisterBrokerResponse: CodedResponse {}
 extension LocateNodesResponse: CodedResponse {}
 extension UpdateFeaturesResponse: CodedResponse {}

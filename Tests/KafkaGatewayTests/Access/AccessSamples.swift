@@ -244,6 +244,7 @@ extension AccessSample {
         AccessSample(DescribeUserScramCredentials.self), AccessSample(DescribeNode.self),
         AccessSample(ActForClient.self), AccessSample(DescribeHistory.self),
         AccessSample(LocateNodes.self), AccessSample(AskRegistry.self),
+        AccessSample(ReportLoad.self), AccessSample(DescribeBalance.self),
         AccessSample(AlterLakeTable.self), AccessSample(AskLake.self) { $0.table = "t" },
         AccessSample(AlterUserScramCredentials.self) { request in
             request.deletions = [.init()]

@@ -62,3 +62,11 @@ package final class LogDirectories: Sendable {
         return (usable + unusable).sorted { place($0) < place($1) }
     }
 }
+
+extension BrokerCore {
+    /// The bytes of the file system of each directory that can take a new replica.
+    package var partitionSpaces: [(total: Int64, available: Int64)] {
+        reconciler.directories.filter { $0.takesPartitions && $0.isOnline }
+            .map { (try? $0.files.disk.space()) ?? (0, 0) }
+    }
+}

@@ -1,3 +1,4 @@
+package import Configuration
 package import LogEngine
 
 /// Which brokers hold which partitions, and how to spread them evenly.
@@ -10,6 +11,9 @@ package struct ClusterLayout: Sendable {
         package let rack: String?
         /// The size of its disk; only the ratio to the others counts.
         package let capacity: Int64
+        package var mode: NodeMode = .active
+        /// How many bytes balancing may copy to it.
+        package var room: Int64 = .max
         /// The bytes of its replicas.
         package fileprivate(set) var bytes: Int64 = 0
         package fileprivate(set) var replicas = 0
@@ -33,6 +37,13 @@ package struct ClusterLayout: Sendable {
         package fileprivate(set) var replicas: [Int32]
         package let before: [Int32]
         package let bytes: Int64
+        /// The bytes a second that its leader takes.
+        package var traffic: Double = 0
+        /// Whether balancing must leave it as it is.
+        package var isFixed: Bool = false
+        /// Brokers to which balancing must not give a replica back, and those to which it must not give the lead back.
+        package var formerReplicas: [Int32] = []
+        package var formerLeaders: [Int32] = []
 
         package init(_ name: TopicPartition, on replicas: [Int32], bytes: Int64 = 0) {
             self.name = name
@@ -74,13 +85,17 @@ package struct ClusterLayout: Sendable {
 
     /// The broker that should get another replica of a partition: in a rack that has the fewest, with the emptiest
     /// disk, with the fewest replicas.
+    ///
+    /// One in maintenance is the last resort, and one that is leaving gets none.
     func bestBroker(for partition: Partition, insteadOf leaving: Int32? = nil) -> Int32? {
         let racks = partition.replicas.filter { $0 != leaving }.compactMap { brokers[$0]?.rack }
-        func rank(_ broker: Broker) -> (Int, Double, Int, Int32) {
+        func rank(_ broker: Broker) -> (Int, Int, Double, Int, Int32) {
             let sharing = broker.rack.map { rack in racks.count { $0 == rack } } ?? 0
-            return (sharing, broker.fullness, broker.replicas, broker.id)
+            return (
+                broker.mode == .active ? 0 : 1, sharing, broker.fullness, broker.replicas, broker.id
+            )
         }
-        return brokers.values.filter { !partition.replicas.contains($0.id) }
+        return brokers.values.filter { $0.mode != .leaving && !partition.replicas.contains($0.id) }
             .min { rank($0) < rank($1) }?.id
     }
 }
@@ -136,7 +151,7 @@ extension ClusterLayout {
             for index in indices {
                 let replicas = partitions[index].replicas
                 guard let first = replicas.first, let present = brokers[first]?.leaders,
-                    let next = replicas.filter({ brokers[$0] != nil })
+                    let next = replicas.filter({ brokers[$0]?.mode == .active })
                         .min(by: { leaders($0) < leaders($1) }),
                     present - leaders(next) > 1
                 else { continue }

@@ -15,6 +15,7 @@ package final class FetcherContext: Sendable {
     package let faults: ReplicaFaultLog
     /// What comes to throttled replicas of this broker.
     let throttle = Throttler()
+    let balancerThrottle: BalancerThrottle = BalancerThrottle()
     private let state = Lock(State())
 
     private struct State {
@@ -52,6 +53,7 @@ package final class FetcherContext: Sendable {
 
     /// Takes over where brokers can be reached, this broker's epoch, and changed settings.
     func follow(_ image: MetadataImage, listener: String?) {
+        balancerThrottle.follow(image, as: node)
         var addresses: [Int32: PeerAddress] = [:]
         for broker in image.brokers.values {
             let endpoint = listener.map(broker.endpoint(named:)) ?? broker.endpoints.first

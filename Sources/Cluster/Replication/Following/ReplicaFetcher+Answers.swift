@@ -145,6 +145,16 @@ extension ReplicaFetcher {
         if followed.replica.isThrottled(as: context.node) {
             throttle(key, followed, records.count)
         }
+        // A follower that producers wait for is never below the high watermark.
+        if position.offset.rawValue < partition.highWatermark {
+            let now = context.clock()
+            let delay = context.balancerThrottle.delayMs(
+                after: records.count, of: key, from: position.offset.rawValue,
+                highWatermark: partition.highWatermark, at: now)
+            if delay > 0 {
+                pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: delay))
+            }
+        }
         do throws(ReplicaError) {
             return try followed.replica.append(
                 fetched: records, from: position.offset, in: followed.epoch,

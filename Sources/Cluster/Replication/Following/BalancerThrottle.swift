@@ -1,0 +1,57 @@
+import ClusterMetadata
+import Scheduling
+import Syscalls
+
+/// Limits how fast this broker copies the replicas that the balancer gives it.
+///
+/// As many records as producers add meanwhile are free, so a move ends however busy its partition is.
+final class BalancerThrottle: Sendable {
+    /// The last answer for a partition.
+    private struct Copy {
+        var offset: Int64 = 0
+        var highWatermark: Int64?
+        var byteCount: Int = 0
+        /// Records that producers have added, and that were not yet set against copied ones.
+        var credit: Double = 0
+    }
+
+    private let throttler: Throttler = Throttler()
+    private let state: Lock<(rate: Int64, copies: [PartitionKey: Copy])> = Lock((.max, [:]))
+
+    /// Takes over which replicas come to `node`.
+    func follow(_ image: MetadataImage, as node: Int32) {
+        let moves = BalancerMoves(in: image)
+        state.withLock { state in
+            var copies: [PartitionKey: Copy] = [:]
+            for key in moves.targets.keys {
+                guard let partition = image.topics[partition: key], moves.isRunning(key, partition),
+                    partition.adding.contains(node), !partition.isr.contains(node)
+                else { continue }
+                copies[key] = state.copies[key] ?? Copy()
+            }
+            state = (moves.bytesPerSecond, copies)
+        }
+    }
+
+    /// Counts an answer with records from `offset` on, and returns how long the partition's next fetch must wait.
+    func delayMs(
+        after byteCount: Int, of key: PartitionKey, from offset: Int64, highWatermark: Int64,
+        at now: Instant
+    ) -> Int64 {
+        let charge: (bytes: Int, rate: Int64)? = state.withLock { state in
+            guard let last = state.copies[key] else { return nil }
+            let added = Double(highWatermark) - Double(last.highWatermark ?? highWatermark)
+            let (credit, copied) = (
+                last.credit + max(added, 0), Double(max(offset - last.offset, 1))
+            )
+            let free = min(credit, copied)
+            state.copies[key] = Copy(
+                offset: offset, highWatermark: highWatermark, byteCount: byteCount,
+                credit: credit - free)
+            return (byteCount - Int(Double(last.byteCount) * free / copied), state.rate)
+        }
+        guard let charge else { return 0 }
+        _ = throttler.reserve(charge.bytes, rate: charge.rate, at: now)
+        return byteCount == 0 ? 0 : throttler.delayMs(rate: charge.rate, at: now)
+    }
+}

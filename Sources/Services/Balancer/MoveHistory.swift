@@ -1,0 +1,25 @@
+import ClusterMetadata
+import Syscalls
+
+/// From which brokers the balancer has lately taken replicas and leaderships, which it does not give back.
+struct MoveHistory {
+    private var moves: [PartitionKey: [(move: PlannedMove, time: Instant)]] = [:]
+
+    mutating func note(_ move: PlannedMove, at now: Instant) {
+        moves[move.key, default: []].append((move, now))
+    }
+
+    mutating func forget(olderThanMs age: Int64, at now: Instant) {
+        for (key, all) in moves {
+            let recent = all.filter { now.milliseconds(since: $0.time) < age }
+            moves[key] = recent.isEmpty ? nil : recent
+        }
+    }
+
+    func restrict(_ partition: inout ClusterLayout.Partition, of key: PartitionKey) {
+        for (move, _) in moves[key] ?? [] {
+            partition.formerReplicas += move.from.filter { !move.to.contains($0) }
+            if move.from[0] != move.to[0] { partition.formerLeaders.append(move.from[0]) }
+        }
+    }
+}

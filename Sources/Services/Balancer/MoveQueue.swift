@@ -1,0 +1,84 @@
+import ClusterController
+import ClusterMetadata
+import Configuration
+
+/// The change of one partition in a plan.
+struct PlannedMove: Sendable {
+    let key: PartitionKey
+    let topic: String
+    let from: [Int32]
+    let to: [Int32]
+    /// The size of one replica.
+    let bytes: Int64
+
+    var added: [Int32] { to.filter { !from.contains($0) } }
+}
+
+/// Carries out a plan, a few partitions at a time.
+///
+/// It checks each move against the controller's own image, in the decision that begins it.
+struct MoveQueue: Sendable {
+    /// So many partitions get another leader in one decision.
+    private static let mostElections: Int = 100
+
+    var waiting: ArraySlice<PlannedMove> = []
+    /// The brokers whose replicas the plan replaces.
+    var dead: [Int32] = []
+
+    /// Forgets the balancer's moves that have ended, and cancels those for which `mustEnd` holds.
+    ///
+    /// A move whose new replica is in sync is never cancelled: that would give up a copy.
+    static func tidy(_ draft: inout Draft, rate: Int64?, mustEnd: (PartitionImage) -> Bool) -> BalancerMoves {
+        var own = BalancerMoves(in: draft.image)
+        own.bytesPerSecond = rate ?? own.bytesPerSecond
+        for (key, target) in own.targets.sorted(by: { $0.key < $1.key }) {
+            let partition = draft.image.topics[partition: key]
+            if let partition, own.isRunning(key, partition) {
+                guard mustEnd(partition), partition.hasLeader,
+                    !partition.adding.contains(where: partition.isr.contains), draft.move(key, to: nil)
+                else { continue }
+            } else if partition?.replicas == target {
+                draft.electPreferredLeader(of: key)
+            }
+            own.targets[key] = nil
+        }
+        draft.note(own)
+        return own
+    }
+
+    /// Begins the next moves, and drops those that no longer fit the cluster.
+    mutating func begin(
+        in draft: inout Draft, _ brokers: [ClusterLayout.Broker], _ reports: LoadReports,
+        _ settings: BalanceConfiguration
+    ) -> [PlannedMove] {
+        var own = BalancerMoves(in: draft.image)
+        own.bytesPerSecond = settings.bytesPerSecond
+        var begun: [PlannedMove] = []
+        while let move = waiting.first, begun.count < Self.mostElections {
+            let hasTurn = move.added.isEmpty || own.targets[move.key] != nil
+            // Moves that wait for a dead broker must not keep its replicas from being replaced.
+            let running = own.targets.values.count { !$0.contains(where: dead.contains) }
+            guard hasTurn || running < settings.mostMoves else { break }
+            waiting = waiting.dropFirst()
+            let image = draft.image
+            func hasRoom(_ id: Int32) -> Bool {
+                let coming = own.targets.keys.filter { image.topics[partition: $0]?.adding.contains(id) == true }
+                let bytes = (coming + [move.key]).reduce(0) { $0 + (reports.partitions[$1]?.size ?? 0) }
+                return image.brokers[id]?.isUsable == true && image.mode(of: id) == .active
+                    && brokers.contains { $0.id == id && $0.room >= bytes }
+            }
+            guard let partition = image.topics[partition: move.key], partition.staying == move.from,
+                !partition.isMoving || own.isRunning(move.key, partition), partition.isWhole(without: dead),
+                move.added.allSatisfy(hasRoom), draft.move(move.key, to: move.to)
+            else { continue }
+            if move.added.isEmpty {
+                draft.electPreferredLeader(of: move.key)
+            } else {
+                own.targets[move.key] = move.to
+            }
+            begun.append(move)
+        }
+        draft.note(own)
+        return begun
+    }
+}
