@@ -21,7 +21,9 @@ extension ClusterLayout {
 
     private mutating func adopt(_ planner: Planner) {
         for index in partitions.indices {
-            let (old, new) = (partitions[index].replicas, planner.places[index].map { planner.ids[$0] })
+            let (old, new) = (
+                partitions[index].replicas, planner.places[index].map { planner.ids[$0] }
+            )
             if old.first != new.first || !new.allSatisfy(old.contains) { place(index, on: new) }
         }
     }

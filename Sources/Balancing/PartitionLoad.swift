@@ -17,7 +17,8 @@ package struct PartitionLoad: Sendable, Equatable {
     }
 
     /// Takes in a measurement: all count alike until the window is full, and then the old ones fade.
-    package mutating func note(size: Int64, written: Int64, inMs elapsedMs: Int64, windowMs: Int64) {
+    package mutating func note(size: Int64, written: Int64, inMs elapsedMs: Int64, windowMs: Int64)
+    {
         let (size, elapsed) = (Double(Self.bounded(size)), Double(Self.bounded(elapsedMs)))
         peakBytes = max(size, peakBytes + (size - peakBytes) * min(elapsed / Double(windowMs), 1))
         guard elapsed > 0 else { return }

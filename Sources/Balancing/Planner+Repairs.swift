@@ -33,13 +33,16 @@ extension Planner {
     }
 
     /// The best place for a replica: in the rack with the fewest others, and there the best for the balance.
-    private func replacement(of broker: Int, in index: Int, fewerNeighboursThan limit: Int) -> Change? {
+    private func replacement(of broker: Int, in index: Int, fewerNeighboursThan limit: Int)
+        -> Change?
+    {
         var best: Change?
         var bestRank = (limit, -Double.infinity)
         for target in active where canTake(target, index) {
             let leader = places[index][0]
             let change = Change(
-                partition: index, from: broker, to: target, leader: leader == broker ? target : leader)
+                partition: index, from: broker, to: target,
+                leader: leader == broker ? target : leader)
             let rank = (neighbours(of: target, in: index, without: broker), -gain(of: change))
             if rank < bestRank { (best, bestRank) = (change, rank) }
         }

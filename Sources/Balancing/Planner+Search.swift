@@ -65,7 +65,8 @@ extension Planner {
                 let change =
                     kind.isOfLeaders
                     ? Change(partition: index, from: other, to: to, leader: to)
-                    : Change(partition: index, from: from, to: to, leader: other == from ? to : other)
+                    : Change(
+                        partition: index, from: from, to: to, leader: other == from ? to : other)
                 guard allows(change) else { continue }
                 let gain = gain(of: change)
                 guard gain > 1e-13 else { continue }
@@ -87,6 +88,7 @@ extension Planner {
     private func cost(of change: Change) -> Double {
         let index = change.partition
         let isNewCopy = had(change.from, index) && !had(change.to, index)
-        return isNewCopy ? part(.replicas, of: index) + part(.disk, of: index) : part(.replicas, of: index) / 10
+        return isNewCopy
+            ? part(.replicas, of: index) + part(.disk, of: index) : part(.replicas, of: index) / 10
     }
 }

@@ -5,7 +5,9 @@ import Configuration
 ///
 /// Brokers are numbered in the order of their ids, and nothing depends on chance or on the order of a hash table.
 struct Planner {
-    /// Gives a partition's replica on `from` to `to`, and the lead to `leader`. Nothing is copied if the two are equal.
+    /// Gives a partition's replica on `from` to `to`, and the lead to `leader`.
+    ///
+    /// Nothing is copied if `from` is `to`.
     struct Change {
         let partition: Int
         let from: Int
@@ -43,7 +45,9 @@ struct Planner {
         for (number, id) in ids.enumerated() { numbers[id] = number }
         let places = partitions.map { $0.replicas.compactMap { numbers[$0] } }
         let isActive = brokers.map { $0?.mode == .active }
-        (self.partitions, self.ids, self.places, self.isActive) = (partitions, ids, places, isActive)
+        (self.partitions, self.ids, self.places, self.isActive) = (
+            partitions, ids, places, isActive
+        )
         active = ids.indices.filter { isActive[$0] }
         racks = ids.indices.map { number in
             brokers.firstIndex { $0?.rack != nil && $0?.rack == brokers[number]?.rack } ?? number
@@ -120,7 +124,8 @@ struct Planner {
     func gain(of change: Change) -> Double {
         func gain(_ kind: Goal.Kind) -> Double {
             let (from, to) = ends(of: change, kind)
-            return goals[kind.rawValue].gain(moving: amount(kind, of: change.partition), from: from, to: to)
+            return goals[kind.rawValue].gain(
+                moving: amount(kind, of: change.partition), from: from, to: to)
         }
         return gain(.disk) + gain(.replicas) + gain(.traffic) + gain(.leaders)
     }

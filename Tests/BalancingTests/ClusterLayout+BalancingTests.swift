@@ -1,16 +1,14 @@
+import Balancing
+import ClusterMetadata
 import Testing
 
-@testable import ClusterMetadata
-
 @Suite struct ClusterLayout_BalancingTests {
-    private typealias Layouts = ClusterLayoutTests
-
     @Test func `bytes are evened out with few moves`() throws {
         var layout = ClusterLayout(
             brokers: (1...3).map { .init(id: $0, rack: nil) },
-            partitions: (0..<30).map { Layouts.partition($0, on: [1, 2], bytes: 100) })
+            partitions: (0..<30).map { partition($0, on: [1, 2], mib: 100) })
         layout.balance()
-        let bytes = layout.brokers.values.map(\.bytes)
+        let bytes = layout.brokers.values.map { $0.bytes >> 20 }
         #expect(try #require(bytes.min()) >= 1800 && #require(bytes.max()) <= 2200)
         let copies = layout.moves.count { Set($0.replicas) != Set($0.before) }
         #expect(copies <= 20)
@@ -27,7 +25,7 @@ import Testing
             brokers: [
                 .init(id: 1, rack: "a", capacity: 100), .init(id: 2, rack: "b", capacity: 100),
                 .init(id: 3, rack: "b", capacity: 300),
-            ], partitions: (0..<20).map { Layouts.partition($0, on: [1, 2], bytes: 2) })
+            ], partitions: (0..<20).map { partition($0, on: [1, 2], mib: 200) })
         layout.balance()
         #expect(layout.partitions.allSatisfy { $0.replicas.contains(1) })
         let (small, large) = try (#require(layout.brokers[2]), #require(layout.brokers[3]))
@@ -37,7 +35,7 @@ import Testing
     @Test func `empty partitions are evened out by their number`() throws {
         var layout = ClusterLayout(
             brokers: (1...4).map { .init(id: $0, rack: nil) },
-            partitions: (0..<12).map { Layouts.partition($0, on: [1]) })
+            partitions: (0..<12).map { partition($0, on: [1]) })
         layout.balance()
         #expect(layout.brokers.values.allSatisfy { $0.replicas == 3 && $0.leaders == 3 })
     }

@@ -44,6 +44,14 @@ struct ClusterCrashTests {
         }
     }
 
+    @Test(arguments: 0..<4 as Range<UInt64>)
+    func `The balancer loses no record, replaces a dead node, and comes to rest`(first: UInt64) {
+        Seeds.run(every: Seeds.areChosen ? 4 : 512, from: first, steps: 40, of: "ClusterCrashTests")
+        { seed in
+            try ClusterWorld(seed: seed, hasBalancer: true)
+        }
+    }
+
     @Test(arguments: [false, true], 0..<4 as Range<UInt64>)
     func `The first answer after a kill names the new leader`(ofController: Bool, seed: UInt64)
         throws

@@ -82,6 +82,7 @@ PROCESSES = [
     Part("api-records", f"{PYTHON} compat-tests/api/records {SEED}"),
     Part("queues", f"{PYTHON} compat-tests/queues/run"),
     Part("cli", "compat-tests/cli/run"),
+    Part("balance", f"{PYTHON} compat-tests/balance/run"),
     Part("schema-commands", f"{PYTHON} compat-tests/schemas/commands"),
     Part("registry", f"{PYTHON} compat-tests/registry/run"),
     Part("validation", f"{PYTHON} compat-tests/registry/validation"),
@@ -124,6 +125,7 @@ ONLY_LONG = [
     for name, command in {
         "long-churn": f"compat-tests/groups/churn --seconds 120 --restarts 3 {SEED}",
         "long-bank": f"compat-tests/transactions/bank --seconds 120 --brokers 3 {SEED}",
+        "long-balance": f"{PYTHON} compat-tests/balance/run --long && {PYTHON} compat-tests/balance/figures",
         "long-million": "compat-tests/million/run",
         "long-lake": f"{PYTHON} compat-tests/lake/run --kills 1000 --server moto --long {SEED}",
         "lake-engines": f"scripts/install-dependencies openjdk-17-jre-headless && {PYTHON} compat-tests/lake/engines {SEED}",

@@ -11,6 +11,7 @@ extension ClusterOverview {
             ("nodes", .array(nodes.map { json(of: $0) })),
             ("problems", .array(problems)),
             ("suggestions", .array(suggestions)),
+            ("balance", balance?.json ?? .null),
         ])
     }
 

@@ -30,6 +30,8 @@ package struct ClusterOverview {
     let writes: WriteAvailability
     /// What the nodes have said of themselves, by ascending id.
     let alerts: [DescribeNodeResponse]
+    /// Nil if the balancer is off, or does not tell.
+    package internal(set) var balance: BalanceReport?
     /// The features that `strom cluster upgrade` would raise.
     var upgradableFeatures: [String] = []
     /// The brokers that clients can use.

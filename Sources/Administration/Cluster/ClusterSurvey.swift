@@ -40,6 +40,7 @@ package struct ClusterSurvey {
             moves: quorum == nil ? [] : moves() ?? [], minimums: minimums,
             alerts: alerts + alertsOfControllers(quorum?.nodes ?? [], in: cluster))
         if quorum != nil { try addFeatures(to: &overview) }
+        if quorum != nil { overview.balance = balance() }
         return overview
     }
 
@@ -98,6 +99,12 @@ package struct ClusterSurvey {
     private func moves() -> [ListPartitionReassignmentsResponse.Topics]? {
         try? leader.retrying(atMostMs: Self.longestElectionMs) { () throws(ClientError) in
             try leader.reassignments()
+        }
+    }
+
+    private func balance() -> BalanceReport? {
+        try? leader.retrying(atMostMs: Self.longestElectionMs) { () throws(ClientError) in
+            try BalanceReport(by: leader)
         }
     }
 

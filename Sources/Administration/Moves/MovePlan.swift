@@ -1,4 +1,6 @@
+import Balancing
 package import ClusterMetadata
+import Configuration
 package import Encoding
 package import KafkaClient
 import KafkaMessages
@@ -21,6 +23,25 @@ package struct MovePlan {
     }
 
     package let steps: [Step]
+
+    init(steps: [Step]) { self.steps = steps }
+
+    /// The plan of the cluster's balancer; without one, the same planner's for `layout`, which has no traffic.
+    ///
+    /// `tell` gets what the balancer does, if it is not off.
+    package static func balancing(
+        by client: KafkaClient, tell: (String) -> Void = { _ in },
+        or layout: () throws -> ClusterLayout
+    ) throws -> MovePlan {
+        if let report = try BalanceReport(by: client, withPlan: true) {
+            tell("the balancer's state is \(report.sentence)")
+            if let plan = try report.plan(by: client) { return plan }
+            tell("it has no plan now, so this one leaves out the traffic")
+        }
+        var layout = try layout()
+        layout.balance()
+        return MovePlan(layout)
+    }
 
     /// What a layout changes.
     package init(_ layout: ClusterLayout) {
@@ -103,11 +124,17 @@ extension ClusterLayout {
         {
             throw Failure.hiddenTopics
         }
+        let modes = try client.nodeModes()
         return ClusterLayout(
             brokers: running.map { broker in
-                Broker(
+                var entry = Broker(
                     id: broker.brokerId, rack: broker.rack,
                     capacity: knowsDisks ? disks[broker.brokerId, default: 1] : 1)
+                entry.mode = modes[broker.brokerId] ?? .active
+                let free = directories.filter { $0.broker == broker.brokerId }.compactMap(
+                    \.usableBytes)
+                if !free.isEmpty { entry.room = free.reduce(0, +) / 10 * 9 }
+                return entry
             }, partitions: partitions.sorted { $0.name < $1.name })
     }
 }
@@ -151,9 +178,11 @@ extension ClusterLayout {
     package func replicated(
         _ chosen: [PartitionName], times count: Int
     ) throws(Failure) -> [PartitionName: [Int32]?] {
-        guard count <= brokers.count else {
+        let staying = brokers.values.count { $0.mode != .leaving }
+        guard count <= staying else {
             throw Failure(
-                "there cannot be \(Count.of(count, "replica")), because \(Count.of(brokers.count, "broker")) run"
+                "there cannot be \(Count.of(count, "replica")), because \(Count.of(staying, "broker")) run"
+                    + (staying < brokers.count ? " and stay" : "")
             )
         }
         var next = self

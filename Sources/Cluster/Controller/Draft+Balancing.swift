@@ -38,7 +38,9 @@ extension Draft {
     /// Writes the balancer's moves, if they have changed.
     package mutating func note(_ moves: BalancerMoves) {
         let text = moves.text
-        guard text != image.overrides(of: BalancerMoves.resource)[BalancerMoves.name] else { return }
+        guard text != image.overrides(of: BalancerMoves.resource)[BalancerMoves.name] else {
+            return
+        }
         add(.config(ConfigRecord(BalancerMoves.resource, name: BalancerMoves.name, value: text)))
     }
 

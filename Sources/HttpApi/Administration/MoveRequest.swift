@@ -10,9 +10,6 @@ import Text
 struct MoveRequest {
     let call: ApiCall
 
-    /// The time that balancing takes grows with the square of this.
-    private static let mostBalanced: Int = 20_000
-
     /// The plan for the body's goal.
     func plan() throws -> MovePlan {
         let body = try call.object("goal", "brokers", "topics", "replicas")
@@ -23,17 +20,12 @@ struct MoveRequest {
         guard seesAll || goal == "replicate" || goal == "place" else {
             throw ApiError(403, because: .hiddenTopics)
         }
-        var layout = try ClusterLayout.present(by: call.client)
-        try call.hold(rows: layout.partitions.count)
-        switch goal {
-        case "rebalance":
+        guard goal != "rebalance" else {
             _ = try body.object(["goal"])
-            guard layout.partitions.count <= Self.mostBalanced else {
-                throw ApiError(
-                    409, "a broker balances at most \(Self.mostBalanced) partitions",
-                    advice: "`strom cluster rebalance` has no limit.")
-            }
-            layout.balance()
+            return try MovePlan.balancing(by: call.client, or: presentLayout)
+        }
+        var layout = try presentLayout()
+        switch goal {
         case "drain":
             try layout.drain(body.object(["goal", "brokers"])["brokers"].ids(), by: call.client)
         case "replicate":
@@ -51,6 +43,12 @@ struct MoveRequest {
             layout = layout.moving(targets)
         }
         return MovePlan(layout)
+    }
+
+    private func presentLayout() throws -> ClusterLayout {
+        let layout = try ClusterLayout.present(by: call.client)
+        try call.hold(rows: layout.partitions.count)
+        return layout
     }
 
     /// The new replicas in the steps of a plan, which must still fit the cluster.

@@ -12,7 +12,9 @@ package import Telemetry
 ///
 /// While `strom.balance` is off it has no thread and no state.
 package final class BalanceService: Service {
-    package static let factory: ServiceFactory = ServiceFactory(metrics: BalanceStatus.metrics) { BalanceService($0) }
+    package static let factory: ServiceFactory = ServiceFactory(metrics: BalanceStatus.metrics) {
+        BalanceService($0)
+    }
 
     private struct State {
         var isAtWork: Bool = false
@@ -27,7 +29,8 @@ package final class BalanceService: Service {
     private let log: Log
 
     private init(_ context: ServiceContext) {
-        work = WorkQueue(name: "strom-balance", .background(threads: 1), execution: context.execution)
+        work = WorkQueue(
+            name: "strom-balance", .background(threads: 1), execution: context.execution)
         log = context.log
     }
 
@@ -36,7 +39,8 @@ package final class BalanceService: Service {
             PeriodicTask(everyMs: 200) { [self] _ in
                 let image = broker.image
                 let settings = image.clusterVersion >= 1 ? broker.balancing : nil
-                let hasWork = settings != nil || !image.overrides(of: BalancerMoves.resource).isEmpty
+                let hasWork =
+                    settings != nil || !image.overrides(of: BalancerMoves.resource).isEmpty
                 let begins = state.withLock { state in
                     guard !state.isAtWork, hasWork || state.wasOn else { return false }
                     (state.isAtWork, state.wasOn) = (true, hasWork)
@@ -64,7 +68,8 @@ package final class BalanceService: Service {
         if image.brokers[broker.nodeID]?.isFenced == false {
             reporter.report(of: broker, settings) { [self, weak broker] report, done in
                 guard let broker else { return }
-                broker.controller.isActive ? done(answer(report, at: broker)) : broker.askController(report, done)
+                broker.controller.isActive
+                    ? done(answer(report, at: broker)) : broker.askController(report, done)
             }
         }
         guard let epoch = broker.controller.epoch else {
@@ -77,12 +82,16 @@ package final class BalanceService: Service {
         }
         var balancer = known.flatMap { $0.epoch == epoch ? $0 : nil } ?? Balancer(epoch: epoch)
         // What cannot be written now is tried again.
-        let begun = try? balancer.step(broker.controller, reports, settings, at: broker.clock(), wallTime: broker.wallTime)
+        let begun = try? balancer.step(
+            broker.controller, reports, settings, at: broker.clock(), wallTime: broker.wallTime)
         state.withLock { [balancer] in $0.balancer = balancer }
         for move in begun ?? [] {
             log.info(
                 "the balancer moves a partition",
-                ["partition": "\(move.topic)-\(move.key.partition)", "from": "\(move.from)", "to": "\(move.to)"])
+                [
+                    "partition": "\(move.topic)-\(move.key.partition)", "from": "\(move.from)",
+                    "to": "\(move.to)",
+                ])
         }
     }
 
@@ -98,17 +107,22 @@ package final class BalanceService: Service {
             refusal.errorCode = ErrorCode.staleBrokerEpoch.rawValue
             return refusal
         }
-        return state.withLock { $0.reports.note(report, in: image, windowMs: settings.windowMs, at: now) }
+        return state.withLock {
+            $0.reports.note(report, in: image, windowMs: settings.windowMs, at: now)
+        }
     }
 
     /// What the balancer does; nil if the controller of another node knows that.
-    package func answer(_ request: DescribeBalanceRequest, at broker: BrokerCore) -> DescribeBalanceResponse? {
+    package func answer(_ request: DescribeBalanceRequest, at broker: BrokerCore)
+        -> DescribeBalanceResponse?
+    {
         let image = broker.image
         var status = BalanceStatus()
         if broker.balancing != nil {
             status.state = .paused
             if image.clusterVersion < 1 {
-                status.detail = "not all nodes may be able to report; it begins after `strom cluster upgrade`"
+                status.detail =
+                    "not all nodes may be able to report; it begins after `strom cluster upgrade`"
             } else if broker.controller.isActive {
                 status.detail = "no node has reported its load"
                 status = state.withLock { $0.balancer?.status } ?? status
@@ -129,6 +143,7 @@ package final class BalanceService: Service {
 extension BrokerCore {
     /// Nil if balancing is off.
     fileprivate var balancing: BalanceConfiguration? {
-        BalanceConfiguration(cluster: image.overrides(of: .allBrokers), given: configuration.layers.given)
+        BalanceConfiguration(
+            cluster: image.overrides(of: .allBrokers), given: configuration.layers.given)
     }
 }

@@ -9,15 +9,22 @@ struct BalanceStatus: Sendable {
     }
 
     static let metrics: [Metric] = [
-        Metric("strom_balance_state", .gauge, by: "state",
+        Metric(
+            "strom_balance_state", .gauge, by: "state",
             help: "1 for the state of the balancer, on the controller that runs it."),
-        Metric("strom_balance_pending_moves", .gauge,
+        Metric(
+            "strom_balance_pending_moves", .gauge,
             help: "Partitions that the balancer moves or plans to move."),
-        Metric("strom_balance_busiest_ratio", .gauge, by: "load",
-            help: "The highest disk use or traffic of a broker, divided by the mean, at the last plan."),
-        Metric("strom_balance_moves_total", .counter,
+        Metric(
+            "strom_balance_busiest_ratio", .gauge, by: "load",
+            help:
+                "The highest disk use or traffic of a broker, divided by the mean, at the last plan."
+        ),
+        Metric(
+            "strom_balance_moves_total", .counter,
             help: "Changes of a partition's replicas or leader that the balancer has begun."),
-        Metric("strom_balance_moved_bytes_total", .counter,
+        Metric(
+            "strom_balance_moved_bytes_total", .counter,
             help: "Bytes of the replicas that the balancer has begun to copy."),
     ]
 
@@ -34,7 +41,9 @@ struct BalanceStatus: Sendable {
 
     mutating func measure(_ layout: ClusterLayout) {
         var traffic: [Int32: Double] = [:]
-        for partition in layout.partitions { traffic[partition.replicas[0], default: 0] += partition.traffic }
+        for partition in layout.partitions {
+            traffic[partition.replicas[0], default: 0] += partition.traffic
+        }
         func ratio(_ load: (ClusterLayout.Broker) -> Double) -> Double {
             let loads = layout.brokers.values.map(load)
             let sum = loads.reduce(0, +)
@@ -50,14 +59,18 @@ struct BalanceStatus: Sendable {
     func response(includesPlan: Bool, in image: MetadataImage) -> DescribeBalanceResponse {
         var response = DescribeBalanceResponse()
         (response.state, response.detail) = (state.rawValue, detail)
-        guard includesPlan, let plan, brokers == image.liveBrokers.map(\.id) else { return response }
+        guard includesPlan, let plan, brokers == image.liveBrokers.map(\.id) else {
+            return response
+        }
         response.hasPlan = true
         for move in plan {
             guard let partition = image.topics[partition: move.key],
                 partition.staying == (partition.removing.isEmpty ? move.from : move.to)
             else { continue }
             var step = DescribeBalanceResponse.Steps()
-            (step.topicId, step.partition, step.sizeBytes) = (move.key.topic, move.key.partition, move.bytes)
+            (step.topicId, step.partition, step.sizeBytes) = (
+                move.key.topic, move.key.partition, move.bytes
+            )
             (step.replicas, step.newReplicas) = (move.from, move.to)
             response.steps.append(step)
         }

@@ -86,15 +86,19 @@ struct Balancer: Sendable {
         of down: [Int32], in image: MetadataImage, _ settings: BalanceConfiguration, at now: Instant
     ) -> [Int32] {
         var since: [Int32: Instant] = [:]
-        for broker in down where image.mode(of: broker) == .active { since[broker] = downSince[broker] ?? now }
+        for broker in down where image.mode(of: broker) == .active {
+            since[broker] = downSince[broker] ?? now
+        }
         downSince = since
         guard settings.replaceAfterMs >= 0 else { return [] }
-        return since.filter { now.milliseconds(since: $0.value) >= settings.replaceAfterMs }.keys.sorted()
+        return since.filter { now.milliseconds(since: $0.value) >= settings.replaceAfterMs }.keys
+            .sorted()
     }
 
     /// The moves that replace the dead brokers, or else balance the cluster; those that copy the least come first.
     private mutating func plan(
-        _ image: MetadataImage, _ health: ClusterHealth, _ reports: LoadReports, _ settings: BalanceConfiguration
+        _ image: MetadataImage, _ health: ClusterHealth, _ reports: LoadReports,
+        _ settings: BalanceConfiguration
     ) -> [PlannedMove] {
         let own = BalancerMoves(in: image)
         var (keys, partitions) = ([PartitionKey](), [ClusterLayout.Partition]())
@@ -105,7 +109,8 @@ struct Balancer: Sendable {
                 on: state.staying, bytes: Int64(load.peakBytes))
             partition.traffic = load.traffic
             partition.isFixed =
-                size < 0 || !state.isWhole(without: queue.dead) || state.isMoving && !own.isRunning(key, state)
+                size < 0 || !state.isWhole(without: queue.dead)
+                || state.isMoving && !own.isRunning(key, state)
             history.restrict(&partition, of: key)
             keys.append(key)
             partitions.append(partition)
@@ -113,10 +118,13 @@ struct Balancer: Sendable {
         var layout = ClusterLayout(brokers: health.brokers, partitions: partitions)
         status.measure(layout)
         status.brokers = health.brokers.map(\.id)
-        queue.dead.isEmpty ? layout.balance(tolerance: settings.tolerance) : layout.replace(dead: queue.dead)
-        return zip(keys, layout.partitions).filter { $1.replicas != $1.before }.map { key, partition in
+        queue.dead.isEmpty
+            ? layout.balance(tolerance: settings.tolerance) : layout.replace(dead: queue.dead)
+        return zip(keys, layout.partitions).filter { $1.replicas != $1.before }.map {
+            key, partition in
             PlannedMove(
-                key: key, topic: partition.name.topic, from: partition.before, to: partition.replicas,
+                key: key, topic: partition.name.topic, from: partition.before,
+                to: partition.replicas,
                 bytes: reports.partitions[key]?.size ?? 0)
         }.sorted { ($0.added.count, $0.bytes) < ($1.added.count, $1.bytes) }
     }
@@ -127,7 +135,9 @@ struct Balancer: Sendable {
         unevenPlans = plan.isEmpty ? 0 : unevenPlans + 1
         let count = Self.partitions(plan.count)
         if plan.isEmpty, let node = queue.dead.first {
-            tell(.paused, "node \(node) is down, and its replicas have no source or no other place", pending: 0)
+            tell(
+                .paused, "node \(node) is down, and its replicas have no source or no other place",
+                pending: 0)
         } else if plan.isEmpty {
             tell(.balanced, "no move is worth making", pending: 0)
         } else if !settings.moves {

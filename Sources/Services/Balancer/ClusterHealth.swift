@@ -31,7 +31,8 @@ struct ClusterHealth {
                 obstacle = obstacle ?? "node \(broker.id) \(reason)"
                 continue
             }
-            var entry = ClusterLayout.Broker(id: broker.id, rack: broker.rack, capacity: report.capacity)
+            var entry = ClusterLayout.Broker(
+                id: broker.id, rack: broker.rack, capacity: report.capacity)
             (entry.mode, entry.room) = (image.mode(of: broker.id), report.room)
             if let disks = disks[broker.id], disks != .sound {
                 ailment = ailment ?? "node \(broker.id) has trouble with a disk"
@@ -45,15 +46,16 @@ struct ClusterHealth {
 
     private mutating func examinePartitions(of image: MetadataImage) {
         let (own, live) = (BalancerMoves(in: image), image.liveBrokers.map(\.id))
-        image.forEachPartition { topic, key, partition in
-            for broker in partition.replicas where !live.contains(broker) && !down.contains(broker) {
+        image.forEachPartition { _, key, partition in
+            for broker in partition.replicas where !live.contains(broker) && !down.contains(broker)
+            {
                 down.append(broker)
             }
             guard ailment == nil else { return }
             if partition.isMoving, !own.isRunning(key, partition) {
-                ailment = "\(topic):\(key.partition) is being reassigned"
+                ailment = "a reassignment is running"
             } else if !partition.isWhole(without: []) {
-                ailment = "\(topic):\(key.partition) has a replica that is not in sync"
+                ailment = "not all replicas are in sync"
             }
         }
         down.sort()
@@ -63,7 +65,8 @@ struct ClusterHealth {
 extension PartitionImage {
     /// Whether it has a leader, and all replicas are in sync that are neither new nor `dead`.
     func isWhole(without dead: [Int32]) -> Bool {
-        hasLeader && replicas.allSatisfy { isr.contains($0) || adding.contains($0) || dead.contains($0) }
+        hasLeader
+            && replicas.allSatisfy { isr.contains($0) || adding.contains($0) || dead.contains($0) }
     }
 }
 

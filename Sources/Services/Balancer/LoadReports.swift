@@ -17,11 +17,14 @@ struct LoadReports {
         let room: Int64
     }
 
+    private var topicsVersion: Int64 = -1
     private var disks: [Int32: Disks] = [:]
+    /// The size is -1 until a leader has told it.
     private(set) var partitions: [PartitionKey: (size: Int64, load: PartitionLoad)] = [:]
 
     /// The last report of a broker's present incarnation; nil if it has missed several.
-    func disks(of broker: BrokerImage, _ settings: BalanceConfiguration, at now: Instant) -> Disks? {
+    func disks(of broker: BrokerImage, _ settings: BalanceConfiguration, at now: Instant) -> Disks?
+    {
         guard let last = disks[broker.id], last.epoch == broker.epoch,
             now.milliseconds(since: last.time) <= 3 * settings.intervalMs + 2000
         else { return nil }
@@ -62,6 +65,10 @@ struct LoadReports {
     }
 
     mutating func forgetDeleted(in image: MetadataImage) {
-        for key in partitions.keys.filter({ image.topics[$0.topic] == nil }) { partitions[key] = nil }
+        guard image.topicsVersion != topicsVersion else { return }
+        topicsVersion = image.topicsVersion
+        for key in partitions.keys.filter({ image.topics[$0.topic] == nil }) {
+            partitions[key] = nil
+        }
     }
 }

@@ -28,14 +28,17 @@ struct MoveQueue: Sendable {
     /// Forgets the balancer's moves that have ended, and cancels those for which `mustEnd` holds.
     ///
     /// A move whose new replica is in sync is never cancelled: that would give up a copy.
-    static func tidy(_ draft: inout Draft, rate: Int64?, mustEnd: (PartitionImage) -> Bool) -> BalancerMoves {
+    static func tidy(_ draft: inout Draft, rate: Int64?, mustEnd: (PartitionImage) -> Bool)
+        -> BalancerMoves
+    {
         var own = BalancerMoves(in: draft.image)
         own.bytesPerSecond = rate ?? own.bytesPerSecond
         for (key, target) in own.targets.sorted(by: { $0.key < $1.key }) {
             let partition = draft.image.topics[partition: key]
             if let partition, own.isRunning(key, partition) {
                 guard mustEnd(partition), partition.hasLeader,
-                    !partition.adding.contains(where: partition.isr.contains), draft.move(key, to: nil)
+                    !partition.adding.contains(where: partition.isr.contains),
+                    draft.move(key, to: nil)
                 else { continue }
             } else if partition?.replicas == target {
                 draft.electPreferredLeader(of: key)
@@ -62,13 +65,18 @@ struct MoveQueue: Sendable {
             waiting = waiting.dropFirst()
             let image = draft.image
             func hasRoom(_ id: Int32) -> Bool {
-                let coming = own.targets.keys.filter { image.topics[partition: $0]?.adding.contains(id) == true }
-                let bytes = (coming + [move.key]).reduce(0) { $0 + (reports.partitions[$1]?.size ?? 0) }
+                let coming = own.targets.keys.filter {
+                    image.topics[partition: $0]?.adding.contains(id) == true
+                }
+                let bytes = (coming + [move.key]).reduce(0) {
+                    $0 + (reports.partitions[$1]?.size ?? 0)
+                }
                 return image.brokers[id]?.isUsable == true && image.mode(of: id) == .active
                     && brokers.contains { $0.id == id && $0.room >= bytes }
             }
             guard let partition = image.topics[partition: move.key], partition.staying == move.from,
-                !partition.isMoving || own.isRunning(move.key, partition), partition.isWhole(without: dead),
+                !partition.isMoving || own.isRunning(move.key, partition),
+                partition.isWhole(without: dead),
                 move.added.allSatisfy(hasRoom), draft.move(move.key, to: move.to)
             else { continue }
             if move.added.isEmpty {

@@ -51,6 +51,15 @@ struct ClusterSettings {
         values["share.coordinator.cold.partition.snapshot.interval.ms"] = "3000"
     }
 
+    /// Makes the balancer act within the time that faults last.
+    mutating func balanceQuickly() {
+        shortenTimeouts()
+        values["strom.balance"] = "on"
+        values["strom.balance.interval.ms"] = "200"
+        values["strom.balance.replace.after.ms"] = "1000"
+        values["strom.balance.max.moves"] = "3"
+    }
+
     /// Gives tables a store of their own.
     mutating func nameLake() { values["strom.lake.store"] = "file:///lake" }
 

@@ -49,6 +49,7 @@ extension ClusterWorld {
         try registerSchema()
         try changeLake()
         try changeQueue()
+        try disturbBalance()
     }
 
     /// Repairs the network and the disks, and has paused processes go on.

@@ -30,7 +30,7 @@ extension ClusterWorld {
         }
     }
 
-    private var activeController: ClusterNode? {
+    var activeController: ClusterNode? {
         nodes.first { $0.missed == nil && $0.broker?.controller.isActive == true }
     }
 

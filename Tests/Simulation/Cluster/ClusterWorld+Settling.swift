@@ -11,6 +11,7 @@ extension ClusterWorld {
     func settle() throws {
         note("all faults end")
         try recover()
+        try settleBalance()
         // The request is sent once, so not to a clone or to a node that was removed.
         for machine in machines where !machine.isMember { stage.stopListening(machine.index) }
         let before = checkers.topics.present.count

@@ -17,6 +17,7 @@ internal import Syscalls
 /// - `ClusterWorld+Keys`: a compacted topic
 /// - `ClusterWorld+Schemas`: clients of the schema registry
 /// - `ClusterWorld+Lake`: the tables of topics
+/// - `ClusterWorld+Balance`: automatic balancing
 /// - `ClusterWorld+Tier`: the object store
 /// - `ClusterWorld+Machines`, `ClusterNode`: addresses, and the start and the stop of processes
 /// - `ClusterWorld+Faults`: what befalls the nodes
@@ -76,14 +77,16 @@ package final class ClusterWorld: SeededWorld {
     /// With `hasRegistry` clients also register schemas, and no operator works, whose acts may lose all copies of a log.
     ///
     /// With `hasLake` the topics of producers and of transactions are tables; with `hasQueues` a share group reads them.
+    /// With `hasBalancer` the balancer takes the operator's place.
     package init(
-        seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false
+        seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false,
+        hasBalancer: Bool = false
     ) throws {
         self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
         random = SeededGenerator(seed: seed)
-        let count = random.pick([3, 3, 5])
-        plan = hasRegistry ? [] : Operator.plan(of: seed)
+        let count = hasBalancer ? 5 : random.pick([3, 3, 5])
+        plan = hasRegistry || hasBalancer ? [] : Operator.plan(of: seed)
         // A procedure may need another machine.
         stage = ClusterStage(nodes: count + plan.count, seed: random.next())
         rates = FaultRates(&random, risksVoters: plan.isEmpty)
@@ -103,6 +106,10 @@ package final class ClusterWorld: SeededWorld {
         if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
         if hasLake, store == nil { settings.nameLake() }
         if hasQueues { settings.shortenLocks() }
+        if hasBalancer {
+            settings.balanceQuickly()
+            checkers.balance = BalancedPartitions()
+        }
         self.settings = settings
         let hasSeveral = plan.contains { $0.needsSeveralDirectories } || random.happens(0.2)
         driftClocks()

@@ -6,7 +6,9 @@ import Bytes
 /// operator's moves, and followers throttle them without any of Kafka's settings. An entry has no effect once its
 /// partition has arrived, or is sent elsewhere.
 package struct BalancerMoves: Sendable, Equatable {
-    /// Where the fact stands. No topic can have this name, and a change of it makes no broker look at all its replicas.
+    /// Where the fact stands.
+    ///
+    /// No topic can have this name, and a change of it makes no broker look at all its replicas.
     package static let resource: ConfigResource = .topic("strom:balance")
     package static let name: String = "moves"
 
@@ -29,10 +31,11 @@ package struct BalancerMoves: Sendable, Equatable {
     /// The value of the fact; nil without moves.
     package var text: String? {
         guard !targets.isEmpty else { return nil }
-        return targets.sorted { $0.key < $1.key }.reduce("\(bytesPerSecond)") { text, move in
+        let entries = targets.sorted { $0.key < $1.key }.map { move in
             let brokers = move.value.map { "\($0)" }.joined(separator: ",")
-            return "\(text) \(move.key.topic):\(move.key.partition):\(brokers)"
+            return "\(move.key.topic):\(move.key.partition):\(brokers)"
         }
+        return "\(bytesPerSecond) " + entries.joined(separator: " ")
     }
 
     /// Whether a partition is on the way to where the balancer has sent it.

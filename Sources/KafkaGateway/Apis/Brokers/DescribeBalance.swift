@@ -16,7 +16,9 @@ package enum DescribeBalance: Api {
         guard let service = context.broker.service(BalanceService.self) else {
             return .reply(context.reply(DescribeBalanceResponse(.unsupportedVersion)))
         }
-        guard let response = service.answer(request, at: context.broker.core) else { return .forward }
+        guard let response = service.answer(request, at: context.broker.core) else {
+            return .forward
+        }
         return .reply(context.reply(response))
     }
 }

@@ -11,7 +11,8 @@ package enum ReportLoad: Api {
     package static func begin(
         _ request: ReportLoadRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        let response = context.broker.service(BalanceService.self)?.answer(request, at: context.broker.core)
+        let response = context.broker.service(BalanceService.self)?.answer(
+            request, at: context.broker.core)
         return .reply(context.reply(response ?? ReportLoadResponse(.notController)))
     }
 }

@@ -32,6 +32,11 @@ struct ClusterDrain: ParsableCommand {
         let client = try options.client()
         var layout = try ClusterLayout.present(by: client, needsAll: true)
         try layout.drain(brokers, by: client)
+        if try BalanceReport(by: client) != nil {
+            Notice.print(
+                "strom.balance=on fills a drained broker again; `strom cluster decommission` keeps it empty"
+            )
+        }
         try plan.run(MovePlan(layout), by: client, asJSON: options.json)
     }
 }

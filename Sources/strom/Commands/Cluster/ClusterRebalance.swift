@@ -9,7 +9,8 @@ struct ClusterRebalance: ParsableCommand {
         abstract: "Spread partitions and their leaders evenly over the brokers.",
         discussion: """
             Without --execute it only shows the plan. It evens out how full the disks are,
-            then the number of partitions, then the number of leaders on each broker.
+            and the numbers of partitions and of leaders on each broker. If strom.balance
+            is plan or on, this is the balancer's plan, which also evens out the traffic.
 
             EXAMPLES
               strom cluster rebalance
@@ -23,8 +24,8 @@ struct ClusterRebalance: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        var layout = try ClusterLayout.present(by: client)
-        layout.balance()
-        try plan.run(MovePlan(layout), by: client, asJSON: options.json)
+        let moves = try MovePlan.balancing(
+            by: client, tell: { Notice.print($0) }, or: { try ClusterLayout.present(by: client) })
+        try plan.run(moves, by: client, asJSON: options.json)
     }
 }

@@ -53,10 +53,11 @@ struct ClusterStatus: ParsableCommand {
         }
         let leader = overview.leader.map { "\($0) in epoch \(overview.epoch ?? 0)" }
         let votes = "\(voters.count { $0.canVote }) up, \(overview.majority) needed"
+        let balance: [String] = overview.balance.map { ["balance  \($0.sentence)"] } ?? []
         return [
             "cluster  \(overview.id)", "leader   \(leader ?? "none")",
             "voters   \(voters.isEmpty ? "unknown" : "\(voters.count): \(votes)")",
-        ] + table.lines + problems.flatMap { [""] + $0.lines }
+        ] + balance + table.lines + problems.flatMap { [""] + $0.lines }
     }
 
 }

@@ -7,6 +7,8 @@ struct ClusterCheckers {
     var controllers = ControllersOfEpochs()
     var images = EqualImages()
     private var inSync = InSyncSets()
+    /// Nil without the balancer.
+    var balance: BalancedPartitions?
     let topics = CommittedTopics()
     let records: RecordCheckers
     let groups: GroupCheckers
@@ -28,5 +30,6 @@ struct ClusterCheckers {
         try images.check(image, of: life)
         try topics.check(image, of: life)
         try inSync.check(image, of: life)
+        try balance?.check(image)
     }
 }

@@ -1,0 +1,14 @@
+import KafkaMessages
+import Testing
+
+@testable import KafkaGateway
+
+@Suite struct DescribeBalanceTests {
+    @Test(arguments: [("off", "off"), ("on", "paused")])
+    func `there is no plan before the brokers have reported`(mode: String, state: String) throws {
+        let response = try ApiWorld(["strom.balance": mode]).ask(DescribeBalance.self) {
+            $0.includePlan = true
+        }
+        #expect(response.state == state && !response.hasPlan)
+    }
+}

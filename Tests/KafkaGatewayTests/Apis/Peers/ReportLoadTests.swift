@@ -1,0 +1,23 @@
+import KafkaMessages
+import KafkaProtocol
+import Testing
+
+@testable import KafkaGateway
+
+@Suite struct ReportLoadTests {
+    @Test(arguments: [
+        ("on", Int64(0), ErrorCode.none), ("on", 1, .staleBrokerEpoch), ("off", 0, .notController),
+    ])
+    func `a balancer that runs takes the report of a broker's present incarnation`(
+        mode: String, age: Int64, code: ErrorCode
+    ) throws {
+        let world = try ApiWorld(["strom.balance": mode])
+        let epoch = try world.register().brokerEpoch
+        let response = try world.ask(ReportLoad.self) { request in
+            (request.brokerId, request.brokerEpoch) = (2, epoch - age)
+            request.replicas = [ReportLoadRequest.Replicas()]
+        }
+        #expect(ErrorCode(rawValue: response.errorCode) == code)
+        #expect(response.loads.count == (code == .none ? 1 : 0))
+    }
+}
