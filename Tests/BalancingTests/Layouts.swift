@@ -38,7 +38,7 @@ struct Dice: RandomNumberGenerator {
         return chosen
     }
 
-    /// Unequal brokers, some of them full or not active. Partitions also lie on broker 1, which is down.
+    /// Unequal brokers, some of them full or not active; partitions also lie on broker 1, which is down.
     mutating func awkwardLayout(hasFullDisks: Bool = true) -> ClusterLayout {
         let (count, racks) = (roll(3...9), roll(0...4))
         let brokers = (2...count).map { id in

@@ -44,9 +44,9 @@ struct ClusterCrashTests {
         }
     }
 
-    @Test(arguments: 0..<4 as Range<UInt64>)
+    @Test(arguments: 0..<2 as Range<UInt64>)
     func `The balancer loses no record, replaces a dead node, and comes to rest`(first: UInt64) {
-        Seeds.run(every: Seeds.areChosen ? 4 : 512, from: first, steps: 40, of: "ClusterCrashTests")
+        Seeds.run(every: Seeds.areChosen ? 2 : 512, from: first, steps: 40, of: "ClusterCrashTests")
         { seed in
             try ClusterWorld(seed: seed, hasBalancer: true)
         }

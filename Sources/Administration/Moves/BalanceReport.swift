@@ -12,7 +12,7 @@ package struct BalanceReport {
         var request = DescribeBalanceRequest()
         request.includePlan = withPlan
         do throws(ClientError) {
-            response = try client.ask(request, of: .controller)
+            response = try client.ask(request)
         } catch {
             guard case .notSupported = error else { throw error }
             return nil

@@ -59,7 +59,7 @@ struct Balancer: Sendable {
         if hasNewDead || isIdle && isDue {
             plannedAt = now
             history.forget(olderThanMs: settings.windowMs, at: now)
-            consider(plan(image, health, reports, settings), settings)
+            consider(plan(image, health, reports, settings), health, settings)
             // Plans count on the preferred leaders.
             if settings.moves, dead.isEmpty { try controller.returnLeaders(now: wallTime) }
         }
@@ -130,7 +130,9 @@ struct Balancer: Sendable {
     }
 
     /// Queues a plan if it is time to act.
-    private mutating func consider(_ plan: [PlannedMove], _ settings: BalanceConfiguration) {
+    private mutating func consider(
+        _ plan: [PlannedMove], _ health: ClusterHealth, _ settings: BalanceConfiguration
+    ) {
         status.plan = plan
         unevenPlans = plan.isEmpty ? 0 : unevenPlans + 1
         let count = Self.partitions(plan.count)
@@ -139,7 +141,10 @@ struct Balancer: Sendable {
                 .paused, "node \(node) is down, and its replicas have no source or no other place",
                 pending: 0)
         } else if plan.isEmpty {
-            tell(.balanced, "no move is worth making", pending: 0)
+            let full = health.brokers.first { $0.room < 0 }.map {
+                "as far as there is room; node \($0.id) is above strom.balance.max.disk.percent"
+            }
+            tell(.balanced, full ?? "no move is worth making", pending: 0)
         } else if !settings.moves {
             tell(.planned, "\(count) would change with strom.balance=on", pending: plan.count)
         } else if queue.dead.isEmpty, unevenPlans < Self.patience {

@@ -1,3 +1,4 @@
+import Configuration
 import KafkaMessages
 import Testing
 
@@ -6,7 +7,9 @@ import Testing
 @Suite struct DescribeBalanceTests {
     @Test(arguments: [("off", "off"), ("on", "paused")])
     func `there is no plan before the brokers have reported`(mode: String, state: String) throws {
-        let response = try ApiWorld(["strom.balance": mode]).ask(DescribeBalance.self) {
+        let response = try ApiWorld { $0.layers.given["strom.balance"] = mode }.ask(
+            DescribeBalance.self
+        ) {
             $0.includePlan = true
         }
         #expect(response.state == state && !response.hasPlan)

@@ -1,3 +1,4 @@
+import Configuration
 import KafkaMessages
 import KafkaProtocol
 import Testing
@@ -11,7 +12,7 @@ import Testing
     func `a balancer that runs takes the report of a broker's present incarnation`(
         mode: String, age: Int64, code: ErrorCode
     ) throws {
-        let world = try ApiWorld(["strom.balance": mode])
+        let world = try ApiWorld { $0.layers.given["strom.balance"] = mode }
         let epoch = try world.register().brokerEpoch
         let response = try world.ask(ReportLoad.self) { request in
             (request.brokerId, request.brokerEpoch) = (2, epoch - age)
