@@ -24,7 +24,8 @@ struct Goal {
     /// Each broker's share, as a multiple of the mean.
     private let sizes: [Double]
     private let mean: Double
-    private let tolerated: Double
+    /// The excess that is left alone.
+    let tolerated: Double
     private let weight: Double
 
     init(_ kind: Kind, loads: [Double], sizes: [Double], tolerance: Double) {
@@ -57,6 +58,9 @@ struct Goal {
         guard from != to else { return 0 }
         return penalty(from, 0) - penalty(from, -amount) + penalty(to, 0) - penalty(to, amount)
     }
+
+    /// That sum.
+    var totalPenalty: Double { loads.indices.reduce(0) { $0 + penalty($1, 0) } }
 
     private func penalty(_ broker: Int, _ change: Double) -> Double {
         guard sizes[broker] > 0 else { return 0 }

@@ -84,6 +84,13 @@ struct PlannerTests {
         #expect(layout.busiest < 1.1 && layout.copiedBytes == 0)
     }
 
+    @Test func `a broker that leads only large partitions trades one for small ones`() {
+        let partitions = (0..<10).map {
+            partition($0, on: $0 < 2 ? [1, 2] : [2, 1], traffic: $0 < 2 ? 6e5 : 1e5)
+        }
+        #expect(ClusterLayout(brokers: brokers(2), partitions: partitions).balanced.busiest < 1.05)
+    }
+
     @Test func `nothing goes back to where it was taken from`() {
         let partitions = (0..<12).map { index in
             var made = partition(index, on: [1, 2])
