@@ -16,6 +16,8 @@ SETTINGS = [
     *SERVED, "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512", "sasl.mechanism.inter.broker.protocol=PLAIN",
     "security.inter.broker.protocol=SASL_PLAINTEXT", "super.users=User:admin", "auto.leader.rebalance.enable=false",
     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "offsets.topic.num.partitions=3",
+    # The controller would give this topic its third replica back while a case empties a broker.
+    "offsets.topic.replication.factor=2",
     "listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule "
     'required username="admin" password="secret" user_admin="secret" user_bob="bob" user_carol="carol";',
 ]
