@@ -16,6 +16,8 @@ package final class BrokerConnection {
     let client: ClientIdentity
     let security: ClientSecurity
     private(set) var silence: Silence
+    /// Whether the broker supports features that only Strom has.
+    private(set) var isOfStrom: Bool = false
     /// The versions of each API that the broker offers, by the API's number.
     package private(set) var offered: [Int16: ClosedRange<Int16>] = [:]
     /// Whether the node has said that it serves no clients; it closes the connection at their requests.
@@ -156,6 +158,7 @@ package final class BrokerConnection {
                 ErrorCode(rawValue: response.errorCode), subject: address.description, message: nil)
         }
         isWaiting = response.isWaiting
+        isOfStrom = response.supportedFeatures.contains { $0.name.hasPrefix("strom.") }
         for api in response.apiKeys where api.minVersion <= api.maxVersion {
             offered[api.apiKey] = api.minVersion...api.maxVersion
         }

@@ -100,13 +100,35 @@ extension KafkaClient {
         _ resource: ConfigResource, _ changes: [(key: String, value: String?)],
         onlyValidating: Bool = false
     ) throws(ClientError) {
+        try alter(
+            resource, changes.map { ($0.key, $0.value == nil ? .delete : .set, $0.value) },
+            onlyValidating: onlyValidating)
+    }
+
+    /// Adds items to a setting that is a list, or takes them from it; other clients' items stay.
+    package func change(
+        _ resource: ConfigResource, list key: String, adding isAdding: Bool, _ items: [String]
+    ) throws(ClientError) {
+        try alter(
+            resource, [(key, isAdding ? .append : .subtract, items.joined(separator: ","))],
+            onlyValidating: false)
+    }
+
+    private enum ConfigOperation: Int8 {
+        case set, delete, append, subtract
+    }
+
+    private func alter(
+        _ resource: ConfigResource, _ changes: [(String, ConfigOperation, String?)],
+        onlyValidating: Bool
+    ) throws(ClientError) {
         var target = IncrementalAlterConfigsRequest.Resources()
         target.resourceType = resource.type
         target.resourceName = resource.name
-        target.configs = changes.map { key, value in
+        target.configs = changes.map { key, operation, value in
             var config = IncrementalAlterConfigsRequest.Resources.Configs()
             config.name = key
-            config.configOperation = value == nil ? 1 : 0
+            config.configOperation = operation.rawValue
             config.value = value
             return config
         }

@@ -10,6 +10,12 @@ package struct NodeProbe {
         return response?.errorCode == 0 ? response : nil
     }
 
+    /// What the node runs, if it has no API to say so.
+    package var impliedVersion: String? {
+        guard connection.version(of: DescribeNodeRequest.self) == nil else { return nil }
+        return connection.isOfStrom ? "0.1.0" : "Kafka"
+    }
+
     /// What the node says of itself; nil if it does not tell, or is not Strom.
     package func alerts() -> DescribeNodeResponse? {
         let response = try? connection.ask(DescribeNodeRequest())

@@ -21,8 +21,8 @@ struct JoinChecks {
             "the data directory \(path) belongs to the cluster \(clusterID), but the cluster at "
                 + "\(other.address) has the ID \(other.id)",
             advice:
-                "To join that cluster, name an empty directory with --data-dir. To keep the data, "
-                + "correct --join or leave it out.")
+                "To join that cluster, empty the directory, or name another with --data-dir or log.dirs. To keep the data, "
+                + "correct --join or strom.join, or leave it out.")
     }
 
     /// Refuses a node id that a running broker has; to be called before this node listens.

@@ -350,6 +350,36 @@ def drain(operator: Operator) -> None:
     operator.retire(machine)
 
 
+def decommission(operator: Operator) -> None:
+    """A node is decommissioned. The first attempt is interrupted, and the controller restarts."""
+    operator.have_machines(4, MOST_MACHINES)
+    console, machine = operator.console, operator.removable_machine()
+    line = f"cluster decommission {machine.number}"
+    controller = console.controller()
+    console.note(f"$ strom {line}, until the node is leaving")
+    with subprocess.Popen(console.words(f"{line} --at-once 1"), stdout=subprocess.PIPE, text=True) as command:
+        assert "leaving" in command.stdout.readline()
+        command.kill()
+    if controller is not machine:
+        operator.stop_or_kill(controller)
+        operator.start(controller)
+    console.do(line)
+    machine.should_run = False
+    assert machine.process.wait(PATIENCE) == 0
+    operator.fleet.nodes.remove(machine)
+    console.await_three_voters()
+
+
+def maintenance(operator: Operator) -> None:
+    """A node restarts in maintenance."""
+    machine = operator.any_machine()
+    operator.console.do(f"cluster maintenance {machine.number}")
+    operator.stop_or_kill(machine)
+    operator.start(machine)
+    operator.console.await_health()
+    operator.console.do(f"cluster maintenance {machine.number} --end")
+
+
 def cancelled_drain(operator: Operator) -> None:
     """A slow drain is interrupted, perhaps by a restart too, and cancelled."""
     operator.have_machines(4, MOST_MACHINES)
@@ -406,5 +436,5 @@ Procedure = Callable[[Operator], None]
 WITH_JOINED_VOTERS: list[Procedure] = [new_address, new_addresses, replaced_node, lost_majority]
 PROCEDURES: list[Procedure] = [
     rolling_restart, power_cut, dead_machine, long_absence, new_disks, restored_backup, backup_after_power_cut, clone,
-    hanging_disk, full_disk, second_directory, growth, drain, cancelled_drain, *WITH_JOINED_VOTERS,
+    hanging_disk, full_disk, second_directory, growth, drain, cancelled_drain, decommission, maintenance, *WITH_JOINED_VOTERS,
 ]

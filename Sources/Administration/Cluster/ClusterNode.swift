@@ -1,3 +1,4 @@
+package import Configuration
 package import Encoding
 package import KafkaClient
 
@@ -20,9 +21,12 @@ package struct ClusterNode: Equatable {
     package var address: BootstrapAddress?
     var isLeader = false
     /// Nil while nobody leads: only the leader knows the voters.
-    var isVoter: Bool?
-    var isBroker = false
+    package var isVoter: Bool?
+    package var isBroker = false
     package var state = State.down
+    package var mode: NodeMode = .active
+    /// Strom's version, or `Kafka`; nil if the node has not told.
+    package var version: String?
     /// Records of the metadata log that it lacks.
     package var lag: Int64?
     /// The number of its replicas.

@@ -1,3 +1,4 @@
+import Configuration
 package import Encoding
 import KafkaClient
 
@@ -25,6 +26,7 @@ extension ClusterOverview {
             ("partitions", JSON(node.partitions)),
             ("restart", restart?.json ?? .null), ("safeToRestart", .bool(restart?.isSafe ?? false)),
             ("neededForWrites", JSON(restart?.refusingPartitions ?? 0)),
+            ("version", JSON(node.version)), ("mode", .string(node.mode.rawValue)),
         ])
     }
 }

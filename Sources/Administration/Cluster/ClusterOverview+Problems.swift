@@ -1,4 +1,5 @@
 import ClusterMetadata
+import Configuration
 import KafkaClient
 
 extension ClusterOverview {
@@ -40,7 +41,7 @@ extension ClusterOverview {
             of: moving, "moving to other brokers",
             advice: "`strom topic reassign` shows the moves, and cancels one that does not end.",
             options)
-            + moreReplicas(options) + moreCopies(options) + upgrade(options)
+            + modes(options) + moreReplicas(options) + moreCopies(options) + upgrade(options)
     }
 
     /// For a survey from inside a broker, which has not needed that broker's address.
@@ -216,7 +217,9 @@ extension ClusterOverview {
 
     /// Two voters are worse than one: both must run.
     private func twoVoters(_ options: String) -> ClusterProblem {
-        let candidate = nodes.first { $0.isVoter == false && $0.state == .up }
+        let candidate = nodes.first {
+            $0.isVoter == false && $0.state == .up && $0.mode != .leaving
+        }
         let address = nodes.first { $0.isLeader }?.address?.description ?? "HOST:PORT"
         return ClusterProblem(
             node: nil, sentence: "there are two voters, and both must run",

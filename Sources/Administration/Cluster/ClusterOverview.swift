@@ -35,7 +35,7 @@ package struct ClusterOverview {
     /// The brokers that clients can use.
     let usableBrokers: Int
     /// Whether `controller.quorum.voters` names the voters, so that no command changes them.
-    var hasNamedVoters = false
+    package internal(set) var hasNamedVoters = false
 
     /// A node that has asked for no metadata for this long is down; the leader resigns after the same time.
     package static let longestSilenceMs: Int64 = 3000
@@ -47,7 +47,8 @@ package struct ClusterOverview {
         _ cluster: DescribeClusterResponse, _ metadata: MetadataResponse,
         _ quorum: (quorum: Quorum, nodes: [DescribeQuorumResponse.Nodes])?,
         reached: Set<Int32>? = nil, moves: [ListPartitionReassignmentsResponse.Topics] = [],
-        minimums: WriteAvailability.Minimums = [:], alerts: [DescribeNodeResponse] = []
+        minimums: WriteAvailability.Minimums = [:], alerts: [DescribeNodeResponse] = [],
+        versions: [Int32: String] = [:]
     ) {
         var nodes: [Int32: ClusterNode] = [:]
         for broker in cluster.brokers {
@@ -76,6 +77,9 @@ package struct ClusterOverview {
         for alert in alerts where alert.hasDiskFault {
             nodes[alert.nodeId]?.hasDiskFault = true
         }
+        for (id, version) in versions { nodes[id]?.version = version }
+        let newest = alerts.first { $0.nodeId == quorum?.quorum.leaderId } ?? alerts.first
+        for (id, mode) in newest?.modes ?? [:] { nodes[id]?.mode = mode }
         self.alerts = alerts.sorted { $0.nodeId < $1.nodeId }
         var adding: [String: [Int32]] = [:]
         for topic in moves {
@@ -194,7 +198,11 @@ private struct MetadataCopy {
                 $0.replicaId, isVoter: false, $0.logEndOffset, $0.lastFetchTimestamp,
                 $0.lastCaughtUpTimestamp)
         }
-        return voters + observers.filter { !$0.isSilent }
+        return voters
+            + observers.filter { observer in
+                let voter = voters.first { $0.node == observer.node }
+                return !observer.isSilent && observer.silenceMs ?? .max < voter?.silenceMs ?? .max
+            }
     }
 
     private var isSilent: Bool {
@@ -209,8 +217,8 @@ private struct MetadataCopy {
     func describe(_ node: inout ClusterNode, _ fenced: Set<Int32>) {
         guard node.isVoter == nil else {
             // The node has two copies: it votes with one, and asks for the records of another.
-            node.hasNewDirectory = node.state == .down
-            if node.hasNewDirectory { node.state = fenced.contains(node.id) ? .fenced : .up }
+            node.hasNewDirectory = true
+            node.state = fenced.contains(node.id) ? .fenced : .up
             return
         }
         node.isVoter = isVoter

@@ -33,12 +33,20 @@ package struct ClusterSurvey {
         let metadata = try metadata()
         let minimums = try client.minInSyncReplicas(
             of: metadata.topics.compactMap(\.name).filter(showsSettings))
-        let (reached, alerts) = visitBrokers(of: cluster)
+        var visits = Visits()
+        for broker in cluster.brokers {
+            visits.add(broker.brokerId, probe(broker.address, in: cluster))
+        }
         let quorum = try quorum()
+        for voter in quorum?.nodes ?? []
+        where !cluster.brokers.contains(where: { $0.brokerId == voter.nodeId }) {
+            visits.add(
+                voter.nodeId, voter.listeners.first.flatMap { probe($0.address, in: cluster) })
+        }
         var overview = ClusterOverview(
-            cluster, metadata, quorum, reached: reached,
+            cluster, metadata, quorum, reached: visits.reached,
             moves: quorum == nil ? [] : moves() ?? [], minimums: minimums,
-            alerts: alerts + alertsOfControllers(quorum?.nodes ?? [], in: cluster))
+            alerts: visits.alerts, versions: visits.versions)
         if quorum != nil { try addFeatures(to: &overview) }
         return overview
     }
@@ -55,25 +63,20 @@ package struct ClusterSurvey {
         }
     }
 
-    /// The brokers that answer and do not name another cluster, and their alerts.
-    private func visitBrokers(
-        of cluster: DescribeClusterResponse
-    ) -> (reached: Set<Int32>, alerts: [DescribeNodeResponse]) {
-        var (reached, alerts) = (Set<Int32>(), [DescribeNodeResponse]())
-        for broker in cluster.brokers {
-            guard let node = probe(broker.address, in: cluster) else { continue }
-            reached.insert(broker.brokerId)
-            if let told = node.alerts() { alerts.append(told) }
-        }
-        return (reached, alerts)
-    }
+    /// What the nodes have said that answer and do not name another cluster.
+    private struct Visits {
+        var reached: Set<Int32> = []
+        var alerts: [DescribeNodeResponse] = []
+        var versions: [Int32: String] = [:]
 
-    /// The alerts of the voters that are no brokers.
-    private func alertsOfControllers(
-        _ voters: [DescribeQuorumResponse.Nodes], in cluster: DescribeClusterResponse
-    ) -> [DescribeNodeResponse] {
-        voters.filter { voter in !cluster.brokers.contains { $0.brokerId == voter.nodeId } }
-            .compactMap { $0.listeners.first.flatMap { probe($0.address, in: cluster)?.alerts() } }
+        mutating func add(_ id: Int32, _ node: NodeProbe?) {
+            guard let node else { return }
+            reached.insert(id)
+            versions[id] = node.impliedVersion
+            guard let told = node.alerts() else { return }
+            alerts.append(told)
+            if !told.version.isEmpty { versions[id] = told.version }
+        }
     }
 
     private func probe(_ address: BootstrapAddress, in cluster: DescribeClusterResponse)

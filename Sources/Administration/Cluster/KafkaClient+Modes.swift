@@ -1,7 +1,9 @@
+import ClusterMetadata
 package import Configuration
 package import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Text
 
 extension KafkaClient {
     /// The nodes that are not active; none in a cluster that has no modes.
@@ -12,6 +14,21 @@ extension KafkaClient {
     /// The ids with which nodes were decommissioned.
     package func decommissionedNodes() throws(ClientError) -> [Int32] {
         try describedNode()?.decommissionedNodes ?? []
+    }
+
+    /// Fails unless all nodes know modes: an older controller would store one and ignore it.
+    package func requireModes() throws {
+        let level = try features().first { $0.name == SupportedFeature.clusterVersion }?.finalized
+        guard level ?? 0 < 1 else { return }
+        throw Failure(
+            "the cluster has not raised \(SupportedFeature.clusterVersion)",
+            advice: "Run `strom cluster upgrade` when all nodes have this version. Until then, "
+                + "`strom cluster drain` empties a node, and a stop hands over what it leads.")
+    }
+
+    /// Adds nodes to one of ``NodeMode/settings``, or takes them from it.
+    package func list(_ nodes: [Int32], in setting: String, _ isListed: Bool) throws(ClientError) {
+        try change(.allBrokers, list: setting, adding: isListed, nodes.map { "\($0)" })
     }
 
     private func describedNode() throws(ClientError) -> DescribeNodeResponse? {

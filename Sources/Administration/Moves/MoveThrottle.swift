@@ -67,6 +67,19 @@ package struct MoveThrottle {
         try set(Self.rates, of: brokers, to: nil)
     }
 
+    /// Releases the partitions whose lists name one of these brokers.
+    package func release(partitionsOf brokers: [Int32]) throws {
+        var partitions: [PartitionName] = []
+        for topic in try listingTopics() {
+            for entry in try lists(of: topic).flatMap(\.entries) {
+                let numbers = entry.split(separator: ":").compactMap { Int32($0) }
+                guard numbers.count == 2, brokers.contains(numbers[1]) else { continue }
+                partitions.append(PartitionName(topic, numbers[0]))
+            }
+        }
+        try release(partitions)
+    }
+
     /// Limits the moves between the data directories of brokers.
     package func limitDirectories(of brokers: Set<Int32>, to rate: Int64) throws {
         try set([Self.directoryRate], of: brokers, to: "\(rate)")

@@ -179,9 +179,10 @@ struct ClusterOverviewTests {
         #expect(overview.problems().map(\.node) == [2, 4])
     }
 
-    @Test func `a voter with a new data directory has to be replaced`() {
+    @Test(arguments: [nil, 900] as [Int64?])
+    func `a voter with a new data directory has to be replaced`(silenceMs: Int64?) {
         let overview = overview(
-            voters: [Copy(node: 1), Copy(node: 2, ago: nil), Copy(node: 3)],
+            voters: [Copy(node: 1), Copy(node: 2, ago: silenceMs), Copy(node: 3)],
             observers: [Copy(node: 2, directory: 2)])
         #expect(overview.voters.count { $0.canVote } == 2)
         #expect(

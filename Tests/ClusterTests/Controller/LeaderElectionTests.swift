@@ -47,6 +47,23 @@ import Testing
         #expect(elect(in: behind, live: [1, 2, 3], prefersFirst: true).leader == 2)
     }
 
+    @Test func `a demoted broker leads only where no other replica in sync can`() {
+        func leader(isr: [Int32], after leader: Int32, demoted: [Int32], prefersFirst: Bool)
+            -> Int32
+        {
+            let election = LeaderElection(
+                canLead: { _ in true }, prefersFirst: prefersFirst, demoted: demoted,
+                allowsUnclean: { true })
+            let partition = partition(isr: isr, leader: leader)
+            return election.result(of: partition, from: partition).leader
+        }
+        #expect(leader(isr: [1, 2, 3], after: -1, demoted: [1], prefersFirst: false) == 2)
+        #expect(leader(isr: [1], after: -1, demoted: [1], prefersFirst: false) == 1)
+        #expect(leader(isr: [1, 2, 3], after: 3, demoted: [1], prefersFirst: true) == 3)
+        #expect(leader(isr: [1, 3], after: 1, demoted: [1], prefersFirst: true) == 3)
+        #expect(leader(isr: [1, 3], after: 3, demoted: [1, 3], prefersFirst: true) == 3)
+    }
+
     @Test func `the last one in sync stays so, and nobody leads without it`() {
         let election = LeaderElection(canLead: { $0 != 1 }, allowsUnclean: { false })
         let last = partition(isr: [1], leader: 1)

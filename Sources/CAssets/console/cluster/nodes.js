@@ -21,6 +21,13 @@ function restart({ restart, safeToRestart, neededForWrites }) {
     }`;
 }
 
+/** @param {Api.ClusterNode} node */
+function stateBadge({ state, mode }) {
+    const isRunning = state === "up" || state === "behind";
+    if (mode !== "active") return badge(`${state}, ${mode}`, isRunning ? "warn" : "bad");
+    return badge(state, state === "up" ? "good" : isRunning ? "warn" : "bad");
+}
+
 /** @param {View} view @param {Api.ClusterStatus} status @param {Api.Broker[]} brokers */
 export function nodesTable(view, status, brokers) {
     const rows = status.nodes.map((node) => ({ ...brokers.find(({ broker }) => broker === node.node), ...node }));
@@ -33,7 +40,7 @@ export function nodesTable(view, status, brokers) {
         {
             title: "State",
             value: (n) => n.state,
-            cell: (n) => badge(n.state, n.state === "up" ? "good" : n.state === "behind" ? "warn" : "bad"),
+            cell: stateBadge,
         },
         {
             title: "Address",
@@ -45,6 +52,7 @@ export function nodesTable(view, status, brokers) {
             value: (n) => n.leader ? "controller" : n.voter === null ? null : n.voter ? "voter" : "broker",
             classes: "minor",
         },
+        { title: "Version", value: (n) => n.version, classes: "minor" },
         { title: "Replicas", value: (n) => n.partitions, format: count, classes: "minor" },
         { title: "Leaders", value: (n) => n.leaders, format: count, classes: "minor" },
         { title: "Stored", value: (n) => n.bytes, format: bytes, classes: "minor" },

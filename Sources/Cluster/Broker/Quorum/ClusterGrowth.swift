@@ -45,7 +45,12 @@ package final class ClusterGrowth: Sendable {
             guard id != core.nodeID, state.node.memberships.latest.voters[node] == nil else {
                 return nil
             }
-            return state.node.followers.filter { $0.key.id == node }.map(\.key.directoryUuid)
+            // A voter that was just removed has not fetched as an observer yet.
+            let votes = state.node.memberships.entries.compactMap {
+                $0.membership.voters[node]?.key
+            }
+            return (votes + state.node.followers.map(\.key).filter { $0.id == node }).map(
+                \.directoryUuid)
         }
         return try core.controller.unregister(id, observed: observed, now: now)
     }

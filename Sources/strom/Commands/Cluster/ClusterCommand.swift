@@ -8,7 +8,8 @@ struct ClusterCommand: ParsableCommand {
         subcommands: [
             ClusterStatus.self, ClusterInfo.self, ClusterQuorum.self, ClusterAddVoter.self,
             ClusterRemoveVoter.self, ClusterRecover.self, ClusterRestore.self,
-            ClusterRebalance.self, ClusterDrain.self,
+            ClusterRebalance.self, ClusterDrain.self, ClusterDecommission.self,
+            ClusterMaintenance.self,
             ClusterLogDirs.self, ClusterMoveDir.self,
             ClusterApiVersions.self,
             ClusterFeatures.self, ClusterUpgrade.self, ClusterDowngrade.self,

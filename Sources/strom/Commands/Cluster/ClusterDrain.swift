@@ -14,7 +14,7 @@ struct ClusterDrain: ParsableCommand {
         discussion: """
             Without --execute it only shows the plan. A broker can be stopped and
             unregistered when its partitions have moved. New topics and later drains can
-            still use it, so name all brokers that are to leave.
+            still use it; `strom cluster decommission` removes brokers for good.
 
             EXAMPLES
               strom cluster drain 3

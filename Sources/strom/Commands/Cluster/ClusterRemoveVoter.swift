@@ -1,10 +1,5 @@
 internal import ArgumentParser
-import Bytes
 internal import Encoding
-import KafkaClient
-import KafkaMessages
-import KafkaProtocol
-import Text
 
 /// `strom cluster remove-voter`.
 struct ClusterRemoveVoter: ParsableCommand {
@@ -36,10 +31,10 @@ struct ClusterRemoveVoter: ParsableCommand {
     @OptionGroup var options: ClientOptions
 
     func run() throws {
-        let client = try options.client()
+        let voters = VoterChanges(client: try options.client(), isDryRun: dryRun)
         var removed: [JSON] = []
         try Each.of(nodes) { node in
-            let hasVoted = try remove(node, by: client)
+            let hasVoted = try voters.remove(node, directory: directory)
             if hasVoted { removed.append(JSON(node)) }
             if !options.json {
                 let result =
@@ -49,49 +44,5 @@ struct ClusterRemoveVoter: ParsableCommand {
         } end: {
             if options.json { try Output.print(.array(removed)) }
         }
-    }
-
-    /// Returns false if the node has no vote.
-    private func remove(_ node: Int32, by client: KafkaClient) throws -> Bool {
-        let (quorum, cluster) = (try client.quorum(), try client.cluster())
-        let voters = quorum.currentVoters
-        guard let voter = voters.first(where: { $0.replicaId == node }) else {
-            let others = cluster.brokers.map(\.brokerId) + quorum.observers.map(\.replicaId)
-            guard !others.contains(node) else { return false }
-            throw Failure(
-                "node \(node) does not vote, and is no node of this cluster",
-                advice: "`strom cluster status` shows the voters.")
-        }
-        guard voters.count > 1 else {
-            throw Failure(
-                "node \(node) is the only voter, and a cluster needs one",
-                advice: "`strom cluster add-voter ID` lets another node vote.")
-        }
-        let replica = MetadataReplica(node: node, directory: voter.replicaDirectoryId)
-        guard replica.hasDirectory else {
-            throw Failure(
-                "the data directory of voter \(node) is not known",
-                advice: VoterFailure.advice(for: .unsupportedVersion, node))
-        }
-        if let directory, Uuid(directory) != replica.directory {
-            throw Failure(
-                "node \(node) votes with the data directory \(replica.directory), not \(directory)")
-        }
-        let remaining = voters.map(\.replicaId).filter { $0 != node }
-        let down = cluster.brokers.filter {
-            remaining.contains($0.brokerId) && $0.isFenced && client.probe($0.address) == nil
-        }
-        if let first = down.first?.brokerId, remaining.count - down.count <= remaining.count / 2 {
-            throw Failure(
-                "without node \(node) too few voters would run, because node \(first) is down",
-                advice:
-                    "Start node \(first), or remove it first: `strom cluster remove-voter \(first)`."
-            )
-        }
-        guard !dryRun else { return true }
-        try VoterFailure.explained(node) { () throws(ClientError) in
-            try client.removeVoter(replica, cluster: cluster.clusterId)
-        }
-        return true
     }
 }

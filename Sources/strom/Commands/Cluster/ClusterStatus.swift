@@ -56,6 +56,7 @@ struct ClusterStatus: ParsableCommand {
         return [
             "cluster  \(overview.id)", "leader   \(leader ?? "none")",
             "voters   \(voters.isEmpty ? "unknown" : "\(voters.count): \(votes)")",
+            "version  \(overview.versions)",
         ] + table.lines + problems.flatMap { [""] + $0.lines }
     }
 

@@ -34,11 +34,15 @@ struct MoveOptions: ParsableArguments {
     /// Starts the moves, and waits for them if that is asked for.
     ///
     /// Moves that are done or under way already count as started, so that an interrupted run can be repeated.
+    /// `isWanted` fails if no more moves may begin.
     func start(
-        _ replicas: [PartitionName: [Int32]?], by client: KafkaClient
+        _ replicas: [PartitionName: [Int32]?], by client: KafkaClient,
+        while isWanted: () throws -> Void = {}
     ) throws -> [PartitionOutcome] {
         guard isAwaited else { return try client.reassign(replicas) }
-        guard let throttle, !replicas.isEmpty else { return try complete(replicas, by: client) }
+        guard let throttle, !replicas.isEmpty else {
+            return try complete(replicas, by: client, isWanted)
+        }
         let settings = MoveThrottle(client: client)
         var brokers: Set<Int32> = []
         let outcomes: [PartitionOutcome]
@@ -47,7 +51,7 @@ struct MoveOptions: ParsableArguments {
             Notice.print(
                 "if this command is interrupted, the throttle stays until `strom topic reassign TOPIC --cancel`"
             )
-            outcomes = try complete(replicas, by: client)
+            outcomes = try complete(replicas, by: client, isWanted)
         } catch {
             try? settings.release(replicas.keys, limited: brokers)
             throw error
@@ -69,7 +73,9 @@ struct MoveOptions: ParsableArguments {
         return outcomes
     }
 
-    private func complete(_ replicas: [PartitionName: [Int32]?], by client: KafkaClient) throws
+    private func complete(
+        _ replicas: [PartitionName: [Int32]?], by client: KafkaClient, _ isWanted: () throws -> Void
+    ) throws
         -> [PartitionOutcome]
     {
         var rest = replicas.keys.sorted()[...]
@@ -81,6 +87,7 @@ struct MoveOptions: ParsableArguments {
             let next = rest.prefix(max(0, (atOnce ?? .max) - moving.count))
             rest = rest.dropFirst(next.count)
             if !next.isEmpty {
+                try isWanted()
                 outcomes += try client.reassign(
                     Dictionary(uniqueKeysWithValues: next.map { ($0, replicas[$0] ?? nil) }))
                 moving = try client.moves().filter { replicas[$0.name] != nil }

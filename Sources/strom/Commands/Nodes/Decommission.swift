@@ -1,0 +1,95 @@
+import Administration
+import Configuration
+import KafkaClient
+import KafkaMessages
+import Text
+
+/// Takes nodes out of their cluster.
+///
+/// It keeps no state: each step asks the cluster what is left to do, so a second run goes on where the first has ended.
+struct Decommission {
+    /// The nodes that are still in the cluster.
+    let nodes: [Int32]
+    private let client: KafkaClient
+    private let drain: Evacuation
+    private let votes: VoteHandover
+    private let tell: (String) throws -> Void
+
+    /// Fails for a node that the cluster has never had; `tell` gets a line for each step that is done.
+    init(
+        _ named: [Int32], by client: KafkaClient, moves: MoveOptions,
+        tell: @escaping (String) throws -> Void
+    ) throws {
+        try client.requireModes()
+        let overview = try ClusterSurvey(by: client).overview()
+        let (modes, gone) = (try client.nodeModes(), try client.decommissionedNodes())
+        // For some seconds the leader still lists a node that has left as an observer.
+        let members = overview.nodes.filter {
+            $0.isBroker || $0.isVoter == true || !gone.contains($0.id)
+        }
+        let nodes = named.filter { id in modes[id] != nil || members.contains { $0.id == id } }
+        for node in named where !nodes.contains(node) {
+            guard gone.contains(node) else {
+                throw Failure(
+                    "there is no node \(node)", advice: "`strom cluster status` shows the nodes.")
+            }
+            try tell("node \(node): decommissioned already")
+        }
+        (self.nodes, self.client, self.tell) = (nodes, client, tell)
+        drain = Evacuation(nodes: nodes, client: client, moves: moves)
+        votes = VoteHandover(nodes: nodes, client: client, tell: tell)
+    }
+
+    /// The moves that are needed; fails if the nodes cannot leave.
+    func check() throws -> MovePlan {
+        try votes.check()
+        return try drain.plan()
+    }
+
+    func run() throws {
+        guard !nodes.isEmpty else { return }
+        try votes.check()
+        try drain.resume()
+        _ = try drain.plan()
+        try client.list(nodes, in: NodeMode.leavingSetting, true)
+        try awaitMode()
+        for node in nodes { try tell("node \(node): leaving") }
+        let count = try drain.complete(while: requireMode)
+        try tell("\(Count.of(count, "partition")) moved")
+        try votes.complete()
+        try requireMode()
+        for node in nodes {
+            try client.unregister(broker: node)
+            try tell("node \(node): decommissioned")
+        }
+    }
+
+    func cancel() throws {
+        let modes = try client.nodeModes()
+        let leaving = nodes.filter { modes[$0] == .leaving }
+        if !leaving.isEmpty { try client.list(leaving, in: NodeMode.leavingSetting, false) }
+        try drain.cancel()
+        for node in nodes { try tell("node \(node): stays") }
+    }
+
+    /// Waits until all brokers know the mode, and with it every partition that the nodes have got before.
+    private func awaitMode() throws {
+        let wait = client.wait()
+        while let broker = try client.cluster().brokers.first(where: { broker in
+            guard !broker.isFenced, let told = client.probe(broker.address)?.alerts() else {
+                return false
+            }
+            return !nodes.allSatisfy(told.leavingNodes.contains)
+        }) {
+            try wait.pause(
+                for: "broker \(broker.brokerId) to follow the metadata", advice: Evacuation.advice)
+            try requireMode()
+        }
+    }
+
+    private func requireMode() throws {
+        let modes = try client.nodeModes()
+        guard let node = nodes.first(where: { modes[$0] != .leaving }) else { return }
+        throw Failure("another command has cancelled or completed the decommission of node \(node)")
+    }
+}

@@ -1,0 +1,183 @@
+"""Nodes in maintenance, and nodes that are decommissioned."""
+
+import shutil
+import signal
+import subprocess
+
+import roles
+from growth import SETTINGS, transact
+from lib.cluster import Cluster, Node, free_ports, until
+from lib.strom import NotReady, binary
+from placement import OFFSETS, copied, partitions, strom
+from roles import voters_are
+
+
+def run(node, line, records=b""):
+    words = [binary(), *line.split(), "-b", node.bootstrap]
+    return subprocess.run(words, input=records, capture_output=True, timeout=120, check=False)
+
+
+def refusal(node, line):
+    done = run(node, line)
+    assert done.returncode == 1, (line, done)
+    return (done.stdout + done.stderr).decode()
+
+
+def modes(node):
+    return {each["node"]: each["mode"] for each in strom(node, "cluster", "status")["nodes"]}
+
+
+def healthy(node, voters):
+    until(lambda: voters_are(node, voters) and run(node, "cluster status --check").returncode == 0, "health", pause=0.1)
+
+
+def everywhere(cluster, condition, what):
+    until(lambda: all(condition(node) for node in cluster.nodes if node.process.poll() is None), what)
+
+
+def create(cluster, topic, count, *options):
+    strom(cluster.nodes[0], "topic", "create", topic, "--partitions", str(count), *options)
+    everywhere(cluster, lambda node: len(partitions(node, topic)) == count, topic)
+
+
+def holders(node, topic):
+    return {broker for each in partitions(node, topic) for broker in each["ReplicaNodes"]}
+
+
+def leaders(node, topic):
+    return [each["LeaderId"] for each in partitions(node, topic)]
+
+
+def stays_out(node):
+    try:
+        node.start()
+    except NotReady as failure:
+        assert "was decommissioned" in str(failure), failure
+    else:
+        raise AssertionError(f"node {node.node} has returned")
+
+
+def maintained(_):
+    """A node in maintenance leads only what no other can, also after a restart, and keeps its replicas."""
+    with Cluster.joined(3, ["leader.imbalance.check.interval.seconds=1"]) as cluster:
+        first, second, third = cluster.nodes
+        healthy(first, [1, 2, 3])
+        create(cluster, "all", 6)
+        create(cluster, "single", 3, "--replicas", "1")
+        before = leaders(first, "all")
+        assert "no broker 9" in refusal(first, "cluster maintenance 3 9")
+        assert strom(first, "cluster", "maintenance", "3") == [{"node": 3, "mode": "maintenance", "leads": 1}]
+        third.restart()
+        healthy(first, [1, 2, 3])
+        assert modes(first) == {1: "active", 2: "active", 3: "maintenance"}
+        run(first, "topic elect all")
+        create(cluster, "new", 6)
+        assert 3 not in leaders(first, "all") + leaders(first, "new") and holders(first, "new") == {1, 2, 3}
+
+        strom(first, "cluster", "maintenance", "1")
+        second.end()
+        until(lambda: set(leaders(first, "all")) <= {1, 3}, "nodes in maintenance lead rather than none")
+        second.start()
+        until(lambda: set(leaders(first, "all")) == {2}, "they give way again")
+        strom(first, "cluster", "maintenance", "1", "3", "--end")
+        until(lambda: leaders(first, "all") == before, "the former leaders")
+
+
+def decommissioned(_):
+    """The controller and a dead node leave, although the command is interrupted. Their ids can be used again."""
+    with Cluster.joined(5) as cluster:
+        first, second, fifth = cluster.node(1), cluster.node(2), cluster.node(5)
+        healthy(first, [1, 2, 3])
+        create(cluster, "large", 5)
+        for partition in range(5):
+            assert run(first, f"produce large --partition {partition}", (b"x" * 99_999 + b"\n") * 40).returncode == 0
+        assert "no node 9" in refusal(first, "cluster decommission 9")
+        assert "cannot leave" in refusal(first, "cluster decommission 3 4 5")
+        assert strom(first, "cluster", "decommission", "1", "--dry-run") and set(modes(first).values()) == {"active"}
+
+        def interrupt():
+            assert "--timeout" in refusal(second, "cluster decommission 1 --throttle 1KB --timeout 3s")
+            assert modes(second)[1] == "leaving" and strom(second, "topic", "reassign")
+
+        def is_free(node):
+            for resource in "--topic large", f"--broker {node.node}":
+                lines = run(node, f"config describe {resource}").stdout.splitlines()
+                throttles = [line for line in lines if b".replication.throttled." in line.split()[0]]
+                assert len(throttles) == 2 and all(b" default " in line for line in throttles), throttles
+            return not strom(node, "topic", "reassign")
+
+        interrupt()
+        create(cluster, "later", 10)
+        assert 1 not in holders(second, "later")
+        assert "being decommissioned" in refusal(second, "topic reassign later --to 1,2,3")
+        strom(second, "cluster", "decommission", "1", "--cancel")
+        everywhere(cluster, is_free, "no move and no throttle")
+        assert modes(second)[1] == "active"
+
+        interrupt()
+        fifth.end(signal.SIGKILL)
+        assert strom(first, "cluster", "decommission", "1", "5", "--throttle", "1GB") == [1, 5]
+        assert first.process.wait(30) == 0
+        healthy(second, [2, 3, 4])
+        assert strom(second, "cluster", "decommission", "1", "5") == [1, 5]
+        everywhere(cluster, is_free, "no throttle")
+        until(lambda: copied(second, "large", {2, 3, 4}), "three replicas")
+        assert run(second, "consume large").stdout.count(b"\n") == 200
+        for node in first, fifth:
+            node.port = 0
+            stays_out(node)
+        shutil.rmtree(fifth.data)
+        fifth.arguments, fifth.settings = [], ["node.id=5", f"strom.join={second.bootstrap}"]
+        assert fifth.start().cluster == second.cluster
+        until(lambda: modes(second) == dict.fromkeys((2, 3, 4, 5), "active"), "a new node 5")
+
+
+def shrunk(_):
+    """Three nodes become one, and a single broker hands all over to another; the brokers' own topics follow."""
+    for count, leaving in (3, ["1", "3"]), (2, ["1"]):
+        with Cluster.joined(count, SETTINGS) as cluster:
+            first, second = cluster.nodes[:2]
+            healthy(first, [1, 2, 3] if count == 3 else [1])
+            create(cluster, "orders", 3, "--replicas", "1")
+            transact(first, "orders")
+            assert "would remain" in refusal(first, f"cluster decommission 2 {' '.join(leaving)}")
+            strom(first, "cluster", "decommission", *leaving)
+            assert {node.process.wait(30) for node in cluster.others(2)} == {0}
+            second.restart()
+            healthy(second, [2])
+            assert copied(second, OFFSETS, {2})
+            transact(second, "orders")
+            assert run(second, "consume orders").stdout == b"x\nx\n"
+
+
+def replaced_controller(_):
+    """A separate controller hands its vote to a new one, and does not take it back by itself."""
+    ports = list(free_ports(4))
+    found = "controller.quorum.bootstrap.servers=" + ",".join(f"127.0.0.1:{port}" for port in ports[:3])
+    nodes = roles.separated(ports[:3], found)
+    nodes[2].settings.append("controller.quorum.auto.join.enable=true")
+    with roles.started(nodes) as cluster:
+        broker = cluster.node(4)
+        healthy(broker, [1, 2, 3])
+        own = ["process.roles=controller", "node.id=6", f"listeners=CONTROLLER://127.0.0.1:{ports[3]}"]
+        cluster.nodes.append(Node([*roles.SHARED, found, *own]).start())
+        strom(broker, "cluster", "decommission", "3")
+        assert cluster.node(3).process.wait(30) == 0
+        stays_out(cluster.node(3))
+        healthy(broker, [1, 2, 6])
+
+
+def kept(_):
+    """Nothing changes for a voter that the settings name, or before the cluster is upgraded."""
+    with Cluster.configured(3, ["strom.feature.upgrade.enable=false"]) as cluster:
+        first = cluster.nodes[0]
+        healthy(first, [1, 2, 3])
+        for line in ("cluster decommission 3", "cluster maintenance 3", "config set --broker all strom.nodes.leaving=3",
+                     "topic create a --config strom.lake=iceberg", "topic create b --config confluent.value.schema.validation=true"):
+            assert "strom cluster upgrade" in refusal(first, line)
+        strom(first, "cluster", "upgrade")
+        until(lambda: "controller.quorum.voters names node 3" in refusal(first, "cluster decommission 3"), "the refusal")
+        assert "without a broker" in refusal(first, "config set --broker all strom.nodes.leaving=1,2,3")
+        assert "IDs of" in refusal(first, "config set --broker all strom.nodes.maintenance=three")
+        assert "of all brokers" in refusal(first, "config set --broker 1 strom.nodes.maintenance=1")
+        assert set(modes(first).values()) == {"active"}
