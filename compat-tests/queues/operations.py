@@ -3,7 +3,9 @@
 import contextlib
 import json
 import subprocess
+import tempfile
 
+from conformance.lib import logs
 from conformance.lib.broker import connect
 from conformance.lib.shares import ACCEPT, Queue, Worker, counted
 from crew import SETTINGS
@@ -118,3 +120,31 @@ def test_after_an_unclean_election_a_group_gets_the_new_records_at_offsets_that_
         queue.c.await_leaders(queue.topic)
         queue.put(5)
         worker.reconnect(behind.bootstrap).gets(counted([2, *range(5, 10)]))
+
+
+def test_a_restored_cluster_delivers_the_records_that_waited(_):
+    with tempfile.TemporaryDirectory() as store:
+        settings = [*SETTINGS, f"strom.tier=file://{store}", "strom.tier.catalog.interval.ms=100",
+                    "remote.log.manager.task.interval.ms=100"]
+        new = Node(settings)
+
+        def restore(*words):
+            line = [binary(), "cluster", "restore", "--from", f"file://{store}", "--data-dir", new.data, "--json", *words]
+            return json.loads(subprocess.run(line, capture_output=True, check=True).stdout)
+
+        with Node(SETTINGS) as old:
+            queue = begun(old)
+            strom(old, "config", "set", "--group", queue.group, "share.auto.offset.reset=latest")
+            strom(old, "cluster", "maintenance", "1")
+            old.settings = settings
+            old.restart()
+            strom(old, "config", "set", "--topic", queue.topic, "remote.storage.enable=true", "segment.bytes=1048576")
+            logs.fill_up(connect(to=old.bootstrap), queue.topic)
+            until(lambda: (told := restore("--dry-run"))["groups"] and told["partitions"][0]["restored"]["endOffset"] >= 5,
+                  "the catalog", pause=0.2)
+        assert restore()["groups"] == [queue.group]
+        with new:
+            line = [binary(), "consume", queue.topic, "--share", queue.group, "-n", "3", "--json", "-b", new.bootstrap]
+            records = subprocess.run(line, capture_output=True, check=True, timeout=60).stdout.splitlines()
+            assert [json.loads(record)["offset"] for record in records] == [2, 3, 4]
+            assert strom(new, "cluster", "status")["nodes"][0]["mode"] == "active"

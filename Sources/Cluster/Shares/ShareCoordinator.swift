@@ -2,7 +2,8 @@ package import ClusterCoordination
 package import ClusterMetadata
 package import ClusterReplication
 package import Configuration
-import KafkaProtocol
+package import KafkaProtocol
+import LogEngine
 package import Syscalls
 package import Telemetry
 
@@ -36,13 +37,18 @@ package final class ShareCoordinator: Coordinator {
         return partition.perform(call, exists: call.key.exists(in: image), now: now)
     }
 
-    /// The summaries of all share partitions that are coordinated here, committed or not.
-    package var summaries: [(SharePartitionKey, ShareStateAnswer)] {
-        partitions.all.flatMap { partition in
-            let table = partition.state.withLock { $0.table }
-            return table.entries.keys.map {
+    /// The summaries of some share partitions, committed or not.
+    package typealias Summaries = [(SharePartitionKey, ShareStateAnswer)]
+
+    /// The partitions of `__share_group_state` that are loaded here.
+    package var served: [(index: Int32, epoch: LeaderEpoch, summaries: Summaries)] {
+        partitions.all.compactMap { partition in
+            guard let table = partition.state.withLock({ $0.obstacle == nil ? $0.table : nil })
+            else { return nil }
+            let summaries = table.entries.keys.map {
                 ($0, table.decide(ShareStateCall(.summarize, $0), exists: true).0)
             }
+            return (partition.replica.partition.partition.rawValue, partition.epoch, summaries)
         }
     }
 

@@ -41,7 +41,7 @@ package final class ShareLagMeter: Sendable {
 
     /// The positions whose state this broker coordinates; it waits up to a second for other brokers.
     func coordinatedPositions() -> [(SharePartitionKey, SharePosition)] {
-        let summaries = core.shareCoordinator.summaries
+        let summaries = core.shareCoordinator.served.flatMap(\.summaries)
         let found = Monitor<[SharePosition]?>(nil)
         measure(summaries, timeoutMs: 500) { positions in
             found.withLock { $0 = positions }

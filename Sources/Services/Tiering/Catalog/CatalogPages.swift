@@ -40,6 +40,7 @@ enum MetadataPage {
         case .config(let config) where config.name == SchemasTopic.lossesKey: true
         case .config(let config) where config.resourceType == ConfigResource.Kind.broker.rawValue:
             config.resourceName.isEmpty && BrokerSettings.row(config.name)?.isSensitive == false
+                && !NodeMode.settings.contains(config.name)
         case .config(let config): config.resourceName != ConfigResource.cluster.name
         case .lakeTable(let table): LakeTable(table).state != .dropped
         case .topic, .partition, .clientQuota, .accessControlEntry, .producerIDs: true

@@ -87,10 +87,10 @@ private struct WrittenPages: Sendable {
     private var count: Int64 = 0
     /// The offset of the image whose page the store has.
     private var metadataOffset: Offset?
-    /// The partitions of `__consumer_offsets` that this broker served at the last write.
-    private var served: [Int32]?
+    /// For each page with sections, the partitions that this broker served at the last write.
+    private var served: [String: [Int32]] = [:]
     /// The groups of those that it has given up, until their new leaders have written them.
-    private var handedOver: [GroupsPage.Section] = []
+    private var handedOver: [String: [GroupsPage.Section]] = [:]
     /// How far `_schemas` is in the store, as long as this broker leads it.
     private var schemas: (topicID: Uuid, end: Offset)?
 
@@ -113,6 +113,10 @@ private struct WrittenPages: Sendable {
         }
         try refusals.note { () throws(ObjectStoreError) in try writeOffsets(target) }
         try refusals.note { () throws(ObjectStoreError) in try writeGroups(target) }
+        try refusals.note { () throws(ObjectStoreError) in
+            let sections = ShareGroupsPage.sections(of: target.broker, in: target.image)
+            try write(sections, as: ShareGroupsPage.prefix, target)
+        }
         try refusals.note { () throws(ObjectStoreError) in try writeSchemas(target) }
         try refusals.check()
     }
@@ -203,27 +207,29 @@ private struct WrittenPages: Sendable {
                 "\(GroupsPage.prefix)\(section.partition)", GroupsPage.contents(positions), target,
                 version: [Int64(section.epoch), status.endOffset.rawValue])
         }
-        guard inOnePage, !sections.isEmpty || served != nil else { return }
-        sections.sort { $0.partition < $1.partition }
-        let page = "\(GroupsPage.brokerPrefix)\(target.broker.nodeID)"
-        try findHandedOver(from: page, serving: sections.map(\.partition), target.catalog)
-        try write(page, GroupsPage.contents(sections + handedOver), target)
+        if inOnePage { try write(sections, as: GroupsPage.brokerPrefix, target) }
     }
 
     /// Until the new leader of a partition writes, this broker's page is the only one with its groups.
-    private mutating func findHandedOver(
-        from page: String, serving partitions: [Int32], _ catalog: TierCatalog
+    private mutating func write(
+        _ sections: [GroupsPage.Section], as prefix: String, _ target: Target
     ) throws(ObjectStoreError) {
-        guard partitions != served || !handedOver.isEmpty else { return }
-        let stored = try catalog.read(GroupsPage.brokerPrefix, GroupsPage.sections)
-        let own = stored.versions.firstIndex { $0.page == page }.map { stored.contents[$0] } ?? []
-        handedOver = own.filter { old in
-            !partitions.contains(old.partition)
-                && !stored.contents.joined().contains {
-                    $0.partition == old.partition && $0.epoch > old.epoch
-                }
+        let page = "\(prefix)\(target.broker.nodeID)"
+        guard !sections.isEmpty || served[page] != nil else { return }
+        let sections = sections.sorted { $0.partition < $1.partition }
+        let partitions = sections.map(\.partition)
+        if partitions != served[page] || handedOver[page]?.isEmpty == false {
+            let stored = try target.catalog.read(prefix, GroupsPage.sections)
+            let own = stored.versions.firstIndex { $0.page == page }.map { stored.contents[$0] }
+            handedOver[page] = own?.filter { old in
+                !partitions.contains(old.partition)
+                    && !stored.contents.joined().contains {
+                        $0.partition == old.partition && $0.epoch > old.epoch
+                    }
+            }
+            served[page] = partitions
         }
-        served = partitions
+        try write(page, GroupsPage.contents(sections + handedOver[page, default: []]), target)
     }
 
     /// Writes a page unless the store has these contents.

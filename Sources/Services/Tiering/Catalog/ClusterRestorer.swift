@@ -43,7 +43,10 @@ package struct ClusterRestorer {
             while draft.room > 0, let record = rest.popFirst() { draft.add(record) }
             return !rest.isEmpty
         }
-        if !stored.positions.isEmpty {
+        if !stored.shareStarts.isEmpty {
+            _ = try broker.topicCreator.createAutomatically(TopicName.shareGroupState, now: now)
+        }
+        if !stored.positions.isEmpty || !stored.shareStarts.isEmpty {
             _ = try broker.topicCreator.createAutomatically(TopicName.consumerOffsets, now: now)
         }
         while broker.syncs.runRound() {}
@@ -66,6 +69,14 @@ package struct ClusterRestorer {
         for position in stored.positions {
             guard let end = ends[position.partition] else { continue }
             try restore(position, upTo: end, now: now)
+        }
+        for (group, positions) in Dictionary(grouping: stored.shareStarts, by: \.group) {
+            let starts = positions.compactMap { start in
+                ends[start.partition].map {
+                    (start.partition, min(start.committed.offset, $0.rawValue))
+                }
+            }
+            try ShareGroupsPage.restore(group, at: starts, on: broker, now: now)
         }
         return offset
     }
@@ -174,7 +185,7 @@ package struct ClusterRestorer {
 }
 
 extension StoredCluster {
-    /// The features that its topics and tables need; the catalog itself has none.
+    /// The features that its topics, tables and groups need; the catalog itself has none.
     fileprivate var usedFeatures: [String] {
         let settings = image.topics.all.map { image.overrides(of: .topic($0.name)) }
             .filter { !$0.isEmpty }
@@ -184,5 +195,6 @@ extension StoredCluster {
             || settings.contains { $0.keys.contains { $0.hasPrefix(TopicSettings.lakeName) } }
         return (validates ? [SupportedFeature.validationVersion] : [])
             + (hasLake ? [SupportedFeature.lakeVersion] : [])
+            + (shareStarts.isEmpty ? [] : [SupportedFeature.shareVersion])
     }
 }

@@ -41,6 +41,8 @@ package struct StoredCluster: Sendable {
     /// In the order of their names.
     package private(set) var partitions: [Partition] = []
     package let positions: [GroupPosition]
+    /// The start offsets of share groups.
+    package let shareStarts: [GroupPosition]
     let schemas: SchemasPage?
     /// What the settings of each broker said of retention.
     let retention: [(node: Int32, defaults: RetentionDefaults)]
@@ -61,6 +63,7 @@ package struct StoredCluster: Sendable {
         let metadata = try catalog.read(MetadataPage.name) { MetadataPage.image(in: $0, of: name) }
         let groups = try catalog.read(GroupsPage.prefix, GroupsPage.positions)
         let committed = try catalog.read(GroupsPage.brokerPrefix, GroupsPage.sections)
+        let shares = try catalog.read(ShareGroupsPage.prefix, GroupsPage.sections)
         let retention = try catalog.read(RetentionDefaults.prefix) { RetentionDefaults($0) }
         let offsets = try catalog.read(OffsetsPage.prefix, OffsetsPage.rows)
         let schemas = try catalog.read(SchemasPage.name) { SchemasPage($0) }
@@ -81,24 +84,37 @@ package struct StoredCluster: Sendable {
                 epoch: Int32(clamping: version.numbers.first ?? 0), positions: positions)
         }
         // In one epoch a broker's page is newer than that of the partition.
-        var newest: [Int32: GroupsPage.Section] = [:]
-        for section in single + committed.contents.joined()
-        where section.epoch >= newest[section.partition]?.epoch ?? .min {
-            newest[section.partition] = section
+        positions = Self.positions(in: single + committed.contents.joined(), of: image)
+        // Pages have different ages, so a name may be in both.
+        let consumers = Set(positions.map(\.group))
+        shareStarts = Self.positions(in: Array(shares.contents.joined()), of: image).filter {
+            !consumers.contains($0.group)
         }
-        let all = newest.values.flatMap(\.positions).sorted(by: GroupPosition.isInOrder)
-        positions = all.filter { position in
-            image.topics[position.partition.topic].map { position.committed.isOf(topic: $0.id) }
-                ?? false
-        }
-        modified = max(metadata.modified, groups.modified, committed.modified, offsets.modified)
+        modified = max(
+            metadata.modified, groups.modified, committed.modified, offsets.modified,
+            shares.modified)
         damagedPages =
             metadata.damaged + groups.damaged + committed.damaged + offsets.damaged
-            + retention.damaged + schemas.damaged
+            + retention.damaged + schemas.damaged + shares.damaged
         let rows = Dictionary(grouping: offsets.contents.joined(), by: \.topicID)
         let since = Timestamp(rawValue: metadata.modified.rawValue - Self.proposalMs)
         for topic in image.topics.all.sorted(by: { $0.name < $1.name }) where !topic.isInternal {
             try add(topic, rows[topic.id] ?? [], manifestsSince: since, in: store)
+        }
+    }
+
+    /// What the last of the newest sections of each partition have for the topics of an image.
+    private static func positions(in sections: [GroupsPage.Section], of image: MetadataImage)
+        -> [GroupPosition]
+    {
+        var newest: [Int32: GroupsPage.Section] = [:]
+        for section in sections where section.epoch >= newest[section.partition]?.epoch ?? .min {
+            newest[section.partition] = section
+        }
+        return newest.values.flatMap(\.positions).sorted(by: GroupPosition.isInOrder).filter {
+            position in
+            image.topics[position.partition.topic].map { position.committed.isOf(topic: $0.id) }
+                ?? false
         }
     }
 

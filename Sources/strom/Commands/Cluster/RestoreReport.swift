@@ -25,7 +25,9 @@ struct RestoreReport {
     /// Nil after a dry run.
     let new: NewCluster?
 
-    private var groups: [String] { Set(cluster.positions.map(\.group)).sorted() }
+    private var groups: [String] {
+        Set((cluster.positions + cluster.shareStarts).map(\.group)).sorted()
+    }
 
     var lines: [String] {
         var table = Table("TOPIC", "PARTITION", "RESTORED", "NOT UPLOADED")
