@@ -57,8 +57,7 @@ extension Controller {
         typealias Registered = (epoch: Int64, hasCrashed: Bool)
         let decision = try decide(now: now) { draft -> Result<Registered, ClusterError> in
             if let error = refusal(draft) { return .failure(error) }
-            // Who takes leave has all its records on the disk when it ends.
-            let hasCrashed = draft.image.brokers[broker.id]?.isInControlledShutdown == false
+            let hasCrashed = draft.image.brokers[broker.id].map(broker.followsCrash) ?? false
             let epoch = draft.register(broker, after: formatted)
             if broker.hasAbandonedHistory {
                 draft.skipProducerIDs(for: broker.id, epoch: epoch, now: now)
@@ -108,7 +107,16 @@ extension Draft {
     {
         endOpenTransaction()
         addFirstRecords(formatted)
-        if broker.id == configuration.nodeID { finalizeFeatures(for: broker.id) }
+        // A broker that is left alone by a migration does not finish it.
+        let migration = (image.brokers[broker.id]?.features ?? []).filter {
+            $0 == .migration && image.isMigrating
+        }
+        let features =
+            broker.features
+            + migration.filter { !broker.features.areOfKafka && !broker.features.contains($0) }
+        if broker.id == configuration.nodeID, !features.contains(.migration) {
+            finalizeFeatures(for: broker.id)
+        }
         followLeastInSync()
         let before = image.brokers[broker.id]
         let isRepeated = before?.incarnation == broker.incarnation
@@ -116,7 +124,7 @@ extension Draft {
         let next = BrokerImage(
             id: broker.id, incarnation: broker.incarnation,
             epoch: epoch ?? offsetOfNextRecord.rawValue, endpoints: broker.endpoints,
-            rack: broker.rack, directories: broker.directories, features: broker.features,
+            rack: broker.rack, directories: broker.directories, features: features,
             isFenced: isRepeated ? before?.isFenced ?? true : true,
             isInControlledShutdown: isRepeated && before?.isInControlledShutdown == true)
         if next != before { add(.registerBroker(RegisterBrokerRecord(next))) }

@@ -92,6 +92,9 @@ extension Draft {
     ) throws(ClusterError) -> [(String, String?)] {
         try checkExists(resource)
         try checkLeastInSync(changes, of: resource)
+        for change in changes where change.operation != .delete {
+            if let refusal = image.migrationRefusal(of: change.name, change.value) { throw refusal }
+        }
         guard changes.count <= room else {
             throw .policyViolation("Excessively large number of changes per request.")
         }
@@ -184,6 +187,9 @@ extension Draft {
     func checkedTopicConfigs(
         _ configs: [(name: String, value: String?)], of topic: String
     ) throws(ClusterError) -> [String: String] {
+        for (name, value) in configs {
+            if let refusal = image.migrationRefusal(of: name, value) { throw refusal }
+        }
         do throws(SettingError) {
             let values = try TopicSettings.check(
                 Dictionary(configs.map { ($0.name, $0.value) }) { _, later in later },

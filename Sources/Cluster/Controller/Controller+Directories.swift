@@ -112,6 +112,12 @@ extension Draft {
             old = wanted
         } else if !image.hasDirectory(of: wanted, on: broker) {
             wanted = wanted.withoutInSync(broker)
+        } else if image.brokers[broker]?.features.areOfKafka == true,
+            !image.hasDirectory(of: before, on: broker)
+        {
+            // Kafka reports no loss: it names the directory in which it begins anew, or has an old log.
+            wanted = wanted.withoutRecords(of: broker)
+            old = wanted
         } else if before.missingDirectories.contains(directory) {
             wanted = wanted.afterReturn(of: directory, on: broker)
             old = wanted

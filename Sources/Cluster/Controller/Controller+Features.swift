@@ -62,6 +62,9 @@ extension Draft {
     fileprivate mutating func finalize(
         _ update: FeatureUpdate, _ members: Set<Int32>?
     ) throws(ClusterError) {
+        if update.feature == SupportedFeature.migration.name, update.level == 0 {
+            return try finishMigration(members)
+        }
         let present = image.features[update.feature, default: 0]
         if let complaint = unsupported(update, members: members)
             ?? complaint(about: update, at: present)
@@ -71,6 +74,16 @@ extension Draft {
             )
         }
         guard update.level != present else { return }
+        setLevel(of: update.feature, to: update.level)
+    }
+
+    /// Closes the way back to Apache Kafka, which cannot register at a level of Strom's.
+    private mutating func finishMigration(_ members: Set<Int32>?) throws(ClusterError) {
+        guard image.isMigrating else { return }
+        let update = FeatureUpdate(SupportedFeature.clusterVersion, to: 1, .upgrade)
+        if let complaint = unableNode(for: update, members) {
+            throw .invalidUpdateVersion("The migration needs Strom on all nodes. \(complaint)")
+        }
         setLevel(of: update.feature, to: update.level)
     }
 
@@ -106,12 +119,22 @@ extension Draft {
             : "Unsafe metadata downgrade is not supported in this version."
     }
 
-    /// Which node cannot do the level: this one, or one that is registered, fenced or not.
+    /// Why the cluster cannot have the level.
     func unsupported(_ update: FeatureUpdate, members: Set<Int32>? = nil) -> String? {
         guard update.level >= 0 else { return "A feature version cannot be less than 0." }
+        let isOwn = update.level > 0 && update.feature.hasPrefix("strom.")
+        return (isOwn ? image.migrationComplaint(about: update.feature) : nil)
+            ?? unableNode(for: update, members)
+    }
+
+    /// Which node cannot do the level: this one, or one that is registered, fenced or not.
+    ///
+    /// A controller of Kafka that a migration has removed stays registered for ever.
+    private func unableNode(for update: FeatureUpdate, _ members: Set<Int32>?) -> String? {
         let brokers = image.brokers.values.sorted { $0.id < $1.id }
         let controllers = image.controllers.values.sorted { $0.id < $1.id }
             .filter { $0.id != configuration.nodeID && members?.contains($0.id) != false }
+            .filter { image.clusterVersion == 0 || !$0.features.areOfKafka }
         let nodes =
             [("Local controller \(configuration.nodeID)", SupportedFeature.ofThisBuild)]
             + brokers.map { ("Broker \($0.id)", $0.features) }

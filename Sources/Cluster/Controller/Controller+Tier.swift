@@ -8,7 +8,9 @@ package import Syscalls
 extension Controller {
     /// Gives the cluster its ``MetadataImage/tierName``, unless it has one.
     package func nameTier(now: Timestamp) throws(ClusterError) -> Decision<String> {
-        try decide(now: now) { $0.nameTier() }
+        let check = try decide(now: now) { $0.image.migrationComplaint(about: "Tiered storage") }
+        if let complaint = check.value { throw .invalidConfig(complaint) }
+        return try decide(now: now) { $0.nameTier() }
     }
 }
 

@@ -208,7 +208,9 @@ package struct Draft {
     ///
     /// What may cost `_schemas` its records is counted in the same batch, so that the registry skips their ids (SR1).
     package mutating func add(_ record: MetadataRecord) {
-        if SchemasTopic.isLoss(record, in: image) { add(SchemasTopic.loss(after: image)) }
+        if SchemasTopic.isLoss(record, in: image), !image.isMigrating {
+            add(SchemasTopic.loss(after: image))
+        }
         let before = partition(changedBy: record)
         records.append(record)
         image.apply(record)

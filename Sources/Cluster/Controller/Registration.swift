@@ -15,6 +15,8 @@ package struct Registration: Sendable {
     package var storedEpochs: [StoredEpoch] = []
     /// Whether its logs are of metadata that the cluster does not continue.
     var hasAbandonedHistory = false
+    /// The epoch in which a broker of Kafka has closed its logs in order; -1 for none.
+    var previousEpoch: Int64 = -1
 
     package init(
         id: Int32, incarnation: Uuid, endpoints: [Endpoint], rack: String?, directories: [Uuid],
@@ -30,6 +32,13 @@ package struct Registration: Sendable {
 }
 
 extension Registration {
+    /// Whether its logs may lack records that the earlier incarnation had.
+    ///
+    /// Strom has all its records on the disk when it takes leave, and Kafka only when it has ended (KIP-966).
+    func followsCrash(of earlier: BrokerImage) -> Bool {
+        features.areOfKafka ? previousEpoch != earlier.epoch : !earlier.isInControlledShutdown
+    }
+
     /// Whether a broker that cannot tell a probe its incarnation has the addresses and a directory of an earlier one.
     ///
     /// Such are Apache Kafka and older builds. One process at a time listens at an address.

@@ -27,6 +27,7 @@ package final class AutoTopicCreator: Sendable {
         // With the defaults, the registry could not use its topic.
         let isOfRegistry =
             name == SchemasTopic.name && core.configuration.admin.services.contains(.registry)
+            && !core.image.isMigrating
         let topic =
             NewTopic.internalTopic(name, core.configuration, core.image, onlyVoter: core.onlyVoter)
             ?? (isOfRegistry ? core.schemasTopic : NewTopic(name: name))
@@ -81,6 +82,9 @@ extension BrokerCore {
     ///
     /// `done` is called once, on any thread, with the reason if the topic may not be there.
     package func createSchemasTopic(_ done: @escaping @Sendable (String?) -> Void) {
+        if let complaint = image.migrationComplaint(about: "The schema registry") {
+            return done(complaint)
+        }
         let topic = schemasTopic
         guard controller.isActive else {
             return member.ask(CreateTopicsRequest([topic]), of: quorum) { result in

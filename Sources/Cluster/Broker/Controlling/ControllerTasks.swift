@@ -19,7 +19,9 @@ enum ControllerTasks {
             try? broker.controller.returnLeaders(now: round.wallTime)
         }
         let growth = PeriodicTask(everyMs: 1000) { round in
-            guard broker.controller.isActive, broker.image.brokers.count > 1 else { return }
+            guard broker.controller.isActive, broker.image.brokers.count > 1,
+                !broker.image.isMigrating
+            else { return }
             let decision = try? broker.controller.replicateInternalTopics(now: round.wallTime)
             for topic in decision?.value ?? [] {
                 broker.brokerLog.log.info("an internal topic gets more replicas", ["topic": topic])

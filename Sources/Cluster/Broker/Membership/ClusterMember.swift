@@ -37,6 +37,9 @@ final class ClusterMember: Sendable {
         /// The controller was asked to register this node as a controller.
         var isRegisteringController = false
         var hasAbandonedHistory = false
+        var features: [SupportedFeature] = SupportedFeature.announced(isMigrating: false)
+        var succeedsKafka: Bool = false
+        var controller: ControllerImage?
     }
 
     let peers: any PeerNetwork
@@ -46,7 +49,7 @@ final class ClusterMember: Sendable {
     let registration: Registration
     let directoryEpochs: DirectoryEpochs
     /// What others are told of this controller; nil if the node is none.
-    let controller: ControllerImage?
+    var controller: ControllerImage? { state.withLock { $0.controller } }
     private let clock: @Sendable () -> Instant
     private let brokerLog: BrokerLog
     private let sessionMs: Int64
@@ -64,7 +67,6 @@ final class ClusterMember: Sendable {
         registration.storedEpochs = directoryEpochs.found
         self.registration = registration
         self.directoryEpochs = directoryEpochs
-        self.controller = controller
         self.identity = identity
         self.clock = clock
         self.brokerLog = brokerLog
@@ -75,7 +77,8 @@ final class ClusterMember: Sendable {
             target.withLock { $0.member }?.timeIsUp()
         }
         self.locator = locator(peers)
-        state = Monitor(State(lifecycle: BrokerLifecycle(heartbeatMs: heartbeatMs)))
+        state = Monitor(
+            State(lifecycle: BrokerLifecycle(heartbeatMs: heartbeatMs), controller: controller))
         target.withLock { $0.member = self }
     }
 
@@ -135,6 +138,16 @@ final class ClusterMember: Sendable {
 
     /// Notes an ``AbandonedHistory``, which the registration reports.
     func noteAbandonedHistory() { state.withLock { $0.hasAbandonedHistory = true } }
+
+    /// Notes that a migration from Apache Kafka is open, which the registrations report.
+    func noteMigration(succeedingKafka: Bool) {
+        let features = SupportedFeature.announced(isMigrating: true)
+        state.withLock { state in
+            state.features = features
+            state.controller?.features = features
+            state.succeedsKafka = succeedingKafka
+        }
+    }
 
     /// Sets the disks on which heartbeats report.
     func watch(_ disks: DiskWatch) { state.withLock { $0.disks = disks } }
@@ -243,6 +256,7 @@ final class ClusterMember: Sendable {
     private func register(with quorum: RaftQuorum) {
         var request = BrokerRegistrationRequest(registration, clusterID: identity.clusterID)
         request.hasAbandonedHistory = state.withLock { $0.hasAbandonedHistory }
+        request.features = state.withLock { $0.features }.map { .init($0) }
         ask(request, of: quorum) { [weak self] result in
             guard let self else { return }
             guard let response = try? result.get(), response.errorCode == 0 else {
@@ -296,8 +310,10 @@ final class ClusterMember: Sendable {
         let now = clock()
         let isNew = state.withLock { $0.lifecycle.failed(error, at: now) }
         state.wakeAll()
+        // Kafka keeps the session of a broker that has stopped.
+        let isExpected = state.withLock { $0.succeedsKafka && $0.lifecycle.isDuplicate }
         // These two pass: another node is about to lead, or a majority is away for a while.
-        if isNew, let error, error != .notController, error != .requestTimedOut {
+        if isNew, !isExpected, let error, error != .notController, error != .requestTimedOut {
             brokerLog.refusedByController(error)
         }
         proceed()
@@ -381,6 +397,5 @@ extension BrokerRegistrationRequest {
             return entry
         }
         listeners = registration.endpoints.map(Listeners.init)
-        features = SupportedFeature.ofThisBuild.map(Features.init)
     }
 }

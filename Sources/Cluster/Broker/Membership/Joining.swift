@@ -1,10 +1,12 @@
 import ClusterAlerts
+import ClusterController
 package import ClusterMetadata
 import ClusterRaft
 import Configuration
 import KafkaProtocol
 import Raft
 package import Syscalls
+import Telemetry
 
 /// The way of a broker into a cluster of several nodes.
 ///
@@ -12,13 +14,13 @@ package import Syscalls
 /// broker. No step waits for that, so one thread can drive many brokers.
 package struct Joining {
     private enum Stage {
-        case seeking, registering, done
+        case seeking, succeeding, registering, done
     }
 
     private let broker: LocalBroker
     private var core: BrokerCore { broker.core }
     /// Whether the cluster has never had a broker with this id; a voter that the settings name may have replaced its disk.
-    private let isStranger: Bool
+    private var isStranger: Bool
     private var stage = Stage.seeking
     /// Whether a refusal has made the broker ask for the id of the others' cluster.
     private var hasComparedIDs = false
@@ -54,6 +56,7 @@ package struct Joining {
     ) throws(ClusterError) -> Bool {
         if let failure = broker.failure { throw failure }
         if stage == .seeking { try seek(isElsewhere) }
+        if stage == .succeeding { try register() }
         if stage == .registering { try awaitRegistration(now: now) }
         return stage == .done
     }
@@ -76,8 +79,8 @@ package struct Joining {
             return waits.note(.metadata)
         }
         broker.nodesWriter.storeClusterNodes()
-        try register()
-        stage = .registering
+        try openReplicas()
+        stage = .succeeding
     }
 
     /// Ends the wait of a new node whose ids the others refuse.
@@ -100,8 +103,8 @@ package struct Joining {
         waits.note(.registration)
     }
 
-    /// Opens the replicas of a broker, and asks the controller to register it.
-    private func register() throws(ClusterError) {
+    /// Opens the replicas of a broker, and checks that it fits into the cluster.
+    private mutating func openReplicas() throws(ClusterError) {
         try core.reconciler.abandonedHistory.judge(
             by: core.quorum.admission.history, core.brokerLog.log)
         if core.reconciler.abandonedHistory.isPending { core.member.noteAbandonedHistory() }
@@ -109,10 +112,37 @@ package struct Joining {
         broker.admission.noteHistory()
         core.quorum.admission.history.storeBirth()
         core.member.note(metadataOffset: core.image.offset)
+        if core.image.isMigrating { try joinMigration() }
         guard core.configuration.roles.isBroker else { return }
         if isStranger {
             for service in broker.services { try service.checkFirstJoin(of: core.image) }
         }
+    }
+
+    private mutating func joinMigration() throws(ClusterError) {
+        let level = core.image.features[SupportedFeature.metadataVersion, default: 0]
+        guard level >= SupportedFeature.metadataVersionWithDirectories else {
+            throw .unsupported("A cluster of Apache Kafka needs metadata.version 3.7-IV2 or later")
+        }
+        let succeedsKafka = KafkaSuccession(of: core.nodeID, in: core.image) != nil
+        core.member.noteMigration(succeedingKafka: succeedsKafka)
+        // After a restart Kafka's controller calls any broker a duplicate, until the old session is over.
+        if core.image.brokers[core.nodeID]?.isFenced == true || succeedsKafka { isStranger = false }
+        core.brokerLog.log.info(
+            "the cluster can go back to Apache Kafka until `strom migrate finish`")
+    }
+
+    /// Asks the controller to register a broker, once a predecessor of Kafka's is out of the way.
+    private mutating func register() throws(ClusterError) {
+        guard core.configuration.roles.isBroker else { return stage = .registering }
+        if let succession = KafkaSuccession(of: core.nodeID, in: core.image) {
+            // A controller does not fence the broker with its own id.
+            guard succession.hasEnded || core.controller.isActive else {
+                return waits.note(.predecessor)
+            }
+            try succession.check(beside: core.member.registration.directories)
+        }
+        stage = .registering
         core.member.change { lifecycle, now in lifecycle.begin(at: now) }
     }
 

@@ -10,6 +10,8 @@ import Syscalls
 enum Wait {
     /// All committed records of the metadata log.
     case metadata
+    /// The controller has fenced the broker of Apache Kafka that had this id.
+    case predecessor
     /// The controller lets the broker take part.
     case registration
     /// Other brokers lead this one's partitions.
@@ -33,6 +35,9 @@ struct WaitReason: Equatable {
             (awaited, obstacle) = ("a majority of the voters to copy the metadata", facts.others)
         case (.metadata, let leader?):
             (awaited, obstacle) = ("the metadata of the controller", facts.fetching(from: leader))
+        case (.predecessor, _):
+            awaited = "the controller to fence Apache Kafka's broker \(broker.nodeID)"
+            obstacle = "it must stop, or be silent for broker.session.timeout.ms"
         case (.registration, let leader?):
             awaited = "the controller to register this broker"
             obstacle = facts.refusal(by: leader) ?? facts.registering(at: leader)

@@ -65,7 +65,9 @@ package final class ClusterGrowth: Sendable {
 
     /// Adds voters to a quorum that nobody has configured.
     private func growQuorum() {
-        guard core.configuration.quorum.voters.isEmpty, core.controller.isActive else { return }
+        guard core.configuration.quorum.voters.isEmpty, core.controller.isActive,
+            !core.image.isMigrating
+        else { return }
         let controllers = core.image.controllers.values.map { controller in
             let endpoints = controller.endpoints.map {
                 VoterEndpoint(listener: $0.name, host: $0.host, port: $0.port)

@@ -26,7 +26,7 @@ extension ClusterMember {
                 ? ControllerImage(
                     id: configuration.nodeID, incarnation: incarnation,
                     endpoints: environment.quorumEndpoints,
-                    features: SupportedFeature.ofThisBuild + [.kraftVersion]) : nil,
+                    features: SupportedFeature.announced(isMigrating: false)) : nil,
             identity: identity,
             heartbeatMs: configuration.quorum.heartbeatIntervalMs,
             sessionMs: configuration.membership.sessionTimeoutMs, clock: environment.clock,

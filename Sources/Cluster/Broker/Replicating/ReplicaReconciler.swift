@@ -319,7 +319,8 @@ final class ReplicaReconciler: Sendable {
                 )
             }
         }
-        assigner.report()
+        // A node in the place of Kafka begins empty on purpose.
+        if KafkaSuccession(of: node, in: image) == nil { assigner.report() }
         let threads = loadThreads(given: threads, logs: work.count)
         ThreadGroup.forEach(work.count, threads: threads, name: "strom-load") {
             [self, work] index in

@@ -8,7 +8,7 @@ package struct ControllerImage: Sendable, Equatable {
     package let incarnation: Uuid
     package let endpoints: [Endpoint]
     /// The versions of the cluster's features that it can do.
-    package let features: [SupportedFeature]
+    package var features: [SupportedFeature]
 
     package init(
         id: Int32, incarnation: Uuid, endpoints: [Endpoint], features: [SupportedFeature]

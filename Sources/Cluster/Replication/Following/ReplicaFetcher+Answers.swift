@@ -109,6 +109,10 @@ extension ReplicaFetcher {
             let start = Offset(rawValue: partition.logStartOffset)
             truncate(key, followed, from: position, at: .outOfRange(leaderStart: start))
             return nil
+        case .offsetOutOfRange:
+            fail(key, followed, because: "the leader answers \(ErrorCode.offsetOutOfRange)")
+            askForStart(key, followed, from: position)
+            return nil
         case .offsetMovedToTieredStorage:
             // What it must know of the end of the tier may have to be loaded first. It asks again at once
             // then, or the tier may have another end each time.
@@ -161,6 +165,30 @@ extension ReplicaFetcher {
                 fail(key, followed, because: "\(error)")
             }
             return nil
+        }
+    }
+
+    /// Begins anew where the leader's log does; Apache Kafka does not say that in its answer to a fetch.
+    private func askForStart(
+        _ key: PartitionKey, _ followed: Followed, from position: Replica.FetchPosition
+    ) {
+        guard let address = context.address(of: leader),
+            state.withLock({ $0.askedStarts.insert(key).inserted })
+        else { return }
+        let replica = followed.replica
+        context.network.send(
+            ListOffsetsRequest(startsOf: [(replica, followed.epoch)]),
+            over: ConnectionKey(to: .node(leader), for: .copies), to: [address],
+            timeoutMs: context.settings.socketTimeoutMs, minimumVersion: 4
+        ) { [weak self] result in
+            guard let self else { return }
+            state.withLock { _ = $0.askedStarts.remove(key) }
+            // A member of the in-sync set gives up only what the leader has deleted.
+            guard let start = (try? result.get())?.response.offsets[replica.partition],
+                start >= .zero,
+                start > position.offset || !replica.isInSync(context.node)
+            else { return }
+            truncate(key, followed, from: position, at: .outOfRange(leaderStart: start))
         }
     }
 

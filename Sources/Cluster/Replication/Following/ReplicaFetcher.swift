@@ -34,6 +34,8 @@ final class ReplicaFetcher: Sendable {
         var checksStoredAt: Instant?
         /// Partitions that are not fetched before these times.
         var paused: [PartitionKey: Instant] = [:]
+        /// Partitions for whose start the leader is being asked.
+        var askedStarts: Set<PartitionKey> = []
         /// A response is being read.
         var isReading = false
         var failures = 0

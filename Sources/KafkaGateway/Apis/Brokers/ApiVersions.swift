@@ -45,9 +45,11 @@ package enum ApiVersions: Api {
             response.incarnation = context.broker.incarnation
         }
         let kraft = (SupportedFeature.kraftVersion.name, context.broker.quorum.view.kraftVersion)
+        let isMigrating = context.image.isMigrating
+        let migration: (String, Int16) = (SupportedFeature.migration.name, isMigrating ? 1 : 0)
         let finalized =
             context.image.features.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
-            + (kraft.1 > 0 ? [kraft] : [])
+            + [kraft, migration].filter { $0.1 > 0 }
         response.finalizedFeaturesEpoch = context.image.offset.rawValue
         response.finalizedFeatures = finalized.map { name, level in
             var feature = ApiVersionsResponse.FinalizedFeatures()
@@ -56,7 +58,7 @@ package enum ApiVersions: Api {
             feature.maxVersionLevel = level
             return feature
         }
-        let supported = SupportedFeature.ofThisBuild + [.kraftVersion]
+        let supported = SupportedFeature.announced(isMigrating: isMigrating)
         response.supportedFeatures =
             supported
             .filter { context.version >= 4 || $0.versions.lowerBound > 0 }

@@ -113,6 +113,12 @@ struct ConfigAlteration {
     private static func complaint<Change: AskedChange>(
         about changes: [Change], of resource: ConfigResource, in context: RequestContext
     ) -> ClusterError? {
+        // A controller of Kafka would store some of Strom's configs.
+        for change in changes.compactMap(\.change) where change.operation != .delete {
+            if let refusal = context.image.migrationRefusal(of: change.name, change.value) {
+                return refusal
+            }
+        }
         guard !context.connection.isForwarded, resource.kind == .broker else { return nil }
         guard !resource.name.isEmpty else { return misspelling(in: changes, in: context) }
         let own = String(context.broker.nodeID)

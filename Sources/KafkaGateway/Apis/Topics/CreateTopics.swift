@@ -18,6 +18,14 @@ package enum CreateTopics: Api {
 
     package static func isForController(_ request: CreateTopicsRequest) -> Bool { true }
 
+    /// A controller of Kafka would not say why it refuses Strom's configs.
+    package static func isRefusedByBroker(
+        _ request: CreateTopicsRequest, in context: RequestContext
+    ) -> Bool {
+        !request.topics.isEmpty
+            && request.topics.allSatisfy { $0.migrationRefusal(in: context.image) != nil }
+    }
+
     typealias Entry = CreateTopicsResponse.Topics
 
     package static func begin(
@@ -49,7 +57,10 @@ package enum CreateTopics: Api {
                 response, at: decision.offset, late: late(response), in: context)
         } catch {
             var response = CreateTopicsResponse()
-            response.topics = request.topics.map { refusal($0.name, error.code, error.message) }
+            response.topics = request.topics.map { topic in
+                let reason = topic.migrationRefusal(in: context.image) ?? error
+                return refusal(topic.name, reason.code, reason.message)
+            }
             return .reply(context.reply(response))
         }
     }
@@ -102,6 +113,12 @@ package enum CreateTopics: Api {
             return config
         }
         return entry
+    }
+}
+
+extension CreateTopicsRequest.Topics {
+    fileprivate func migrationRefusal(in image: MetadataImage) -> ClusterError? {
+        configs.compactMap { image.migrationRefusal(of: $0.name, $0.value) }.first
     }
 }
 

@@ -1,0 +1,40 @@
+package import KafkaMessages
+package import KafkaProtocol
+package import LogEngine
+
+extension ListOffsetsRequest {
+    /// Asks the leader of these epochs where its logs begin.
+    package init(startsOf asked: [(replica: Replica, epoch: LeaderEpoch)]) {
+        self.init()
+        replicaId = -1
+        for (replica, epoch) in asked {
+            if topics.last?.name != replica.partition.topic {
+                var topic = Topics()
+                topic.name = replica.partition.topic
+                topics.append(topic)
+            }
+            var partition = Topics.Partitions()
+            partition.partitionIndex = replica.partition.partition.rawValue
+            partition.currentLeaderEpoch = epoch.rawValue
+            partition.timestamp = Self.earliest
+            topics[topics.count - 1].partitions.append(partition)
+        }
+    }
+
+    private static let earliest: Int64 = -2
+}
+
+extension ListOffsetsResponse {
+    /// The offsets of the partitions without an error.
+    package var offsets: [TopicPartition: Offset] {
+        var found: [TopicPartition: Offset] = [:]
+        for topic in topics {
+            for partition in topic.partitions where partition.errorCode == 0 {
+                let index = PartitionIndex(rawValue: partition.partitionIndex)
+                found[TopicPartition(topic: topic.name, partition: index)] = Offset(
+                    rawValue: partition.offset)
+            }
+        }
+        return found
+    }
+}

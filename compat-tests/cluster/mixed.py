@@ -1,0 +1,121 @@
+"""Clusters in which Apache Kafka takes part, played by a double."""
+
+import contextlib
+import pathlib
+import re
+import subprocess
+import uuid
+
+from conformance.lib.broker import connect
+from kafka_double import KafkaDouble
+from lib.cluster import Cluster, Node, until
+from lib.strom import NotReady, binary
+
+SETTINGS = ["strom.feature.upgrade.enable=false", "broker.session.timeout.ms=300000"]
+UNSUPPORTED_VERSION = 35
+FINISH = ["cluster", "downgrade", "--feature", "strom.migration=0"]
+
+
+@contextlib.contextmanager
+def beside_kafka():
+    """Strom is node 1 and the controller, and Kafka node 2."""
+    with Cluster.joined(1, SETTINGS) as cluster, KafkaDouble(2, cluster.nodes[0]) as kafka:
+        kafka.start()
+        yield cluster, cluster.nodes[0], kafka
+
+
+def strom(node: Node, *words: str) -> str:
+    """Runs a command, and returns its complaint."""
+    done = subprocess.run([binary(), *words, "-b", node.bootstrap], capture_output=True, text=True, timeout=60)
+    return f"{done.returncode}: {done.stdout}{done.stderr}" if done.returncode else ""
+
+
+def call(node: Node, name: str, version: int, **fields) -> dict:
+    with connect(to=node.bootstrap) as connection:
+        return connection.call(name, version, fields)
+
+
+def place(node: Node, name: str, replicas: list[int]) -> uuid.UUID:
+    """Creates a topic with one partition that needs all its replicas."""
+    wish = {
+        "Name": name, "NumPartitions": -1, "ReplicationFactor": -1, "Assignments": [{"BrokerIds": replicas}],
+        "Configs": [{"Name": "min.insync.replicas", "Value": str(len(replicas))}],
+    }
+    answer = call(node, "CreateTopics", 7, Topics=[wish], timeoutMs=20000)["Topics"][0]
+    assert answer["ErrorCode"] == 0, answer
+    return answer["TopicId"]
+
+
+def eligible(node: Node, name: str) -> list[int]:
+    answer = call(node, "DescribeTopicPartitions", 0, Topics=[{"Name": name}])
+    return answer["Topics"][0]["Partitions"][0]["EligibleLeaderReplicas"] or []
+
+
+def own_levels(node: Node) -> set[str]:
+    answer = call(node, "ApiVersions", 4, ClientSoftwareName="test", ClientSoftwareVersion="1")
+    return {each["Name"] for each in answer["FinalizedFeatures"] if each["Name"].startswith("strom.")}
+
+
+def kafka_leads(_: int) -> None:
+    """A follower finds the start of Kafka's log, which OFFSET_OUT_OF_RANGE does not name."""
+    with beside_kafka() as (_, first, kafka):
+        place(first, "trimmed", [2, 1])
+        until(lambda: kafka.START + 1 in kafka.fetched, "a fetch behind the record")
+
+
+def kafka_returns(_: int) -> None:
+    """Kafka stays eligible after a clean stop, but not if it died while stopping, or names another directory."""
+    with beside_kafka() as (_, first, kafka):
+        for name, is_clean, is_moved in (("clean", True, False), ("killed", False, False), ("moved", True, True)):
+            topic = place(first, name, [2, 1])
+            kafka.stop()
+            assert eligible(first, name) == [2]
+            kafka.directory = uuid.uuid4() if is_moved else kafka.directory
+            kafka.start(is_clean)
+            places = [{"Id": kafka.directory, "Topics": [{"TopicId": topic, "Partitions": [{}]}]}]
+            assert kafka.ask("AssignReplicasToDirs", 0, BrokerEpoch=kafka.epoch, Directories=places)["ErrorCode"] == 0
+            assert eligible(first, name) == ([2] if name == "clean" else []), name
+
+
+def kafka_needed(_: int) -> None:
+    """Strom does not take the place of a Kafka that has the only copy of a partition."""
+    with beside_kafka() as (cluster, first, kafka):
+        place(first, "single", [2])
+        kafka.stop()
+        cluster.nodes.append(Node([*SETTINGS, "node.id=2"], ["--join", first.bootstrap]))
+        with contextlib.suppress(NotReady):
+            cluster.nodes[1].start()
+        assert "No other broker is in sync for single-0" in cluster.nodes[1].last_words()
+
+
+def kafka_replaced(_: int) -> None:
+    """The metadata gets nothing of Strom's own until the migration is finished, also without a node of Kafka."""
+    wishes = (
+        "config set --topic plain strom.durability=async",
+        "config set --topic plain confluent.value.schema.validation=true",
+        "config set --group workers errors.deadletterqueue.topic.name=dlq.workers",
+        "topic create quick --config strom.durability=async",
+        "cluster upgrade --feature strom.cluster.version=1",
+    )
+    with beside_kafka() as (cluster, first, kafka):
+        place(first, "plain", [1])
+        assert "Broker 2 does not support" in strom(first, *FINISH)
+        kafka.stop()
+        second = cluster.join([*SETTINGS, "node.id=2", "process.roles=broker"])
+        second.restart()
+        for node in cluster.nodes:
+            assert own_levels(node) == {"strom.migration"}
+            for wish in wishes:
+                assert "strom migrate finish" in (told := strom(node, *wish.split())), (wish, told)
+        place(first, "_schemas", [1])
+        assert call(first, "DeleteTopics", 3, TopicNames=["_schemas"], TimeoutMs=20000)["Responses"][0]["ErrorCode"] == 0
+        log = pathlib.Path(f"{first.data}/__cluster_metadata-0/{0:020}.log").read_bytes()
+        assert {name for name in re.findall(rb"strom\.[a-z.]+", log) if b".version" not in name} == {b"strom.migration"}
+        # Kafka's controller with dynamic voters refuses a broker that does not list it.
+        assert b"kraft.version\0\0\0\1\0\x10strom.migration" in log
+
+        assert strom(second, *FINISH) == ""
+        until(lambda: all(own_levels(node) == {"strom.cluster.version"} for node in cluster.nodes), "the finish")
+        assert [strom(second, *wish.split()) for wish in wishes] == [""] * len(wishes)
+        kafka.node = 3
+        assert kafka.register() == UNSUPPORTED_VERSION
