@@ -74,9 +74,9 @@ extension KafkaClient {
         }
     }
 
-    /// Some settings of many topics, without the topics whose settings this client may not read.
+    /// Some settings of many topics, or all for nil, without the topics whose settings this client may not read.
     package func configs(
-        _ keys: [String], ofTopics topics: [String]
+        _ keys: [String]?, ofTopics topics: [String]
     ) throws(ClientError) -> [String: [DescribeConfigsResponse.Results.Configs]] {
         var found: [String: [DescribeConfigsResponse.Results.Configs]] = [:]
         for batch in topics.batches {

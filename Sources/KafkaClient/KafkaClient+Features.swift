@@ -37,18 +37,7 @@ package struct FeatureStep: Equatable, Sendable {
 extension KafkaClient {
     /// The features that a broker supports, sorted by name.
     package func features() throws(ClientError) -> [ClusterFeature] {
-        var request = ApiVersionsRequest()
-        request.clientSoftwareName = identity.software
-        request.clientSoftwareVersion = identity.version
-        let response = try ask(request)
-        let finalized = Dictionary(
-            response.finalizedFeatures.map { ($0.name, $0.maxVersionLevel) }, uniquingKeysWith: max)
-        return response.supportedFeatures.map { feature in
-            ClusterFeature(
-                name: feature.name, lowest: feature.minVersion, highest: feature.maxVersion,
-                finalized: finalized[feature.name, default: 0])
-        }
-        .sorted { $0.name < $1.name }
+        try ask(ApiVersionsRequest(from: identity)).features
     }
 
     /// Changes the levels of features: of all of them, or of none.
@@ -91,5 +80,27 @@ extension KafkaClient {
         guard connection.version(of: UpdateFeaturesRequest.self) ?? 0 >= 1 else {
             throw .notSupported(address: connection.address.description, api: .updateFeatures)
         }
+    }
+}
+
+extension ApiVersionsRequest {
+    init(from identity: ClientIdentity) {
+        self.init()
+        clientSoftwareName = identity.software
+        clientSoftwareVersion = identity.version
+    }
+}
+
+extension ApiVersionsResponse {
+    /// Sorted by name.
+    var features: [ClusterFeature] {
+        let finalized = Dictionary(
+            finalizedFeatures.map { ($0.name, $0.maxVersionLevel) }, uniquingKeysWith: max)
+        return supportedFeatures.map { feature in
+            ClusterFeature(
+                name: feature.name, lowest: feature.minVersion, highest: feature.maxVersion,
+                finalized: finalized[feature.name, default: 0])
+        }
+        .sorted { $0.name < $1.name }
     }
 }

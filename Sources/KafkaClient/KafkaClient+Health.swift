@@ -2,9 +2,9 @@ package import KafkaMessages
 import KafkaProtocol
 
 extension KafkaClient {
-    /// A connection of its own to a node; nil if the node does not answer within two seconds.
-    package func probe(_ address: BootstrapAddress) -> NodeProbe? {
-        let connection = try? connect(to: address, timeoutMs: min(timeoutMs, 2000))
+    /// A connection of its own to a node; nil if the node does not answer in time.
+    package func probe(_ address: BootstrapAddress, withinMs limitMs: Int32 = 2000) -> NodeProbe? {
+        let connection = try? connect(to: address, timeoutMs: min(timeoutMs, limitMs))
         return connection.map(NodeProbe.init)
     }
 

@@ -75,7 +75,7 @@ extension KafkaClient {
 }
 
 extension LogDirectory {
-    fileprivate init(_ told: DescribeLogDirsResponse.Results, of broker: Int32) {
+    init(_ told: DescribeLogDirsResponse.Results, of broker: Int32) {
         self.broker = broker
         path = told.logDir
         error = ErrorCode(rawValue: told.errorCode)

@@ -85,7 +85,7 @@ struct Root: ParsableCommand {
             Serve.self, Topic.self, Produce.self, Consume.self, SchemaCommand.self, Group.self,
             Txn.self,
             ClusterCommand.self, Config.self, User.self, AclCommand.self, Quota.self, Cert.self,
-            Storage.self, Doctor.self, Mirror.self, LogCommand.self, TierCommand.self,
+            Storage.self, Doctor.self, Migrate.self, Mirror.self, LogCommand.self, TierCommand.self,
             LakeCommand.self, Perf.self,
         ])
 

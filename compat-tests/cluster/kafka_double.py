@@ -76,10 +76,13 @@ class Answers(socketserver.StreamRequestHandler):
                 frame = self.rfile.read(int.from_bytes(size, "big"))
                 key, version, number, length = struct.unpack_from(">hhih", frame)
                 api = wire.api(key)
-                respond = {"ApiVersions": self.versions, "Fetch": self.fetch, "ListOffsets": self.starts}[api.name]
+                respond = self.answers()[api.name]
                 body = api.encode_response(version, respond(api.decode_request(version, frame[11 + length:])))
                 reply = struct.pack(">i", number) + (b"" if api.name == "ApiVersions" else b"\0") + body
                 self.wfile.write(struct.pack(">i", len(reply)) + reply)
+
+    def answers(self) -> dict:
+        return {"ApiVersions": self.versions, "Fetch": self.fetch, "ListOffsets": self.starts}
 
     def versions(self, _: dict) -> dict:
         return {"ApiKeys": [{"ApiKey": key, "MaxVersion": most} for key, most in ((1, 17), (2, 9), (18, 4))]}

@@ -74,6 +74,7 @@ extension ClusterOverview {
     }
 
     private func upgrade(_ options: String) -> [ClusterProblem] {
+        guard !isMigrating else { return [.openMigration(options)] }
         let gains = [
             (
                 name: SupportedFeature.clusterVersion,

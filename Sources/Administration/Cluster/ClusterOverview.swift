@@ -36,6 +36,8 @@ package struct ClusterOverview {
     let usableBrokers: Int
     /// Whether `controller.quorum.voters` names the voters, so that no command changes them.
     var hasNamedVoters = false
+    /// Whether the cluster can still go back to Apache Kafka.
+    var isMigrating: Bool = false
 
     /// A node that has asked for no metadata for this long is down; the leader resigns after the same time.
     package static let longestSilenceMs: Int64 = 3000

@@ -106,6 +106,7 @@ package struct ClusterSurvey {
         overview.hasNamedVoters = features.contains {
             $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
         }
+        overview.isMigrating = features.showOpenMigration
         overview.upgradableFeatures = features.filter(\.followsUpgrades)
             .filter { $0.finalized < $0.highest }.map(\.name)
     }

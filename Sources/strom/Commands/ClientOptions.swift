@@ -44,11 +44,18 @@ final class ClientOptions: ParsableArguments {
             visibility: .hidden))
     var givenProperties: [KeyValue] = []
 
+    /// The options with which a suggested command reaches the same brokers, after a blank.
+    var repeated: String {
+        (bootstrap.map { " -b \($0)" } ?? "")
+            + (propertiesFile.map { " --command-config \($0.text)" } ?? "")
+    }
+
     /// A client for those brokers; nothing is connected yet.
     ///
     /// It tries for `longestMs` at most, even if --timeout allows more.
-    func client(longestMs: Int64 = .max) throws -> KafkaClient {
-        let properties = try properties()
+    func client(longestMs: Int64 = .max, with other: ClientProperties? = nil) throws -> KafkaClient
+    {
+        let properties = try other ?? properties()
         let client = KafkaClient(
             bootstrap: try BootstrapAddress.parse(brokers(properties)),
             identity: try identity(properties),

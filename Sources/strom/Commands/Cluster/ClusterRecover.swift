@@ -126,9 +126,7 @@ struct ClusterRecover: ParsableCommand {
     private func confirm() throws {
         guard !yes else { return }
         try Output.print(["", "Type yes to continue:"])
-        guard readLine() == "yes" else {
-            throw Failure("nothing was changed", advice: "--yes continues without a question.")
-        }
+        try Consent.read()
     }
 
     private func recovering<Result>(

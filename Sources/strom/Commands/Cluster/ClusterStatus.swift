@@ -28,9 +28,7 @@ struct ClusterStatus: ParsableCommand {
 
     func run() throws {
         let overview = try ClusterSurvey(options).overview()
-        let given =
-            (options.bootstrap.map { " -b \($0)" } ?? "")
-            + (options.propertiesFile.map { " --command-config \($0.text)" } ?? "")
+        let given = options.repeated
         let problems = overview.problems(options: given)
         let suggestions = overview.suggestions(options: given)
         if options.json {

@@ -2,6 +2,7 @@ import Administration
 internal import ArgumentParser
 import ClusterMetadata
 import KafkaClient
+import Text
 
 /// `strom cluster upgrade`.
 struct ClusterUpgrade: ParsableCommand {
@@ -29,7 +30,13 @@ struct ClusterUpgrade: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        let steps = Self.steps(levels, from: try client.features())
+        let features = try client.features()
+        guard !features.showOpenMigration else {
+            throw Failure(
+                "a migration is open, and higher levels can close the way back to Apache Kafka",
+                advice: "Run `strom migrate finish` first.")
+        }
+        let steps = Self.steps(levels, from: features)
         if !steps.isEmpty { try client.update(steps, onlyValidating: levels.dryRun) }
         try FeatureStep.report(steps, isDryRun: levels.dryRun, asJSON: options.json)
     }

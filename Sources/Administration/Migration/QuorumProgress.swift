@@ -1,0 +1,45 @@
+import KafkaMessages
+
+/// What the nodes have fetched of the metadata between two looks at the quorum.
+///
+/// One look proves nothing: the leader remembers the last fetch of a process that has ended since.
+struct QuorumProgress {
+    /// A node's copy of the metadata log.
+    struct Copy {
+        var isLeader: Bool = false
+        var isVoter: Bool = false
+        var isFetching: Bool = false
+        /// It has all that was committed at the first look.
+        var isComplete: Bool = false
+        /// It fetches for another data directory than the one that votes.
+        var hasNewDirectory: Bool = false
+    }
+
+    /// By node: those of the voters, and of the observers that were heard of lately.
+    private(set) var copies: [Int32: Copy] = [:]
+
+    init(from first: ClusterOverview.Quorum, to last: ClusterOverview.Quorum) {
+        // The leader's last fetch is the time on its clock.
+        let begin =
+            first.currentVoters.first { $0.replicaId == first.leaderId }?.lastFetchTimestamp ?? -1
+        let isComparable = first.leaderEpoch == last.leaderEpoch && first.highWatermark >= 0
+        for voter in last.currentVoters {
+            let isLeader = voter.replicaId == last.leaderId
+            let isFetching = isLeader || voter.lastFetchTimestamp > begin
+            copies[voter.replicaId] = Copy(
+                isLeader: isLeader, isVoter: true, isFetching: isFetching,
+                isComplete: isComparable && isFetching && voter.logEndOffset >= first.highWatermark)
+        }
+        for observer in last.observers.sorted(by: { $0.lastFetchTimestamp < $1.lastFetchTimestamp })
+        where observer.lastFetchTimestamp > begin - ClusterOverview.longestSilenceMs {
+            var copy = copies[observer.replicaId] ?? Copy()
+            let voter = last.currentVoters.first { $0.replicaId == observer.replicaId }
+            if observer.lastFetchTimestamp > max(begin, voter?.lastFetchTimestamp ?? -1) {
+                copy.isFetching = true
+                copy.isComplete = isComparable && observer.logEndOffset >= first.highWatermark
+                copy.hasNewDirectory = copy.isVoter
+            }
+            copies[observer.replicaId] = copy
+        }
+    }
+}

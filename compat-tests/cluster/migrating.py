@@ -1,0 +1,74 @@
+"""The commands `strom migrate check`, `status` and `finish`."""
+
+import json
+import subprocess
+
+from described_kafka import DescribedKafka
+from lib.cluster import until
+from lib.strom import binary
+from mixed import SETTINGS, beside_kafka, own_levels
+
+
+def run(target, words: str, code: int = 0, answer: str = "") -> subprocess.CompletedProcess:
+    command = [binary(), *words.split(), "-b", target.bootstrap]
+    done = subprocess.run(command, input=answer, capture_output=True, text=True, timeout=120)
+    assert done.returncode == code, done
+    return done
+
+
+def step(target, flags: str = "", code: int = 0) -> tuple:
+    told = json.loads(run(target, f"migrate status --json {flags}", code).stdout)["next"]
+    return told["action"], told["node"]
+
+
+def migration_checked(_: int) -> None:
+    """`migrate check` fails for a blocker, and finds the topics that its user may not see."""
+    with DescribedKafka() as kafka:
+        assert "0 blockers, 0 warnings" in run(kafka, "migrate check --strict").stdout
+        assert "Kafka still runs on node 1, node 2, node 3" in run(kafka, "migrate finish --yes", 1).stderr
+        kafka.settings = {"metric.reporters": "com.example.Reporter", "super.users": None}
+        assert "com.example.Reporter (node 1, node 2, node 3)" in run(kafka, "migrate check").stdout
+        run(kafka, "migrate check --strict", 1)
+        kafka.hidden = ["salaries"]
+        worst = json.loads(run(kafka, "migrate check --json", 1).stdout)["findings"][0]
+        assert (worst["verdict"], worst["check"], worst["subjects"]) == ("blocker", "rights", ["salaries"])
+        assert step(kafka, "--wait", 1) == ("blocked", None)
+
+
+def migration_doubted(_: int) -> None:
+    """`migrate status` does not believe what the cluster remembers of a node's last process."""
+    with DescribedKafka() as kafka:
+        assert (step(kafka), step(kafka, "--back")) == (("replace", 2), ("done", None))
+        kafka.in_sync[3] = [1, 2]
+        assert step(kafka) == ("wait", 3)
+        assert "--timeout has passed" in run(kafka, "migrate status --wait --timeout 1", 1).stderr
+        kafka.in_sync[3] = [1, 2, 3]
+        for voter in ({"LogEndOffset": 49}, {"LastFetchTimestamp": next(kafka.clock)}):
+            kafka.voters[3] = voter
+            assert step(kafka) == ("wait", 3), voter
+        kafka.observers = [3]
+        assert step(kafka) == ("vote", 3)
+
+
+def migration_finished(_: int) -> None:
+    """Only `migrate finish` closes the way back, when Kafka is gone and the operator agrees."""
+    with beside_kafka() as (cluster, first, kafka):
+        kafka.stop()
+        kafka.shutdown()
+        kafka.server_close()
+        assert "node 2 is down" in run(first, "migrate finish --yes", 1).stderr
+        cluster.join([*SETTINGS, "node.id=2", "process.roles=broker"])
+        assert step(first, "--wait") == ("finish", None)
+        advice = run(first, "cluster status").stdout
+        assert "strom migrate status" in advice and "cluster upgrade" not in advice
+        assert "way back" in run(first, "cluster upgrade --feature share.version=1", 1).stderr
+        assert run(first, "migrate finish --dry-run").stdout == "can be done\n"
+        for answer in ("", "no\n"):
+            assert "closes the way back" in run(first, "migrate finish", 1, answer).stderr
+        assert own_levels(first) == {"strom.migration"}
+
+        assert json.loads(run(first, "migrate finish --json", 0, "yes\n").stdout)["executed"]
+        until(lambda: all(own_levels(node) == {"strom.cluster.version"} for node in cluster.nodes), "the finish")
+        assert "nothing to do" in run(first, "migrate finish").stdout
+        assert (step(first), step(first, "--back")) == (("done", None), ("blocked", None))
+        run(first, "cluster upgrade")
