@@ -2,12 +2,12 @@ package import KafkaMessages
 
 /// What a node itself has and believes; each answer is nil if it does not tell.
 extension NodeProbe {
-    /// Its features, and the offset of the metadata from which it has their levels.
-    package func features() -> (all: [ClusterFeature], offset: Int64)? {
+    /// The features that it supports.
+    package func features() -> [ClusterFeature]? {
         guard let response = try? connection.ask(ApiVersionsRequest(from: connection.client)),
             response.errorCode == 0
         else { return nil }
-        return (response.features, response.finalizedFeaturesEpoch)
+        return response.features
     }
 
     /// The brokers and all topics.

@@ -54,7 +54,8 @@ class DescribedKafka(contextlib.ExitStack):
         return {**self.brokers("NodeId"), "Topics": refused or [{"Name": "orders", "Partitions": [partition]}]}
 
     def quorum(self, _: dict) -> dict:
-        fresh = {"LogEndOffset": 50, "LastFetchTimestamp": next(self.clock)}
+        now = next(self.clock)
+        fresh = {"LogEndOffset": 50, "LastFetchTimestamp": now, "LastCaughtUpTimestamp": now}
         return {"Topics": [{"Partitions": [{
             "LeaderId": 1, "HighWatermark": 50,
             "CurrentVoters": [{"ReplicaId": node, **fresh, **own} for node, own in self.voters.items()],

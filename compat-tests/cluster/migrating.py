@@ -43,7 +43,7 @@ def migration_doubted(_: int) -> None:
         assert step(kafka) == ("wait", 3)
         assert "--timeout has passed" in run(kafka, "migrate status --wait --timeout 1", 1).stderr
         kafka.in_sync[3] = [1, 2, 3]
-        for voter in ({"LogEndOffset": 49}, {"LastFetchTimestamp": next(kafka.clock)}):
+        for voter in ({"LogEndOffset": 49}, {"LastCaughtUpTimestamp": 1000}, {"LastFetchTimestamp": next(kafka.clock)}):
             kafka.voters[3] = voter
             assert step(kafka) == ("wait", 3), voter
         kafka.observers = [3]
@@ -58,6 +58,8 @@ def migration_finished(_: int) -> None:
         kafka.server_close()
         assert "node 2 is down" in run(first, "migrate finish --yes", 1).stderr
         cluster.join([*SETTINGS, "node.id=2", "process.roles=broker"])
+        # The log of an idle cluster then ends with records of the quorum itself.
+        first.restart()
         assert step(first, "--wait") == ("finish", None)
         advice = run(first, "cluster status").stdout
         assert "strom migrate status" in advice and "cluster upgrade" not in advice

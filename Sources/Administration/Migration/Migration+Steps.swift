@@ -52,6 +52,8 @@ extension Migration {
             voters.count % 2 == 0
             ? nodes.first { $0.isController && !$0.copy.isVoter && $0.copy.isComplete } : nil
         guard let node = removed ?? voters.first(where: \.copy.hasNewDirectory) else { return nil }
+        // Strom may yet refuse to take the place of this broker.
+        guard node.state != .notServing else { return nil }
         let removal = node.copy.isVoter ? "strom cluster remove-voter \(node.id)\(options) && " : ""
         // Scripts give the command to a shell, and the endpoint is the cluster's text.
         let endpoint =

@@ -78,7 +78,9 @@ package struct Migration {
                 let index = place(of: id)
                 nodes[index].isBroker = true
                 nodes[index].replicas += 1
-                if partition.inSync.contains(id) { nodes[index].replicasInSync += 1 }
+                if nodes[index].isServing, partition.inSync.contains(id) {
+                    nodes[index].replicasInSync += 1
+                }
             }
         }
     }

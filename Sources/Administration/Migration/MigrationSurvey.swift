@@ -30,9 +30,9 @@ package struct MigrationSurvey {
             migration.nodes[index].address = broker.address
             migration.nodes[index].isBroker = true
         }
-        let committed = try addQuorum(to: &migration)
+        try addQuorum(to: &migration)
         for index in migration.nodes.indices {
-            let view = visit(&migration.nodes[index], of: migration.clusterID, committed: committed)
+            let view = visit(&migration.nodes[index], of: migration.clusterID)
             if let view { migration.add(view) }
         }
         migration.countReplicas()
@@ -47,8 +47,7 @@ package struct MigrationSurvey {
             onlyValidating: onlyValidating)
     }
 
-    /// Returns the high watermark at the first look.
-    private func addQuorum(to migration: inout Migration) throws(ClientError) -> Int64 {
+    private func addQuorum(to migration: inout Migration) throws(ClientError) {
         let (first, voters) = try client.quorumWithNodes()
         let wait = Wait(limitMs: ClusterOverview.longestSilenceMs) { _ in }
         var progress = QuorumProgress(from: first, to: first)
@@ -61,7 +60,6 @@ package struct MigrationSurvey {
             migration.nodes[index].copy = copy
         }
         addControllers(voters, to: &migration)
-        return first.highWatermark
     }
 
     /// Only controllers know the addresses of those among them that do not vote.
@@ -89,7 +87,7 @@ package struct MigrationSurvey {
     }
 
     /// Asks the node itself, since the others may still describe its predecessor; returns a broker's view.
-    private func visit(_ node: inout MigrationNode, of cluster: String, committed: Int64)
+    private func visit(_ node: inout MigrationNode, of cluster: String)
         -> MetadataResponse?
     {
         let id = node.id
@@ -98,9 +96,7 @@ package struct MigrationSurvey {
                 address, withinMs: Self.longestAnswerMs),
             let features = probe.features(), probe.cluster()?.clusterId ?? cluster == cluster
         else { return nil }
-        node.features = features.all
-        // Kafka's controllers tell the offset at which a feature last changed.
-        if node.program == .strom, features.offset < committed - 1 { node.copy.isComplete = false }
+        node.features = features
         node.hasDiskFault = probe.alerts()?.hasDiskFault ?? false
         if let told = probe.settings(as: id), told.errorCode == 0 {
             node.settings = Self.given(in: told.configs)

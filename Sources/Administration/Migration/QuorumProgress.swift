@@ -26,9 +26,12 @@ struct QuorumProgress {
         for voter in last.currentVoters {
             let isLeader = voter.replicaId == last.leaderId
             let isFetching = isLeader || voter.lastFetchTimestamp > begin
+            // The fetch of a snapshot leaves the end of the log as the leader remembers it.
+            let hasCaughtUp = isLeader || isFetching && voter.lastCaughtUpTimestamp > begin
             copies[voter.replicaId] = Copy(
                 isLeader: isLeader, isVoter: true, isFetching: isFetching,
-                isComplete: isComparable && isFetching && voter.logEndOffset >= first.highWatermark)
+                isComplete: isComparable && hasCaughtUp && voter.logEndOffset >= first.highWatermark
+            )
         }
         for observer in last.observers.sorted(by: { $0.lastFetchTimestamp < $1.lastFetchTimestamp })
         where observer.lastFetchTimestamp > begin - ClusterOverview.longestSilenceMs {

@@ -31,6 +31,7 @@ struct MigrationStepsTests {
         #expect(
             returned.nextStep(towards: .strom).command
                 == "strom cluster remove-voter 2 && strom cluster add-voter 2")
+        #expect(step(returned.with { $0.nodes[1].isServing = false }) == "wait 2")
         #expect(step(returned.with { $0.nodes[2].copy.isComplete = false }) == "wait 3")
     }
 

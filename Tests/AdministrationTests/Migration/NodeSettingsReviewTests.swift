@@ -43,7 +43,7 @@ struct NodeSettingsReviewTests {
             "ssl.keystore.key": nil,
             "ssl.keystore.certificate.chain": nil, "super.users": nil,
             "sasl.oauthbearer.jwks.endpoint.url": "https://a/keys",
-            "sasl.oauthbearer.expected.audience": "a",
+            "sasl.oauthbearer.expected.issuer": "a",
             "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         ]
         #expect(kinds(settings) == [])
