@@ -20,6 +20,7 @@ class DescribedKafka(contextlib.ExitStack):
         self.settings: dict[str, str | None] = {}
         self.hidden: list[str] = []
         self.in_sync = {node: [1, 2, 3] for node in (1, 2, 3)}
+        # The values at which the progress of each voter stops.
         self.voters: dict[int, dict] = {node: {} for node in (1, 2, 3)}
         self.observers: list[int] = []
         self.ports = {node: self.serve(node) for node in (1, 2, 3)}
@@ -58,7 +59,10 @@ class DescribedKafka(contextlib.ExitStack):
         fresh = {"LogEndOffset": 50, "LastFetchTimestamp": now, "LastCaughtUpTimestamp": now}
         return {"Topics": [{"Partitions": [{
             "LeaderId": 1, "HighWatermark": 50,
-            "CurrentVoters": [{"ReplicaId": node, **fresh, **own} for node, own in self.voters.items()],
+            "CurrentVoters": [
+                {"ReplicaId": node, **fresh, **{key: min(fresh[key], most) for key, most in limits.items()}}
+                for node, limits in self.voters.items()
+            ],
             "Observers": [{"ReplicaId": node, **fresh} for node in self.observers],
         }]}]}
 

@@ -43,7 +43,9 @@ def migration_doubted(_: int) -> None:
         assert step(kafka) == ("wait", 3)
         assert "--timeout has passed" in run(kafka, "migrate status --wait --timeout 1", 1).stderr
         kafka.in_sync[3] = [1, 2, 3]
-        for voter in ({"LogEndOffset": 49}, {"LastCaughtUpTimestamp": 1000}, {"LastFetchTimestamp": next(kafka.clock)}):
+        # Kafka counts the waiting fetch of a dead process once more.
+        once_more = {"LastFetchTimestamp": next(kafka.clock) + 2}
+        for voter in (once_more, {"LogEndOffset": 49}, {"LastCaughtUpTimestamp": 1000}, once_more):
             kafka.voters[3] = voter
             assert step(kafka) == ("wait", 3), voter
         kafka.observers = [3]

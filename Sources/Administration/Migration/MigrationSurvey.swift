@@ -19,7 +19,7 @@ package struct MigrationSurvey {
         self.controllers = controllers
     }
 
-    /// The cluster as it is now; it waits up to three seconds for each node's next fetch of metadata.
+    /// The cluster as it is now; it waits some seconds at most for each node's next fetches of metadata.
     package func migration() throws(ClientError) -> Migration {
         let brokers = try client.metadata(of: [])
         var migration = Migration(
@@ -49,17 +49,28 @@ package struct MigrationSurvey {
 
     private func addQuorum(to migration: inout Migration) throws(ClientError) {
         let (first, voters) = try client.quorumWithNodes()
-        let wait = Wait(limitMs: ClusterOverview.longestSilenceMs) { _ in }
-        var progress = QuorumProgress(from: first, to: first)
-        while wait.remainingMs > 0, !progress.copies.values.allSatisfy(\.isComplete) {
-            Thread.sleep(milliseconds: 200)
-            progress = QuorumProgress(from: first, to: try client.quorum())
+        var progress = try fetches(since: first)
+        // Kafka counts a waiting fetch again when it answers it, even if its sender has ended meanwhile.
+        if progress.copies.values.allSatisfy({ $0.isComplete || !$0.isVoter }) {
+            progress = try fetches(since: client.quorum())
         }
         for (id, copy) in progress.copies {
             let index = migration.place(of: id)
             migration.nodes[index].copy = copy
         }
         addControllers(voters, to: &migration)
+    }
+
+    /// Waits until each node has fetched everything, or counts as silent.
+    private func fetches(since first: ClusterOverview.Quorum) throws(ClientError) -> QuorumProgress
+    {
+        let wait = Wait(limitMs: ClusterOverview.longestSilenceMs) { _ in }
+        var progress = QuorumProgress(from: first, to: first)
+        while wait.remainingMs > 0, !progress.copies.values.allSatisfy(\.isComplete) {
+            Thread.sleep(milliseconds: 200)
+            progress = QuorumProgress(from: first, to: try client.quorum())
+        }
+        return progress
     }
 
     /// Only controllers know the addresses of those among them that do not vote.

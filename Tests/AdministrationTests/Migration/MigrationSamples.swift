@@ -4,7 +4,9 @@ import KafkaMessages
 @testable import Administration
 
 extension Migration {
-    /// Healthy voters from 1 on, `k` for Kafka and `s` for Strom; 1 leads. Each view names the replicas of `t` that are in sync.
+    /// Healthy voters from 1 on, `k` for Kafka and `s` for Strom; 1 leads.
+    ///
+    /// Each view names the replicas of `t` that are in sync.
     init(_ programs: String, replicas: [Int32] = [1, 2, 3], views: [[Int32]]? = nil) {
         let kafka = [
             ClusterFeature(name: "metadata.version", highest: 29, finalized: 29),

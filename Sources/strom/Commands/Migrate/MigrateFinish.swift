@@ -59,6 +59,7 @@ struct MigrateFinish: ParsableCommand {
                 advice: "`strom migrate status` shows the next step.")
         }
         let step = options.nextStep(of: migration, towards: .strom)
+        guard step.action != .blocked else { throw Failure(step.sentence, advice: step.advice) }
         guard step.action == .finish || step.action == .done else {
             throw Failure(
                 "the migration cannot be finished: \(step.sentence)",
