@@ -63,6 +63,16 @@ def kafka_leads(_: int) -> None:
         until(lambda: kafka.START + 1 in kafka.fetched, "a fetch behind the record")
 
 
+def kafka_follows(_: int) -> None:
+    """Kafka's fetch in an epoch that the leader has yet to hear of gets no error, after which Kafka would pause."""
+    with beside_kafka() as (_, first, kafka), connect(to=first.bootstrap, timeout=30) as connection:
+        wanted = {"TopicId": place(first, "moving", [2, 1]), "Partitions": [{"CurrentLeaderEpoch": 1}]}
+        replica = {"ReplicaId": kafka.node, "ReplicaEpoch": kafka.epoch}
+        connection.send("Fetch", 17, {"ReplicaState": replica, "MaxWaitMs": 300000, "MinBytes": 1, "Topics": [wanted]})
+        kafka.stop()
+        assert connection.receive()[1]["Responses"][0]["Partitions"][0]["ErrorCode"] == 0
+
+
 def kafka_returns(_: int) -> None:
     """Kafka stays eligible after a clean stop, but not if it died while stopping, or names another directory."""
     with beside_kafka() as (_, first, kafka):

@@ -33,7 +33,9 @@ package enum Fetch: Api {
             }
         }
         if let follower = context.follower(sending: request) {
-            return FollowerFetch.begin(request, by: follower, in: context)
+            return follower.isOfKafka
+                ? KafkaFollowerFetch.begin(request, by: follower, in: context)
+                : FollowerFetch.begin(request, by: follower, in: context)
         }
         let count = request.topics.reduce(0) { $0 + $1.partitions.count }
         guard context.hasRoom(for: count, each: 800) else { return .close }

@@ -10,6 +10,7 @@ import Telemetry
 struct Follower {
     let id: Int32
     let brokerEpoch: Int64
+    let isOfKafka: Bool
 }
 
 extension RequestContext {
@@ -19,7 +20,9 @@ extension RequestContext {
         guard version >= 15, id >= 0, epoch >= 0, loop.image.brokers[id]?.epoch == epoch else {
             return nil
         }
-        return Follower(id: id, brokerEpoch: epoch)
+        let isOfKafka =
+            loop.image.birth == nil && loop.image.brokers[id]?.features.areOfKafka == true
+        return Follower(id: id, brokerEpoch: epoch, isOfKafka: isOfKafka)
     }
 }
 

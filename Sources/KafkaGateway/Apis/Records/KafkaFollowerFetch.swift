@@ -1,0 +1,47 @@
+import ClusterMetadata
+import KafkaMessages
+import KafkaProtocol
+import Syscalls
+
+/// The fetch of a follower that Apache Kafka runs, which would make producers wait after a change of leader.
+///
+/// Kafka leaves a partition alone for `replica.fetch.backoff.ms` after an error. So a fetch that is ahead of this
+/// broker's image waits for the image.
+struct KafkaFollowerFetch: Prerequisite {
+    let deadline: Instant
+    let watched: [ObjectIdentifier]
+    private let topics: [FetchRequest.Topics]
+
+    /// Kafka names a new partition only when its last fetch is answered.
+    private static let longestIdleMs: Int32 = 100
+
+    static func begin(
+        _ request: FetchRequest, by follower: Follower, in context: RequestContext
+    ) -> Outcome {
+        let epochs = KafkaFollowerFetch(
+            deadline: context.loop.now.advanced(byMilliseconds: Int64(max(request.maxWaitMs, 0))),
+            watched: [ObjectIdentifier(context.loop.imageWatch)], topics: request.topics)
+        var brief = request
+        brief.maxWaitMs = min(request.maxWaitMs, longestIdleMs)
+        guard epochs.isAhead(of: context.loop.image) else {
+            return FollowerFetch.begin(brief, by: follower, in: context)
+        }
+        return .wait(
+            DelayedWrite(after: epochs) { [brief] _, _ in
+                FollowerFetch.begin(brief, by: follower, in: context)
+            })
+    }
+
+    func proceed(in loop: LoopContext) -> Void? {
+        isAhead(of: loop.image) && !loop.isDue(deadline) ? nil : ()
+    }
+
+    private func isAhead(of image: MetadataImage) -> Bool {
+        topics.contains { topic in
+            let known = image.topics[topic.topicId]
+            return topic.partitions.contains {
+                $0.currentLeaderEpoch > known?.partition($0.partition)?.leaderEpoch.rawValue ?? .max
+            }
+        }
+    }
+}
