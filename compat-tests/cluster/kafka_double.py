@@ -21,7 +21,7 @@ OFFSET_OUT_OF_RANGE = 1
 
 
 class KafkaDouble(socketserver.ThreadingTCPServer):
-    """Registers at a controller. Each partition that it leads has one record, at `START`."""
+    """Registers at a controller. Each partition that it leads starts at `START`, inside its only batch."""
 
     START = 7
     daemon_threads = True
@@ -100,5 +100,5 @@ class Answers(socketserver.StreamRequestHandler):
         self.server.fetched.add(offset)
         if offset < start:
             return {"ErrorCode": OFFSET_OUT_OF_RANGE, "HighWatermark": -1, "LogStartOffset": -1}
-        records = wire.batch([b"kept"], base_offset=start, leader_epoch=0) if offset == start else b""
+        records = wire.batch([b"deleted", b"kept"], base_offset=start - 1, leader_epoch=0) if offset == start else b""
         return {"HighWatermark": start, "LogStartOffset": start, "Records": records}

@@ -6,6 +6,7 @@ import re
 import subprocess
 import uuid
 
+from conformance.lib import wire
 from conformance.lib.broker import connect
 from kafka_double import KafkaDouble
 from lib.cluster import Cluster, Node, until
@@ -61,6 +62,25 @@ def kafka_leads(_: int) -> None:
     with beside_kafka() as (_, first, kafka):
         place(first, "trimmed", [2, 1])
         until(lambda: kafka.START + 1 in kafka.fetched, "a fetch behind the record")
+
+
+def inside_batch(_: int) -> None:
+    """A new follower copies a log whose start DeleteRecords has moved into a batch, and keeps that start."""
+    with Cluster.joined(2) as cluster, connect(to=cluster.nodes[0].bootstrap) as connection:
+        first, second = cluster.nodes
+        place(first, "trimmed", [1])
+        connection.produce("trimmed", wire.batch([b"a", b"b", b"c"]))
+        assert strom(first, "topic", "delete-records", "trimmed", "--before", "2") == ""
+        assert strom(first, "topic", "reassign", "trimmed:0", "--to", "2") == ""
+
+        def has_rest() -> bool:
+            wanted = [[{"Name": "trimmed", "Partitions": [{"Timestamp": end}]}] for end in (-2, -1)]
+            answers = [call(second, "ListOffsets", 5, ReplicaId=-1, Topics=topics) for topics in wanted]
+            return [each["Topics"][0]["Partitions"][0]["Offset"] for each in answers] == [2, 3]
+
+        until(has_rest, "the copy")
+        second.restart()
+        until(has_rest, "the copy after a restart")
 
 
 def kafka_follows(_: int) -> None:

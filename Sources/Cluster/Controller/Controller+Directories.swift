@@ -112,10 +112,8 @@ extension Draft {
             old = wanted
         } else if !image.hasDirectory(of: wanted, on: broker) {
             wanted = wanted.withoutInSync(broker)
-        } else if image.brokers[broker]?.features.areOfKafka == true,
-            !image.hasDirectory(of: before, on: broker)
-        {
-            // Kafka reports no loss: it names the directory in which it begins anew, or has an old log.
+        } else if !image.hasDirectory(of: before, on: broker), image.isMigrating {
+            // Kafka reports no loss, and either side may return with the directory that it has left.
             wanted = wanted.withoutRecords(of: broker)
             old = wanted
         } else if before.missingDirectories.contains(directory) {

@@ -73,7 +73,8 @@ package struct MetadataReplay {
             let names = nodes.map(String.init).joined(separator: ", ")
             throw .storage(
                 "The directory belongs to a cluster of Apache Kafka with other nodes (\(names)). "
-                    + "`strom mirror` copies its topics")
+                    + "Start with an empty one to replace this node; `strom mirror` copies its topics"
+            )
         }
     }
 

@@ -16,6 +16,18 @@ extension Replica {
         /// The epoch of the last record; -1 for none.
         let lastEpoch: LeaderEpoch
         let highWatermark: Offset
+
+        /// Where the first of these batches begins, if the log is empty and starts inside it.
+        ///
+        /// DeleteRecords can leave the start of the leader's log there.
+        func base(ofStraddling batches: ArraySlice<UInt8>) -> Offset? {
+            guard startOffset == offset else { return nil }
+            let bytes = unsafe batches.span.bytes
+            guard let header = RecordBatchHeader(bytes), header.hasPossibleOffsets,
+                header.baseOffset < offset, header.nextOffset > offset
+            else { return nil }
+            return header.baseOffset
+        }
     }
 
     /// From where to fetch in an epoch; nil if the replica does not follow in it.

@@ -149,13 +149,27 @@ extension ReplicaFetcher {
         if followed.replica.isThrottled(as: context.node) {
             throttle(key, followed, records.count)
         }
+        let told = Replica.LeaderPosition(
+            highWatermark: Offset(rawValue: partition.highWatermark), startOffset: start,
+            purge: purge)
+        guard let base = position.base(ofStraddling: records) else {
+            return append(records, from: position.offset, told, to: key, followed)
+        }
+        // The leader would refuse a fetch from there, so these records follow the truncation.
+        truncate(key, followed, from: position, at: .purged(leaderStart: base)) { [weak self] in
+            _ = self?.append(records, from: base, told, to: key, followed)
+        }
+        return nil
+    }
+
+    /// - Returns: the end of the log, if records were appended.
+    private func append(
+        _ records: ArraySlice<UInt8>, from offset: Offset, _ told: Replica.LeaderPosition,
+        to key: PartitionKey, _ followed: Followed
+    ) -> Offset? {
         do throws(ReplicaError) {
             return try followed.replica.append(
-                fetched: records, from: position.offset, in: followed.epoch,
-                .init(
-                    highWatermark: Offset(rawValue: partition.highWatermark),
-                    startOffset: start, purge: purge),
-                now: context.wallTime)
+                fetched: records, from: offset, in: followed.epoch, told, now: context.wallTime)
         } catch {
             context.faults.logFault(of: followed.replica)
             if case .log(.full) = error {
@@ -221,7 +235,7 @@ extension ReplicaFetcher {
 
     private func truncate(
         _ key: PartitionKey, _ followed: Followed, from position: Replica.FetchPosition,
-        at divergence: Replica.Divergence
+        at divergence: Replica.Divergence, then refill: @escaping @Sendable () -> Void = {}
     ) {
         // The truncation ends the pause; if it is not done by then, the leader says the same again.
         pause(
@@ -230,7 +244,10 @@ extension ReplicaFetcher {
         context.truncate(
             Truncation(
                 replica: followed.replica, divergence: divergence, position: position,
-                done: { [weak self] in self?.resume(key, in: followed.epoch) }))
+                done: { [weak self] in
+                    refill()
+                    self?.resume(key, in: followed.epoch)
+                }))
     }
 
     /// Ends the pause of a partition, and fetches it from where its log ends now.
@@ -252,14 +269,4 @@ extension ReplicaFetcher {
     private static let longestBackoffMs: Int64 = 50
     /// The leader would send the same records again and again.
     private static let longPauseMs: Int64 = 1000
-}
-
-/// Records that a follower has to remove, on a thread that may wait for the disk.
-package struct Truncation: Sendable {
-    package let replica: Replica
-    package let divergence: Replica.Divergence
-    /// Where the log ended then.
-    package let position: Replica.FetchPosition
-    /// Runs unless the disk refuses.
-    package let done: @Sendable () -> Void
 }

@@ -20,9 +20,25 @@ package enum UpdateFeatures: Api {
 
     package static func isForController(_ request: UpdateFeaturesRequest) -> Bool { true }
 
+    package static func isRefusedByBroker(
+        _ request: UpdateFeaturesRequest, in context: RequestContext
+    ) -> Bool {
+        let image = context.image
+        // Kafka's controller would record level 0 of any name, and report a success.
+        return request.featureUpdates.contains { $0.feature.hasPrefix("strom.") }
+            && !context.broker.controller.isActive
+            && image.controllers[image.controllerID]?.features.areOfKafka == true
+            && image.isMigrating
+    }
+
     package static func begin(
         _ request: UpdateFeaturesRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
+        guard !isRefusedByBroker(request, in: context) else {
+            let reason =
+                "Apache Kafka is the controller. Replace all nodes, and run `strom migrate finish`."
+            return .reply(context.reply(refusal(.invalidUpdateVersion, reason)))
+        }
         let updates = request.featureUpdates.map { FeatureUpdate($0, version: context.version) }
         let ofQuorum = updates.filter { $0.feature == SupportedFeature.kraftVersion.name }
         let others = updates.filter { $0.feature != SupportedFeature.kraftVersion.name }
