@@ -69,8 +69,12 @@ struct ClusterAddVoter: ParsableCommand {
     private func add(_ node: Int32, by client: KafkaClient) throws -> Bool {
         let (quorum, nodes) = try client.quorumWithNodes()
         let voter = quorum.currentVoters.first { $0.replicaId == node }
-        let copy = quorum.observers.filter { $0.replicaId == node }
-            .max { $0.lastFetchTimestamp < $1.lastFetchTimestamp }
+        // Apache Kafka would give the vote to a directory whose process has ended up to an hour ago.
+        let oldest = (quorum.currentVoters.map(\.lastFetchTimestamp).max() ?? 0) - 5_000
+        let copy = quorum.observers.filter {
+            $0.replicaId == node && $0.lastFetchTimestamp >= oldest
+        }
+        .max { $0.lastFetchTimestamp < $1.lastFetchTimestamp }
         let isObserved = copy.map { copy in
             copy.lastFetchTimestamp > voter?.lastFetchTimestamp ?? -1
         }
