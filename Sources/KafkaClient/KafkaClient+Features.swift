@@ -10,6 +10,9 @@ package struct ClusterFeature: Equatable, Sendable {
     /// The level in force; 0 if none is.
     package let finalized: Int16
 
+    /// Whether only Strom has it.
+    package var isOfStrom: Bool { name.hasPrefix("strom.") }
+
     /// The feature that the metadata quorum finalizes, and not the controller.
     package static let kraftVersion = "kraft.version"
 

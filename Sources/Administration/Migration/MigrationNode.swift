@@ -44,7 +44,7 @@ package struct MigrationNode {
 
     /// Nil if it does not answer.
     package var program: Program? {
-        features.map { $0.contains { $0.name.hasPrefix("strom.") } ? .strom : .kafka }
+        features.map { $0.contains(where: \.isOfStrom) ? .strom : .kafka }
     }
 
     package var state: State {
