@@ -149,6 +149,16 @@ extension ReplicaFetcher {
         if followed.replica.isThrottled(as: context.node) {
             throttle(key, followed, records.count)
         }
+        // A follower that producers wait for is never below the high watermark.
+        if position.offset.rawValue < partition.highWatermark {
+            let now = context.clock()
+            let delay = context.balancerThrottle.delayMs(
+                after: records.count, of: key, from: position.offset.rawValue,
+                highWatermark: partition.highWatermark, at: now)
+            if delay > 0 {
+                pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: delay))
+            }
+        }
         let told = Replica.LeaderPosition(
             highWatermark: Offset(rawValue: partition.highWatermark), startOffset: start,
             purge: purge)
