@@ -66,4 +66,7 @@ class Load:
             messages = consumer.consume(1000, 0.2)
             found += [(each.partition(), each.value(), each.offset()) for each in messages if not each.error()]
         consumer.close()
-        assert sorted(found) == sorted(self.acknowledged), sorted(set(found) ^ set(self.acknowledged))[:10]
+        # librdkafka reports no offset for a batch whose success it infers from that of a later one.
+        inferred = {value for _, value, offset in self.acknowledged if offset is None}
+        found = [(partition, value, None if value in inferred else offset) for partition, value, offset in found]
+        assert sorted(found) == sorted(self.acknowledged), list(set(found) ^ set(self.acknowledged))[:10]
