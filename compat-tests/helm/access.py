@@ -19,15 +19,19 @@ ADMINS = "-" + ODD
 ISSUED = {"enabled": True, "certManager": {"issuerRef": {"name": "ours"}}}
 
 
+def signed(authority, spec):
+    """The keys of the Secret for a Certificate."""
+    both = Path(authority.broker(*spec["dnsNames"], *spec.get("ipAddresses", []))).read_text()
+    key, own = (re.search(f"-+BEGIN {kind}.*?END {kind}-+", both, re.S)[0] for kind in ("PRIVATE KEY", "CERTIFICATE"))
+    return {"tls.key": key, "tls.crt": own, "ca.crt": Path(authority.authority).read_text()}
+
+
 def issue(release, certificate, is_new=True):
     """Stands for cert-manager: fills the Secret of a Certificate. Returns the authority and the certificate."""
     authority = Certificates(f"{release.kubelet.home}/{release.namespace}")
-    spec = certificate["spec"]
-    both = Path(authority.broker(*spec["dnsNames"], *spec.get("ipAddresses", []))).read_text()
-    key, own = (re.search(f"-+BEGIN {kind}.*?END {kind}-+", both, re.S)[0] for kind in ("PRIVATE KEY", "CERTIFICATE"))
-    files = {"tls.key": key, "tls.crt": own, "ca.crt": Path(authority.authority).read_text()}
-    release.secret(spec["secretName"], files, is_new)
-    return authority, own
+    files = signed(authority, certificate["spec"])
+    release.secret(certificate["spec"]["secretName"], files, is_new)
+    return authority, files["tls.crt"]
 
 
 def expose(release):
@@ -140,6 +144,23 @@ def node_ports_require_client_certificates(release):
             assert is_refused(release, client | {"bootstrap.servers": address}, "certificate required")
 
 
+def the_authority_changes_in_three_steps(release):
+    spec = release.rendered(tls=ISSUED)["Certificate", "strom"]["spec"]
+    old, new = (signed(Certificates(f"{release.kubelet.home}/{name}"), spec) for name in ("old", "new"))
+    both = {"ca.crt": old["ca.crt"] + new["ca.crt"]}
+    release.secret("ours", old)
+    release.roll_out(tls={"enabled": True, "secretName": "ours"})
+    release.expect(brokers=range(3), voters=range(3))
+    with Load(release, {"security.protocol": "SSL", "ssl.ca.pem": both["ca.crt"]}):
+        other = {"enabled": True, "secretName": "other"}
+        release.refuse("there is no Secret other with tls.crt", tls=other)
+        release.secret("other", new)
+        release.refuse("could not join the running ones", tls=other)
+        for step, files in enumerate((old | both, new | both, new)):
+            release.secret("ours", files, is_new=False)
+            release.roll_out(podAnnotations={"step": str(step)})
+
+
 def brokers_find_their_zones_and_outside_addresses(release):
     for kind in ("LoadBalancer", "NodePort"):
         # Random node ports lie above the first 86.
@@ -181,6 +202,7 @@ def the_tier_and_the_console_work(release):
 LONG = [
     tls_and_users_with_odd_passwords_from_outside,
     node_ports_require_client_certificates,
+    the_authority_changes_in_three_steps,
     brokers_find_their_zones_and_outside_addresses,
     the_tier_and_the_console_work,
 ]

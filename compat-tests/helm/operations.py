@@ -5,16 +5,22 @@ import signal
 from urllib.error import HTTPError
 
 import yaml
-from helm.load import TOPIC, Load, login
+from confluent_kafka import Producer
+from helm.load import EAGER, PARTITIONS, TOPIC, Load, login
+from helm.release import PATIENCE
 from helm.tools import ROOT
 
 THREE = range(3)
 REPLICAS_REMAIN = "replicas remain on the brokers that would go: "
-NO_AUTO_JOIN = {"controller.quorum.auto.join.enable": False}
 
 
 def nodes(release):
     return {pod for pod in release.pods.values() if "subdomain" in pod.spec}
+
+
+def use_groups_and_transactions(release):
+    release.strom("group", "--reset-offsets", "--group", "billing", "--topic", TOPIC, "--to-earliest", "--execute")
+    Producer({"bootstrap.servers": release.bootstrap, "transactional.id": "billing"} | EAGER).init_transactions(PATIENCE)
 
 
 def three_brokers_roll_and_refuse_to_shrink(release):
@@ -25,7 +31,7 @@ def three_brokers_roll_and_refuse_to_shrink(release):
     assert all(pod.spec["containers"][0]["readinessProbe"]["httpGet"]["path"] == "/insyncz" for pod in before)
     with Load(release):
         advice = release.refuse(REPLICAS_REMAIN + "1 2.", brokers={"replicas": 1})
-        assert "cluster drain 1 2 --execute --wait" in advice and nodes(release) == before
+        assert "cluster decommission 1 2" in advice and nodes(release) == before
         release.roll_out(config={"log.retention.bytes": 10_000_000_000})
         assert not nodes(release) & before and all(pod.container.process.returncode == 0 for pod in before)
     settings = release.strom("config", "describe", "--broker", "0", "--all")
@@ -46,18 +52,18 @@ def one_broker_grows_to_three_and_returns(release):
         release.replace("strom-0", loses_volume=True)
         release.expect(brokers=THREE, voters=THREE)
 
+        use_groups_and_transactions(release)
         release.strom("topic", "reassign", TOPIC, "--replicas", "1", "--wait")
-        release.strom("cluster", "drain", "1", "2", "--execute", "--wait")
-        advice = release.refuse("votes remain on the nodes that would go: 1 2.", brokers={"replicas": 1})
-        release.roll_out(config=NO_AUTO_JOIN)
-        release.follow(advice)
-        release.roll_out(brokers={"replicas": 1})
-        release.strom("cluster", "unregister", "1", "2")
-        release.roll_out(config={})
+        release.shrink(REPLICAS_REMAIN + "1 2.", ["strom-1", "strom-2"], brokers={"replicas": 1})
+        release.replace("strom-0")
         release.expect(brokers=[0], voters=[0])
+        release.strom("topic", "create", "later")
+        use_groups_and_transactions(release)
+        release.regrow(["strom-1", "strom-2"], brokers={"replicas": 3})
+        release.expect(brokers=THREE, voters=THREE)
 
 
-def two_brokers_grow_to_five_and_shrink_to_three(release):
+def two_brokers_grow_to_five_and_return(release):
     release.roll_out(brokers={"replicas": 2})
     release.expect(brokers=[0, 1], voters=[0])
     with Load(release):
@@ -65,12 +71,22 @@ def two_brokers_grow_to_five_and_shrink_to_three(release):
         release.expect(brokers=range(5), voters=THREE)
         release.strom("topic", "reassign", TOPIC, "--replicas", "3", "--wait")
         release.strom("cluster", "rebalance", "--execute", "--wait")
-        release.follow(release.refuse(REPLICAS_REMAIN + "3 4.", brokers={"replicas": 3}))
-        release.roll_out(brokers={"replicas": 3})
-        release.strom("cluster", "unregister", "3", "4")
+        release.shrink(REPLICAS_REMAIN + "3 4.", ["strom-3", "strom-4"], brokers={"replicas": 3})
         release.expect(brokers=THREE, voters=THREE)
-        release.roll_out(brokers={"replicas": 4})
+        release.regrow(["strom-3"], brokers={"replicas": 4})
         release.expect(brokers=range(4), voters=THREE)
+
+        # A broker that was removed without a check needs its volume, although its id was once decommissioned.
+        release.strom("topic", "create", "lone", "--replica-assignment", "3")
+        release.helm("upgrade", "--no-hooks", values=release.values | {"brokers": {"replicas": 3}})
+        release.settle()
+        release.roll_out()
+
+        use_groups_and_transactions(release)
+        release.strom("topic", "reassign", TOPIC, "--replicas", "2", "--wait")
+        release.shrink(REPLICAS_REMAIN + "2 3.", ["strom-2", "strom-3"], brokers={"replicas": 2})
+        release.strom("cluster", "remove-voter", "1")
+        release.expect(brokers=[0, 1], voters=[0])
 
 
 def each_volume_is_lost_in_turn(release):
@@ -87,11 +103,13 @@ def separate_controllers_grow_roll_and_lose_a_volume(release):
     with Load(release):
         release.roll_out(controllers={"replicas": 3})
         release.expect(brokers=THREE, voters=range(1000, 1003))
-        release.refuse("votes remain on the nodes that would go: 1001 1002.", controllers={"replicas": 1})
         release.refuse("controllers.replicas>0", controllers={"replicas": 0})
         release.roll_out(image={"tag": "next"})
         release.replace("strom-controller-0", loses_volume=True)
-        release.roll_out(controllers={"replicas": 5})
+        last = ["strom-controller-1", "strom-controller-2"]
+        release.shrink("votes remain on the nodes that would go: 1001 1002.", last, controllers={"replicas": 1})
+        release.expect(brokers=THREE, voters=[1000])
+        release.regrow(last, controllers={"replicas": 5})
         release.expect(brokers=THREE, voters=range(1000, 1005))
 
 
@@ -105,8 +123,10 @@ def may_evict(release, name):
 
 
 def nothing_else_is_stopped_while_a_broker_is_down(release):
-    release.roll_out()
-    release.expect(brokers=THREE, voters=THREE)
+    # The last broker has neither a vote nor a replica, so only the second restart would do harm.
+    release.roll_out(brokers={"replicas": 4})
+    release.expect(brokers=range(4), voters=THREE)
+    release.strom("topic", "create", TOPIC, "--replica-assignment", ",".join(["0:1:2"] * PARTITIONS))
     processes = [release.pods[f"strom-{number}"].container.process for number in THREE]
     with Load(release):
         release.wait(lambda: may_evict(release, "strom-2"), "the budget allows an eviction")
@@ -152,8 +172,11 @@ def kept_volumes_survive_a_new_size_and_a_reinstall(release):
     release.roll_out(auth=auth)
     load.settings |= {"security.protocol": "SASL_PLAINTEXT"} | login("admin", "apples")
     load.check()
-    release.secret("passwords", {"strom-nodes": "plums", "admin": "apples"}, is_new=False)
     before = nodes(release)
+    release.refuse("a password of one line for strom-nodes", auth=auth | {"secretName": "misspelt"})
+    release.secret("passwords", {"strom-nodes": "plums", "admin": "apples"}, is_new=False)
+    release.refuse("could not join the running ones", image={"tag": "next"})
+    assert nodes(release) == before
     release.api("DELETE", f"{release.base}/pods")
     release.wait(lambda: sum(pod.is_ready for pod in nodes(release) - before) == 3, "the nodes have a new password")
     load.check()
@@ -187,7 +210,7 @@ def two_of_three_volumes_are_lost(release):
 SHORT = [three_brokers_roll_and_refuse_to_shrink]
 LONG = [
     one_broker_grows_to_three_and_returns,
-    two_brokers_grow_to_five_and_shrink_to_three,
+    two_brokers_grow_to_five_and_return,
     each_volume_is_lost_in_turn,
     two_of_three_volumes_are_lost,
     separate_controllers_grow_roll_and_lose_a_volume,

@@ -112,10 +112,26 @@ class Release:
 
         return until(attempt, " ".join(words), PATIENCE, 0.5).stdout
 
-    def follow(self, advice):
-        """Runs the first command that a refusal names."""
+    def shrink(self, refusal, pods, **values):
+        """Runs the command that the refusal of these values names, and upgrades while `pods` fail at each start."""
+        advice = self.refuse(refusal, **values)
         command = re.search(rf"kubectl -n {self.namespace} exec strom-0 -- /chart/strom ([\w -]+)", advice)[1]
         self.strom(*command.split())
+        for name in pods:
+            assert "was decommissioned" in self.failure_of(name)
+            self.api("DELETE", self.pods[name].path)
+            assert "start it with empty data directories" in self.failure_of(name)
+        self.values |= values
+        self.helm("upgrade", "--wait", values=self.values)
+        self.settle()
+
+    def regrow(self, pods, **values):
+        """Adds pods again that were decommissioned, and whose claims are still there."""
+        claims = [f"data-{name}" for name in pods]
+        self.refuse(f"kubectl -n {self.namespace} delete pvc {' '.join(claims)}", **values)
+        for claim in claims:
+            self.api("DELETE", f"{self.base}/persistentvolumeclaims/{claim}")
+        self.roll_out(**values)
 
     def expect(self, brokers, voters):
         """Waits until the cluster has these nodes, and no problem."""

@@ -15,7 +15,7 @@ EVERYTHING = {
     "racks": {"enabled": True}, "tls": ISSUED, "auth": AUTH, "serviceMonitor": {"enabled": True},
     "external": {"enabled": True, "domain": "kafka.test", "sourceRanges": ["192.0.2.0/24"], "annotations": {"a": "1"}},
     "http": {"services": ["api"]}, "tier": {"url": "file:///tier/a"}, "priorityClassName": "high",
-    "podLabels": {"app.kubernetes.io/name": "other"}, "extraEnv": [{"name": "A", "value": "1"}],
+    "podLabels": {"app.kubernetes.io/name": "other"}, "extraEnv": [{"name": "KAFKA_NUM_PARTITIONS", "value": "1"}],
     "extraVolumes": [{"name": "tier", "persistentVolumeClaim": {"claimName": "tier"}}],
     "extraVolumeMounts": [{"name": "tier", "mountPath": "/tier"}],
 }
@@ -39,6 +39,9 @@ CONTRADICTIONS = [
     ("extraVolumeMounts", {"tier": {"url": "file:///tmp/tier"}}),
     ("the chart sets listeners", {"config": {"listeners": "PLAINTEXT://:1"}}),
     ("the chart sets super.users", {"auth": AUTH, "config": {"super.users": "User:a"}}),
+    ("in quotes", {"config": {"log.flush.interval.messages": 2**63 - 1}}),
+    *((f"{name} would overrule", {"extraEnv": [{"name": name, "value": "a"}]})
+      for name in ("KAFKA_LOG_DIRS", "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP", "STROM_ADMIN_LISTENER", "CLUSTER_ID")),
 ]
 
 
@@ -66,6 +69,10 @@ def the_schema_refuses_misspelt_and_wrong_values(release):
 def contradicting_values_are_refused(release):
     for refusal, values in CONTRADICTIONS:
         release.helm("template", values=values, refusal=refusal)
+
+
+def null_takes_a_setting_back(release):
+    assert release.rendered(config={"min.insync.replicas": None, "num.partitions": None}) == release.rendered()
 
 
 def all_options_and_odd_names_give_valid_objects(release):
@@ -100,13 +107,14 @@ def the_hooks_work_as_argo_cd_runs_them(release):
     release.strom("topic", "create", "orders", "--replica-assignment", "0")
     release.strom("group", "--reset-offsets", "--group", "billing", "--topic", "orders", "--to-earliest", "--execute")
     assert not check()
-    assert "cluster drain 2" in check(brokers={"replicas": 2})
+    assert "cluster decommission 2" in check(brokers={"replicas": 2})
     assert "tls.enabled=false" in check(tls=ISSUED)
 
 
 SHORT = [
     the_schema_refuses_misspelt_and_wrong_values,
     contradicting_values_are_refused,
+    null_takes_a_setting_back,
     all_options_and_odd_names_give_valid_objects,
 ]
 LONG = [the_hooks_work_as_argo_cd_runs_them]

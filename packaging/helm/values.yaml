@@ -93,14 +93,14 @@ disruptionBudget:
 
 upgrade:
   minReadySeconds: 5 # how long a pod must be in sync before the next one restarts
-  allowDownNodes: false # upgrade even if the first restart will stop writes
+  allowDownNodes: false # upgrade even if a restart will stop writes
 
 serviceAccount:
   annotations: {}
 
 podLabels: {}
 podAnnotations: {}
-jobPodAnnotations: {}
+jobPodAnnotations: {} # such as sidecar.istio.io/inject: "false"
 priorityClassName: ""
 terminationGracePeriodSeconds: 300
 podSecurityContext:

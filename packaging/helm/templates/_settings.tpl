@@ -66,7 +66,9 @@ strom.tier.region: {{ quote . }}
 {{- if $values.racks.enabled }}
 {{- $_ = set $settings "replica.selector.class" "org.apache.kafka.common.replica.RackAwareReplicaSelector" }}
 {{- end }}
-{{- range $key, $value := $values.config }}{{ $_ = set $settings $key $value }}{{ end }}
+{{- range $key, $value := $values.config }}
+{{- if not (kindIs "invalid" $value) }}{{ $_ = set $settings $key $value }}{{ end }}
+{{- end }}
 {{- range $key, $value := $settings }}
 {{- /* Helm would print a large number as 1e+09. */}}
 {{- $text := ternary $value (toJson $value) (kindIs "string" $value) -}}

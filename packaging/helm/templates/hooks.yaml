@@ -1,4 +1,18 @@
+{{- /* The claims that exist already for pods which an upgrade adds. `helm template` sees none. */}}
+{{- $kept := list }}
+{{- range $suffix, $pool := dict "" .Values.brokers "-controller" .Values.controllers }}
+  {{- $set := print (include "strom.name" $) $suffix }}
+  {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace $set }}
+    {{- range untilStep (int .spec.replicas) (int $pool.replicas) 1 }}
+      {{- with (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $set .)).metadata }}
+        {{- if not .deletionTimestamp }}{{ $kept = append $kept .name }}{{ end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- $env := dict
+  "KEPT_CLAIMS" (join " " $kept)
+  "NEW_TLS_SECRET" .Values.tls.secretName
   "NEW_BROKERS" .Values.brokers.replicas
   "NEW_CONTROLLERS" .Values.controllers.replicas
   "NEW_FIXED" (include "strom.fixed" .)

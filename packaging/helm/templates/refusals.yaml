@@ -57,8 +57,20 @@
   "node.id" "broker.id" "broker.rack" "process.roles" "listeners" "advertised.listeners" "log.dir" "metadata.log.dir"
   "controller.quorum.voters" "controller.quorum.bootstrap.servers" "security.inter.broker.protocol" "strom.tier"
   "ssl.keystore.location" "ssl.truststore.location" "ssl.client.auth") }}
-{{- range $key, $_ := .Values.config }}
+{{- range $key, $value := .Values.config }}
   {{- if has $key $own }}{{ fail (printf "config: the chart sets %s from its other values" $key) }}{{ end }}
+  {{- if and (kindIs "float64" $value) (ge $value 9007199254740992.0) }}
+    {{- fail (printf "config: put the value of %s in quotes, because Helm rounds so large a number" $key) }}
+  {{- end }}
+{{- end }}
+{{- /* A variable overrules the file of settings. */}}
+{{- range .Values.extraEnv }}
+  {{- $name := toString .name }}
+  {{- $key := regexReplaceAll "^(KAFKA_CFG|KAFKA|STROM)_" $name "" | lower | replace "_" "." }}
+  {{- $isOwn := or (and (regexMatch "^(KAFKA|STROM)_" $name) (has $key $own)) (and (hasPrefix "STROM_" $name) (has (print "strom." $key) $own)) }}
+  {{- if or $isOwn (regexMatch "^(STROM_DATA_DIR|(KAFKA_(KRAFT_)?)?CLUSTER_ID)$" $name) }}
+    {{- fail (printf "extraEnv: %s would overrule what the chart sets from its other values" $name) }}
+  {{- end }}
 {{- end }}
 
 {{- /* The volumes that an uninstalled release has left. `helm template` sees none. */}}
