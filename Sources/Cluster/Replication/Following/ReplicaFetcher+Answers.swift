@@ -109,6 +109,10 @@ extension ReplicaFetcher {
             let start = Offset(rawValue: partition.logStartOffset)
             truncate(key, followed, from: position, at: .outOfRange(leaderStart: start))
             return nil
+        case .offsetOutOfRange:
+            fail(key, followed, because: "the leader answers \(ErrorCode.offsetOutOfRange)")
+            askForStart(key, followed, from: position)
+            return nil
         case .offsetMovedToTieredStorage:
             // What it must know of the end of the tier may have to be loaded first. It asks again at once
             // then, or the tier may have another end each time.
@@ -155,13 +159,27 @@ extension ReplicaFetcher {
                 pause(key, in: followed.epoch, until: now.advanced(byMilliseconds: delay))
             }
         }
+        let told = Replica.LeaderPosition(
+            highWatermark: Offset(rawValue: partition.highWatermark), startOffset: start,
+            purge: purge)
+        guard let base = position.base(ofStraddling: records) else {
+            return append(records, from: position.offset, told, to: key, followed)
+        }
+        // The leader would refuse a fetch from there, so these records follow the truncation.
+        truncate(key, followed, from: position, at: .purged(leaderStart: base)) { [weak self] in
+            _ = self?.append(records, from: base, told, to: key, followed)
+        }
+        return nil
+    }
+
+    /// - Returns: the end of the log, if records were appended.
+    private func append(
+        _ records: ArraySlice<UInt8>, from offset: Offset, _ told: Replica.LeaderPosition,
+        to key: PartitionKey, _ followed: Followed
+    ) -> Offset? {
         do throws(ReplicaError) {
             return try followed.replica.append(
-                fetched: records, from: position.offset, in: followed.epoch,
-                .init(
-                    highWatermark: Offset(rawValue: partition.highWatermark),
-                    startOffset: start, purge: purge),
-                now: context.wallTime)
+                fetched: records, from: offset, in: followed.epoch, told, now: context.wallTime)
         } catch {
             context.faults.logFault(of: followed.replica)
             if case .log(.full) = error {
@@ -171,6 +189,30 @@ extension ReplicaFetcher {
                 fail(key, followed, because: "\(error)")
             }
             return nil
+        }
+    }
+
+    /// Begins anew where the leader's log does; Apache Kafka does not say that in its answer to a fetch.
+    private func askForStart(
+        _ key: PartitionKey, _ followed: Followed, from position: Replica.FetchPosition
+    ) {
+        guard let address = context.address(of: leader),
+            state.withLock({ $0.askedStarts.insert(key).inserted })
+        else { return }
+        let replica = followed.replica
+        context.network.send(
+            ListOffsetsRequest(startsOf: [(replica, followed.epoch)]),
+            over: ConnectionKey(to: .node(leader), for: .copies), to: [address],
+            timeoutMs: context.settings.socketTimeoutMs, minimumVersion: 4
+        ) { [weak self] result in
+            guard let self else { return }
+            state.withLock { _ = $0.askedStarts.remove(key) }
+            // A member of the in-sync set gives up only what the leader has deleted.
+            guard let start = (try? result.get())?.response.offsets[replica.partition],
+                start >= .zero,
+                start > position.offset || !replica.isInSync(context.node)
+            else { return }
+            truncate(key, followed, from: position, at: .outOfRange(leaderStart: start))
         }
     }
 
@@ -203,7 +245,7 @@ extension ReplicaFetcher {
 
     private func truncate(
         _ key: PartitionKey, _ followed: Followed, from position: Replica.FetchPosition,
-        at divergence: Replica.Divergence
+        at divergence: Replica.Divergence, then refill: @escaping @Sendable () -> Void = {}
     ) {
         // The truncation ends the pause; if it is not done by then, the leader says the same again.
         pause(
@@ -212,7 +254,10 @@ extension ReplicaFetcher {
         context.truncate(
             Truncation(
                 replica: followed.replica, divergence: divergence, position: position,
-                done: { [weak self] in self?.resume(key, in: followed.epoch) }))
+                done: { [weak self] in
+                    refill()
+                    self?.resume(key, in: followed.epoch)
+                }))
     }
 
     /// Ends the pause of a partition, and fetches it from where its log ends now.
@@ -234,14 +279,4 @@ extension ReplicaFetcher {
     private static let longestBackoffMs: Int64 = 50
     /// The leader would send the same records again and again.
     private static let longPauseMs: Int64 = 1000
-}
-
-/// Records that a follower has to remove, on a thread that may wait for the disk.
-package struct Truncation: Sendable {
-    package let replica: Replica
-    package let divergence: Replica.Divergence
-    /// Where the log ended then.
-    package let position: Replica.FetchPosition
-    /// Runs unless the disk refuses.
-    package let done: @Sendable () -> Void
 }
