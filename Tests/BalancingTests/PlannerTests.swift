@@ -112,6 +112,8 @@ struct PlannerTests {
         ).balanced
         layout.replace(dead: [9])
         #expect(layout.places == [[1, 3], [2, 3]])
+        let even = ClusterLayout(brokers: racked, partitions: [partition(0, on: [1, 2])])
+        #expect(even.balanced.places == [[1, 3]])
     }
 
     @Test func `fifty thousand partitions spread over new brokers in one plan`() {
