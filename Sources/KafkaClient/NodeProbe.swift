@@ -13,7 +13,7 @@ package struct NodeProbe {
     /// What the node runs, if it has no API to say so.
     package var impliedVersion: String? {
         guard connection.version(of: DescribeNodeRequest.self) == nil else { return nil }
-        return features().map { $0.all.contains(where: \.isOfStrom) ? "0.1.0" : "Kafka" }
+        return features().map { $0.contains(where: \.isOfStrom) ? "0.1.0" : "Kafka" }
     }
 
     /// What the node says of itself; nil if it does not tell, or is not Strom.
