@@ -26,6 +26,7 @@ package struct DataDirectories {
     package init(_ startup: Startup, _ log: Log) throws(Failure) {
         let configuration = startup.configuration
         try startup.metadataLocation.check(configuration)
+        try TakeoverCheck.run(startup)
         let metadata = configuration.metadataDirectory
         do throws(DirectoryFailure) {
             first = try DataDirectory(metadata, startup)

@@ -32,6 +32,14 @@ struct FoundDirectory {
 
     var hasMetadata: Bool { host.exists("\(path)/\(DataDirectory.metadataFolder)") }
 
+    /// Whether that folder has more than `kafka-storage format` leaves there.
+    var hasMetadataLog: Bool {
+        hasQuorumState
+            || (try? disk.list(DataDirectory.metadataFolder))?.contains {
+                $0.name.hasSuffix(".log")
+            } == true
+    }
+
     /// Whether it was used, and has no folder of the metadata log.
     var isUsedWithoutMetadata: Bool {
         guard properties != nil, !hasMetadata else { return false }

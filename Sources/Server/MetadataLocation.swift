@@ -30,6 +30,15 @@ struct MetadataLocation {
     /// The ids of the node, from any directory; nil if the node is new.
     var properties: MetaProperties? { first.properties ?? witness?.properties }
 
+    /// A directory in which Apache Kafka has logs; nil also if there is no metadata log that tells of its cluster.
+    var usedByKafka: FoundDirectory? {
+        let found = ([first] + others).first {
+            $0.properties?.isOfKafka == true
+                && ($0.hasMetadataLog || DirectoryChecks.hasPartitions($0.disk))
+        }
+        return found != nil && first.hasMetadataLog ? found : nil
+    }
+
     /// The cluster id that a first directory without identity takes from another one.
     ///
     /// A metadata log that has lost its `meta.properties` gets none: it may be that of another cluster.

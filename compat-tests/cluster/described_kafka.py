@@ -20,9 +20,9 @@ class DescribedKafka(contextlib.ExitStack):
         self.settings: dict[str, str | None] = {}
         self.hidden: list[str] = []
         self.in_sync = {node: [1, 2, 3] for node in (1, 2, 3)}
-        # The values at which the progress of each voter stops.
+        # The values at which the progress of each node stops.
         self.voters: dict[int, dict] = {node: {} for node in (1, 2, 3)}
-        self.observers: list[int] = []
+        self.observers: dict[int, dict] = {}
         self.ports = {node: self.serve(node) for node in (1, 2, 3)}
         self.bootstrap = f"127.0.0.1:{self.ports[1]}"
 
@@ -63,7 +63,7 @@ class DescribedKafka(contextlib.ExitStack):
                 {"ReplicaId": node, **fresh, **{key: min(fresh[key], most) for key, most in limits.items()}}
                 for node, limits in self.voters.items()
             ],
-            "Observers": [{"ReplicaId": node, **fresh} for node in self.observers],
+            "Observers": [{"ReplicaId": node, **fresh, **ended} for node, ended in self.observers.items()],
         }]}]}
 
     def configs(self, request: dict) -> dict:

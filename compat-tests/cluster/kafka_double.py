@@ -29,6 +29,7 @@ class KafkaDouble(socketserver.ThreadingTCPServer):
     def __init__(self, node: int, controller: Node):
         super().__init__(("127.0.0.1", 0), Answers)
         self.node, self.controller, self.epoch, self.directory = node, controller, -1, uuid.uuid4()
+        self.listener = "PLAINTEXT"
         self.fetched: set[int] = set()
         self.ended = threading.Event()
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
@@ -46,7 +47,7 @@ class KafkaDouble(socketserver.ThreadingTCPServer):
         """Registers a new incarnation, and returns the error code."""
         answer = self.ask(
             "BrokerRegistration", 4, ClusterId=self.controller.cluster, IncarnationId=uuid.uuid4(),
-            Listeners=[{"Name": "PLAINTEXT", "Host": "127.0.0.1", "Port": self.server_address[1]}],
+            Listeners=[{"Name": self.listener, "Host": "127.0.0.1", "Port": self.server_address[1]}],
             Features=[
                 {"Name": name, "MinSupportedVersion": low, "MaxSupportedVersion": high}
                 for name, (low, high) in FEATURES.items()

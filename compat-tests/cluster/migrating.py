@@ -1,5 +1,6 @@
 """The commands `strom migrate check`, `status` and `finish`."""
 
+import itertools
 import json
 import subprocess
 
@@ -48,8 +49,18 @@ def migration_doubted(_: int) -> None:
         for voter in (once_more, {"LogEndOffset": 49}, {"LastCaughtUpTimestamp": 1000}, once_more):
             kafka.voters[3] = voter
             assert step(kafka) == ("wait", 3), voter
-        kafka.observers = [3]
+        kafka.observers[3] = {}
         assert step(kafka) == ("vote", 3)
+
+
+def ended_observer(_: int) -> None:
+    """`add-voter` gives no vote to a process that has ended, which Kafka still lists and would accept."""
+    with DescribedKafka() as kafka:
+        kafka.clock = itertools.count(60_000)
+        kafka.observers[4] = {"LastFetchTimestamp": 1000}
+        assert "node 4 does not run" in run(kafka, "cluster add-voter 4", 1).stderr
+        kafka.observers[4] = {}
+        assert "the address of node 4 is not known" in run(kafka, "cluster add-voter 4", 1).stderr
 
 
 def migration_finished(_: int) -> None:
@@ -66,6 +77,8 @@ def migration_finished(_: int) -> None:
         advice = run(first, "cluster status").stdout
         assert "strom migrate status" in advice and "cluster upgrade" not in advice
         assert "way back" in run(first, "cluster upgrade --feature share.version=1", 1).stderr
+        for words in ("downgrade --feature strom.migration=0", "maintenance 2", "decommission 2"):
+            assert "strom migrate finish" in run(first, f"cluster {words}", 1).stderr, words
         assert run(first, "migrate finish --dry-run").stdout == "can be done\n"
         for answer in ("", "no\n"):
             assert "closes the way back" in run(first, "migrate finish", 1, answer).stderr

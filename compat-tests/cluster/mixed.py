@@ -5,6 +5,7 @@ import pathlib
 import re
 import subprocess
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 from conformance.lib import wire
 from conformance.lib.broker import connect
@@ -14,13 +15,12 @@ from lib.strom import NotReady, binary
 
 SETTINGS = ["strom.feature.upgrade.enable=false", "broker.session.timeout.ms=300000"]
 UNSUPPORTED_VERSION = 35
-FINISH = ["cluster", "downgrade", "--feature", "strom.migration=0"]
 
 
 @contextlib.contextmanager
-def beside_kafka():
+def beside_kafka(*settings: str):
     """Strom is node 1 and the controller, and Kafka node 2."""
-    with Cluster.joined(1, SETTINGS) as cluster, KafkaDouble(2, cluster.nodes[0]) as kafka:
+    with Cluster.joined(1, [*SETTINGS, *settings]) as cluster, KafkaDouble(2, cluster.nodes[0]) as kafka:
         kafka.start()
         yield cluster, cluster.nodes[0], kafka
 
@@ -55,6 +55,12 @@ def eligible(node: Node, name: str) -> list[int]:
 def own_levels(node: Node) -> set[str]:
     answer = call(node, "ApiVersions", 4, ClientSoftwareName="test", ClientSoftwareVersion="1")
     return {each["Name"] for each in answer["FinalizedFeatures"] if each["Name"].startswith("strom.")}
+
+
+def finish(node: Node) -> dict:
+    """The request of `migrate finish`, without the command's own checks."""
+    update = {"Feature": "strom.migration", "MaxVersionLevel": 0, "UpgradeType": 2}
+    return call(node, "UpdateFeatures", 2, FeatureUpdates=[update])
 
 
 def kafka_leads(_: int) -> None:
@@ -118,6 +124,24 @@ def kafka_needed(_: int) -> None:
         assert "No other broker is in sync for single-0" in cluster.nodes[1].last_words()
 
 
+def kafka_lingers(_: int) -> None:
+    """A new node waits until Kafka is fenced and its session is over, although the controller calls it a duplicate."""
+    with ThreadPoolExecutor() as pool, beside_kafka("inter.broker.listener.name=PLAINTEXT") as (cluster, first, kafka):
+        # Without an address to probe, the quorum lets the new node fetch at once, as Kafka's does.
+        kafka.stop()
+        kafka.listener = "OTHER"
+        kafka.start()
+        quorum = f"controller.quorum.bootstrap.servers={first.bootstrap}"
+        second = Node([*SETTINGS, "node.id=2", "process.roles=broker", quorum])
+        cluster.nodes.append(second)
+        started = pool.submit(second.start)
+        until(lambda: "to fence Apache Kafka's broker 2" in second.last_words(), "the wait for the fence")
+        assert kafka.beat(WantFence=True)["IsFenced"]
+        until(lambda: "has the node id 2; it must stop" in second.last_words(), "the wait for the session")
+        kafka.stop()
+        assert started.result().node == 2
+
+
 def kafka_replaced(_: int) -> None:
     """The metadata gets nothing of Strom's own until the migration is finished, also without a node of Kafka."""
     wishes = (
@@ -129,7 +153,7 @@ def kafka_replaced(_: int) -> None:
     )
     with beside_kafka() as (cluster, first, kafka):
         place(first, "plain", [1])
-        assert "Broker 2 does not support" in strom(first, *FINISH)
+        assert "Broker 2 does not support" in finish(first)["ErrorMessage"]
         kafka.stop()
         second = cluster.join([*SETTINGS, "node.id=2", "process.roles=broker"])
         second.restart()
@@ -144,7 +168,7 @@ def kafka_replaced(_: int) -> None:
         # Kafka's controller with dynamic voters refuses a broker that does not list it.
         assert b"kraft.version\0\0\0\1\0\x10strom.migration" in log
 
-        assert strom(second, *FINISH) == ""
+        assert finish(second)["ErrorCode"] == 0
         until(lambda: all(own_levels(node) == {"strom.cluster.version"} for node in cluster.nodes), "the finish")
         assert [strom(second, *wish.split()) for wish in wishes] == [""] * len(wishes)
         kafka.node = 3

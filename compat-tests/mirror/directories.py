@@ -1,6 +1,8 @@
 """Data directories with what Apache Kafka 4.2.1 writes and Strom does not."""
 
 import base64
+import shutil
+import signal
 import struct
 import subprocess
 from pathlib import Path
@@ -101,4 +103,27 @@ def newer_format():
             assert "strom." not in Path(directory, "meta.properties").read_text()
 
 
-CASES = [formatted_users, grows, newer_format]
+def left_alone():
+    """The directory of a Kafka with other nodes is refused without a trace, also beside Strom's own metadata log."""
+    with Cluster.joined(2) as cluster:
+        node = cluster.nodes[0]
+        node.end(signal.SIGKILL)
+        whole, logs = Path(node.home, "whole"), Path(node.home, "logs")
+        shutil.copytree(node.data, whole, ignore=shutil.ignore_patterns(".lock"))
+        as_kafka(whole)
+        (whole / "__cluster_metadata-0").chmod(0o755)
+        (logs / "orders-0").mkdir(parents=True)
+        (logs / "meta.properties").write_text(f"cluster.id={node.cluster}\nnode.id=1\nversion=1\n")
+
+        def state():
+            paths = [whole, logs, *whole.rglob("*"), *logs.rglob("*")]
+            return {path: (path.stat().st_mode, path.stat().st_mtime_ns) for path in paths}
+
+        before = state()
+        for data, metadata in ((whole, whole), (logs, whole), (logs, node.data)):
+            told = says("serve", "--port", "0", "--data-dir", data, "--override", f"metadata.log.dir={metadata}")
+            assert "Apache Kafka with other nodes (2)" in told, told
+            assert state() == before, (data, metadata)
+
+
+CASES = [formatted_users, grows, newer_format, left_alone]

@@ -18,11 +18,15 @@ extension KafkaClient {
 
     /// Fails unless all nodes know modes: an older controller would store one and ignore it.
     package func requireModes() throws {
-        let level = try features().first { $0.name == SupportedFeature.clusterVersion }?.finalized
-        guard level ?? 0 < 1 else { return }
+        let features = try features()
+        guard features.level(of: SupportedFeature.clusterVersion) < 1 else { return }
+        let first =
+            features.showOpenMigration || !features.contains(where: \.isOfStrom)
+            ? "`strom migrate finish` when Strom has replaced Apache Kafka on all nodes"
+            : "`strom cluster upgrade` when all nodes have this version"
         throw Failure(
             "the cluster has not raised \(SupportedFeature.clusterVersion)",
-            advice: "Run `strom cluster upgrade` when all nodes have this version. Until then, "
+            advice: "Run \(first). Until then, "
                 + "`strom cluster drain` empties a node, and a stop hands over what it leads.")
     }
 

@@ -32,7 +32,7 @@ package enum KafkaBootstrap {
 
 extension MetadataImage {
     /// Refuses the metadata of an Apache Kafka whose formats this build does not know.
-    func refuseUnknownLevels() throws(ClusterError) {
+    package func refuseUnknownLevels() throws(ClusterError) {
         for (name, level) in features.sorted(by: { $0.key < $1.key })
         where !SupportedFeature.ofThisBuild.versions(of: name).contains(level) {
             throw .storage(

@@ -65,22 +65,6 @@ package struct MetadataReplay {
             initial: Membership(version: 0, voters: VoterSet([local])))
     }
 
-    /// Refuses the metadata of a cluster that has other nodes: they may have newer records.
-    func refuseOthers(than local: Voter) throws(ClusterError) {
-        let nodes = Set(all.image.brokers.keys).union(all.image.controllers.keys)
-            .subtracting([local.key.id.rawValue]).sorted()
-        guard nodes.isEmpty else {
-            let names = nodes.map(String.init).joined(separator: ", ")
-            throw .storage(
-                "The directory belongs to a cluster of Apache Kafka with other nodes (\(names)). "
-                    + "Start with an empty one to replace this node; `strom mirror` copies its topics"
-            )
-        }
-    }
-
-    /// Refuses feature levels that this build does not know, committed or not.
-    func refuseUnknownLevels() throws(ClusterError) { try all.image.refuseUnknownLevels() }
-
     /// Counts everything as committed, because no other node can have more.
     package mutating func commitAll() { committed = all }
 

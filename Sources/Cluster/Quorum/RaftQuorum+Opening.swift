@@ -19,8 +19,6 @@ extension RaftQuorum {
         package let isNew: Bool
         /// Whether this node begins as the only voter if all bootstrap servers are new.
         package let formsQuorum: Bool
-        /// Whether Apache Kafka has written the log.
-        package let isOfKafka: Bool
         package let clock: @Sendable () -> Instant
         package let transport: any QuorumTransport
         package let admission: Admission
@@ -31,7 +29,7 @@ extension RaftQuorum {
 
         package init(
             clusterID: String, local: Voter, membership: Membership, settings: RaftSettings,
-            isNew: Bool, formsQuorum: Bool, isOfKafka: Bool,
+            isNew: Bool, formsQuorum: Bool,
             clock: @escaping @Sendable () -> Instant, transport: any QuorumTransport,
             admission: Admission, wake: @escaping @Sendable (Instant?) -> Void, execution: Execution
         ) {
@@ -41,7 +39,6 @@ extension RaftQuorum {
             self.settings = settings
             self.isNew = isNew
             self.formsQuorum = formsQuorum
-            self.isOfKafka = isOfKafka
             self.clock = clock
             self.transport = transport
             self.admission = admission
@@ -78,10 +75,6 @@ extension RaftQuorum {
         var replay = MetadataReplay(
             files, dependencies.membership, clusterID: dependencies.clusterID)
         try replay.read(log)
-        if dependencies.isOfKafka {
-            try replay.refuseOthers(than: dependencies.local)
-            try replay.refuseUnknownLevels()
-        }
         replay.adoptSoleVoter(dependencies.local, election)
         let isAlone = replay.memberships.latest.voters.isOnly(dependencies.local.key)
         if isAlone { replay.commitAll() }

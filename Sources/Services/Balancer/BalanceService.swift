@@ -122,7 +122,9 @@ package final class BalanceService: Service {
             status.state = .paused
             if image.clusterVersion < 1 {
                 status.detail =
-                    "not all nodes may be able to report; it begins after `strom cluster upgrade`"
+                    image.isMigrating
+                    ? "it begins after `strom migrate finish`"
+                    : "not all nodes may be able to report; it begins after `strom cluster upgrade`"
             } else if broker.controller.isActive {
                 status.detail = "no node has reported its load"
                 status = state.withLock { $0.balancer?.status } ?? status

@@ -47,7 +47,6 @@ extension BrokerEnvironment {
             clusterID: clusterID, local: voter(configuration),
             membership: membership(configuration), settings: RaftSettings(configuration),
             isNew: isNew, formsQuorum: formsQuorum && configuration.roles.isController,
-            isOfKafka: isOfKafka,
             clock: clock,
             transport: PeerTransport(
                 peers: member.peers, identity: member.identity, locator: member.locator,

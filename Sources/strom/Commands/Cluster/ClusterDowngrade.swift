@@ -1,4 +1,5 @@
 internal import ArgumentParser
+import ClusterMetadata
 import KafkaClient
 import Text
 
@@ -39,6 +40,13 @@ struct ClusterDowngrade: ParsableCommand {
                 advice: "`strom cluster upgrade` raises levels.")
         }
         let steps = changes.filter { $0.to < $0.from }
+        guard !steps.contains(where: { $0.feature == SupportedFeature.migration.name }) else {
+            throw Failure(
+                "lowering \(SupportedFeature.migration.name) would close the way back to Apache Kafka",
+                advice:
+                    "`strom migrate finish` does that. `strom migrate status --back` shows the way back."
+            )
+        }
         if !steps.isEmpty {
             try client.update(steps, unsafe: unsafe, onlyValidating: levels.dryRun)
         }
