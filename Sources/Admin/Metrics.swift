@@ -233,7 +233,7 @@ package enum Metrics {
 
                 These are the values of the label `account`, from `Sources/Telemetry/MemoryAccount.swift`. They are
                 accurate to a few KiB. [The memory ledger](../internals/memory-ledger.md) lists their limits, and the
-                accounts that services add: `tiering`, `mirror`, `registry`, `lake`, `otlp` and `http`.
+                accounts that services add: `tiering`, `mirror`, `registry`, `lake`, `balance`, `otlp` and `http`.
 
                 | account | in flight | use |
                 |---|---|---|

@@ -5,8 +5,9 @@ extension ClusterLayout {
     ///
     /// Brokers within `tolerance` of their share are left alone. No partition changes its number of replicas or
     /// shares a rack more than before, only active brokers get anything, and none gets more than its room.
-    package mutating func balance(tolerance: Double = 0.1) {
-        var planner = Planner(self, tolerance: tolerance)
+    /// With `countsExactly`, the tolerance is only for disks and traffic.
+    package mutating func balance(tolerance: Double = 0.1, countsExactly: Bool = false) {
+        var planner = Planner(self, tolerance: tolerance, countsExactly: countsExactly)
         planner.separateRacks()
         planner.even()
         adopt(planner)

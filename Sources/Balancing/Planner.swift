@@ -37,7 +37,9 @@ struct Planner {
     private var rooms: [Int64]
 
     /// A partition stays as it is if it has a replica on a broker that is neither in the layout nor `dead`.
-    init(_ layout: ClusterLayout, tolerance: Double, dead: [Int32] = []) {
+    init(
+        _ layout: ClusterLayout, tolerance: Double, countsExactly: Bool = false, dead: [Int32] = []
+    ) {
         let partitions = layout.partitions
         let ids = Set(partitions.flatMap(\.replicas) + layout.brokers.keys).sorted()
         let brokers = ids.map { layout.brokers[$0] }
@@ -73,7 +75,8 @@ struct Planner {
                 guard let broker, broker.mode == .active else { return 0 }
                 return kind == .disk ? Double(broker.capacity) : 1
             }
-            goals.append(Goal(kind, loads: loads, sizes: sizes, tolerance: tolerance))
+            let isExact = countsExactly && (kind == .replicas || kind == .leaders)
+            goals.append(Goal(kind, loads: loads, sizes: sizes, tolerance: isExact ? 0 : tolerance))
         }
     }
 

@@ -4,6 +4,7 @@ import json
 import subprocess
 from collections import Counter
 from pathlib import Path
+from urllib.request import urlopen
 
 from conformance.lib.broker import connect
 from confluent_kafka import Producer
@@ -19,8 +20,8 @@ class Balanced(Cluster):
     def running(self):
         return [node for node in self.nodes if node.process.poll() is None and "process.roles=controller" not in node.settings]
 
-    def attempt(self, line):
-        command = [binary(), *line.split(), "-b", self.running[0].bootstrap]
+    def attempt(self, line, node=None):
+        command = [binary(), *line.split(), "-b", (node or self.running[0]).bootstrap]
         return subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
 
     def do(self, line):
@@ -73,6 +74,30 @@ class Balanced(Cluster):
             for _ in range(int(size) >> 16):
                 producer.produce(topic, bytes(1 << 16), partition=index)
         assert producer.flush(120) == 0
+
+    def await_setting(self, owner, name):
+        """Waits until each broker knows that a setting was changed; `{node}` in `owner` is that broker."""
+        for node in self.running:
+            line = f"config describe --changed {owner.format(node=node.node)}"
+            until(lambda line=line, node=node: name in self.attempt(line, node).stdout, name, pause=0.1)
+
+    def hold_back(self, count, topic="t"):
+        """Fills so many partitions, and throttles their leaders so that no move of them ends."""
+        self.fill([8 * MIB] * count, topic)
+        self.set("leader.replication.throttled.rate=1")
+        self.do(f"config set --topic {topic} leader.replication.throttled.replicas=*")
+
+    def crawl(self, places):
+        """Makes the balancer begin one move of such partitions, which never ends."""
+        self.create(places)
+        self.hold_back(len(places))
+        self.set("strom.balance=on strom.balance.max.moves=1")
+        until(lambda: self.places() != places, "a move", 90, pause=0.1)
+
+    def memory(self, number):
+        with urlopen(f"http://{self.node(number).admin}/metrics", timeout=30) as answer:
+            page = answer.read().decode()
+        return int(page.split('strom_memory_bytes{account="balance"} ')[1].split()[0])
 
     def stored(self, number, partition):
         return sum(file.stat().st_size for file in Path(self.node(number).data).glob(f"t-{partition}/*.log"))

@@ -39,6 +39,8 @@ package struct BalanceReport {
                     to: step.newReplicas, bytes: step.sizeBytes)
             }
         }
-        return MovePlan(steps: steps.sorted { $0.partition < $1.partition })
+        return MovePlan(
+            steps: steps.sorted { $0.partition < $1.partition },
+            isUnderWay: response.state == "moving" && !steps.isEmpty)
     }
 }

@@ -23,8 +23,13 @@ package struct MovePlan {
     }
 
     package let steps: [Step]
+    /// Whether the balancer is carrying it out.
+    package private(set) var isUnderWay: Bool = false
 
-    init(steps: [Step]) { self.steps = steps }
+    init(steps: [Step], isUnderWay: Bool) {
+        self.steps = steps
+        self.isUnderWay = isUnderWay
+    }
 
     /// The plan of the cluster's balancer; without one, the same planner's for `layout`, which has no traffic.
     ///
@@ -39,7 +44,7 @@ package struct MovePlan {
             tell("it has no plan now, so this one leaves out the traffic")
         }
         var layout = try layout()
-        layout.balance()
+        layout.balance(countsExactly: true)
         return MovePlan(layout)
     }
 
@@ -96,6 +101,17 @@ extension ClusterLayout {
             throw Failure(
                 "partitions are moving", advice: "`strom topic reassign` shows when they are done.")
         }
+        return try before([], by: client, needsAll: needsAll)
+    }
+
+    /// The same while partitions move, as if these moves were cancelled.
+    package static func before(_ moves: [Move], by client: KafkaClient, needsAll: Bool) throws
+        -> ClusterLayout
+    {
+        var origins: [PartitionName: [Int32]] = [:]
+        for move in moves {
+            origins[move.name] = move.replicas.filter { !move.adding.contains($0) }
+        }
         // A broker that has just died does not answer, and is fenced by the next attempt.
         let (running, directories) = try client.retrying { () throws(ClientError) in
             let running = try client.cluster().brokers.filter { !$0.isFenced }
@@ -112,7 +128,7 @@ extension ClusterLayout {
                 return Partition(
                     TopicPartition(
                         topic: name.topic, partition: PartitionIndex(rawValue: name.index)),
-                    on: partition.replicaNodes, bytes: sizes[name, default: 0])
+                    on: origins[name] ?? partition.replicaNodes, bytes: sizes[name, default: 0])
             }
         }
         let unlisted =

@@ -20,11 +20,12 @@ struct MoveRequest {
         guard seesAll || goal == "replicate" || goal == "place" else {
             throw ApiError(403, because: .hiddenTopics)
         }
+        try call.hold(rows: call.broker.image.topics.all.reduce(0) { $0 + $1.partitions.count })
         guard goal != "rebalance" else {
             _ = try body.object(["goal"])
-            return try MovePlan.balancing(by: call.client, or: presentLayout)
+            return try MovePlan.balancing(by: call.client, or: { try .present(by: call.client) })
         }
-        var layout = try presentLayout()
+        var layout = try ClusterLayout.present(by: call.client)
         switch goal {
         case "drain":
             try layout.drain(body.object(["goal", "brokers"])["brokers"].ids(), by: call.client)
@@ -43,12 +44,6 @@ struct MoveRequest {
             layout = layout.moving(targets)
         }
         return MovePlan(layout)
-    }
-
-    private func presentLayout() throws -> ClusterLayout {
-        let layout = try ClusterLayout.present(by: call.client)
-        try call.hold(rows: layout.partitions.count)
-        return layout
     }
 
     /// The new replicas in the steps of a plan, which must still fit the cluster.

@@ -27,11 +27,13 @@ package final class BalanceService: Service {
     private let reporter: LoadReporter = LoadReporter()
     private let work: WorkQueue
     private let log: Log
+    private let memory: ServiceAccount
 
     private init(_ context: ServiceContext) {
         work = WorkQueue(
             name: "strom-balance", .background(threads: 1), execution: context.execution)
         log = context.log
+        memory = context.memory.openAccount("balance")
     }
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
@@ -49,6 +51,10 @@ package final class BalanceService: Service {
                 guard begins else { return }
                 work.add { [self] in
                     if let settings { run(broker, settings) } else { switchOff(broker) }
+                    let kept = state.withLock {
+                        $0.reports.byteCount + ($0.balancer?.byteCount ?? 0)
+                    }
+                    memory.enter(kept + reporter.byteCount - memory.byteCount)
                     state.withLock { $0.isAtWork = false }
                 }
             }

@@ -23,6 +23,9 @@ struct Balancer: Sendable {
 
     init(epoch: LeaderEpoch) { self.epoch = epoch }
 
+    /// About what it keeps in memory between two steps.
+    var byteCount: Int { ((status.plan?.count ?? 0) + history.count) * PlannedMove.byteCount }
+
     /// Does what is due, and returns the moves that it has begun.
     mutating func step(
         _ controller: Controller, _ reports: LoadReports, _ settings: BalanceConfiguration,
@@ -37,7 +40,7 @@ struct Balancer: Sendable {
         looked = (now, image.offset)
         let health = ClusterHealth(image, reports, controller.diskReports, settings, at: now)
         let dead = dead(of: health.down, in: image, settings, at: now)
-        let running = try controller.decide(now: wallTime) { draft in
+        let own = try controller.decide(now: wallTime) { draft in
             MoveQueue.tidy(&draft, rate: settings.bytesPerSecond) { partition in
                 !settings.moves || !image.nodes(listedBy: NodeMode.leavingSetting).isEmpty
                     || partition.adding.contains { id in
@@ -45,7 +48,8 @@ struct Balancer: Sendable {
                             || health.brokers.contains { $0.id == id && $0.room < 0 }
                     }
             }
-        }.value.targets.count
+        }.value
+        let running = dead.isEmpty ? own.targets.count : own.copyingCount(in: image)
         let isDown = health.down.first.map { "node \($0) is down" }
         if let reason = health.obstacle ?? (dead.isEmpty ? isDown ?? health.ailment : nil) {
             (queue, unevenPlans, plannedAt, status.plan) = (MoveQueue(), 0, nil, nil)

@@ -24,6 +24,9 @@ final class LoadReporter: Sendable {
 
     private let state: Lock<(time: Instant?, replicas: [PartitionKey: Known])> = Lock((nil, [:]))
 
+    /// About what it keeps in memory.
+    var byteCount: Int { state.withLock { $0.replicas.capacity * 96 } }
+
     func forget() { state.withLock { $0 = (nil, [:]) } }
 
     /// Sends a report if one is due.

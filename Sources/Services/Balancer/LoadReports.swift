@@ -22,6 +22,9 @@ struct LoadReports {
     /// The size is -1 until a leader has told it.
     private(set) var partitions: [PartitionKey: (size: Int64, load: PartitionLoad)] = [:]
 
+    /// About what it takes in memory.
+    var byteCount: Int { partitions.capacity * 80 }
+
     /// The last report of a broker's present incarnation; nil if it has missed several.
     func disks(of broker: BrokerImage, _ settings: BalanceConfiguration, at now: Instant) -> Disks?
     {

@@ -4,14 +4,17 @@ import Syscalls
 /// From which brokers the balancer has lately taken replicas and leaderships, which it does not give back.
 struct MoveHistory {
     private var moves: [PartitionKey: [(move: PlannedMove, time: Instant)]] = [:]
+    private(set) var count: Int = 0
 
     mutating func note(_ move: PlannedMove, at now: Instant) {
         moves[move.key, default: []].append((move, now))
+        count += 1
     }
 
     mutating func forget(olderThanMs age: Int64, at now: Instant) {
         for (key, all) in moves {
             let recent = all.filter { now.milliseconds(since: $0.time) < age }
+            count -= all.count - recent.count
             moves[key] = recent.isEmpty ? nil : recent
         }
     }

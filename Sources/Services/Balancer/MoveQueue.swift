@@ -11,6 +11,9 @@ struct PlannedMove: Sendable {
     /// The size of one replica.
     let bytes: Int64
 
+    /// About what one takes in memory, with its lists.
+    static let byteCount: Int = 192
+
     var added: [Int32] { to.filter { !from.contains($0) } }
 }
 
@@ -59,9 +62,7 @@ struct MoveQueue: Sendable {
         var begun: [PlannedMove] = []
         while let move = waiting.first, begun.count < Self.mostElections {
             let hasTurn = move.added.isEmpty || own.targets[move.key] != nil
-            // Moves that wait for a dead broker must not keep its replicas from being replaced.
-            let running = own.targets.values.count { !$0.contains(where: dead.contains) }
-            guard hasTurn || running < settings.mostMoves else { break }
+            guard hasTurn || own.copyingCount(in: draft.image) < settings.mostMoves else { break }
             waiting = waiting.dropFirst()
             let image = draft.image
             func hasRoom(_ id: Int32) -> Bool {
@@ -88,5 +89,19 @@ struct MoveQueue: Sendable {
         }
         draft.note(own)
         return begun
+    }
+}
+
+extension BalancerMoves {
+    /// The moves that copy now; the others wait for a broker, and must not keep its replicas from being replaced.
+    func copyingCount(in image: MetadataImage) -> Int {
+        targets.keys.count { key in
+            guard let partition = image.topics[partition: key], partition.hasLeader else {
+                return false
+            }
+            return partition.adding.contains {
+                !partition.isr.contains($0) && image.brokers[$0]?.isUsable == true
+            }
+        }
     }
 }

@@ -4,6 +4,7 @@ internal import Encoding
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Text
 
 /// How planned moves are carried out.
 struct MoveOptions: ParsableArguments {
@@ -132,8 +133,15 @@ struct PlanOptions: ParsableArguments {
         guard !export else { return try Output.print(plan.file) }
         guard execute, !plan.steps.isEmpty else {
             guard !asJSON else { return try Output.print(plan.json) }
-            let advice = plan.steps.isEmpty ? [] : ["nothing has moved yet; --execute moves them"]
+            let advice =
+                plan.steps.isEmpty || plan.isUnderWay
+                ? [] : ["nothing has moved yet; --execute moves them"]
             return try Output.print(plan.lines + advice)
+        }
+        guard !plan.isUnderWay else {
+            throw Failure(
+                "partitions are moving: the balancer carries out this plan",
+                advice: "A higher strom.balance.bytes.per.second makes it faster.")
         }
         if !asJSON { try Output.print(plan.lines) }
         let outcomes = try moves.start(

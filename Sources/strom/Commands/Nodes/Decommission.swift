@@ -43,14 +43,14 @@ struct Decommission {
     /// The moves that are needed; fails if the nodes cannot leave.
     func check() throws -> MovePlan {
         try votes.check()
-        return try drain.plan()
+        return try drain.preview()
     }
 
     func run() throws {
         guard !nodes.isEmpty else { return }
         try votes.check()
         try drain.resume()
-        _ = try drain.plan()
+        _ = try drain.preview()
         try client.list(nodes, in: NodeMode.leavingSetting, true)
         try awaitMode()
         for node in nodes { try tell("node \(node): leaving") }

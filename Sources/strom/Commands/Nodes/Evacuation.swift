@@ -16,12 +16,23 @@ struct Evacuation {
     /// What to do after a wait that has timed out.
     static let advice: String = "Repeat the command to go on, or add --cancel to keep the nodes."
 
+    /// The moves that will be needed once the nodes are marked as leaving; fails if a partition cannot move.
+    func preview() throws -> MovePlan {
+        guard try BalanceReport(by: client) != nil else { return try plan() }
+        // The balancer begins move after move until it sees the mark, and then cancels them.
+        return try plan(from: .before(client.moves(), by: client, needsAll: true))
+    }
+
     /// The moves that are needed, when those under way have ended; fails if a partition cannot move.
-    func plan() throws -> MovePlan {
+    private func plan() throws -> MovePlan {
         let wait = client.wait()
         while let move = try client.moves().first {
             try wait.pause(for: move.cause(by: client), advice: Self.advice)
         }
+        return try plan(from: .present(by: client, needsAll: true))
+    }
+
+    private func plan(from present: ClusterLayout) throws -> MovePlan {
         let brokers = try client.cluster().brokers
         let modes = try client.nodeModes()
         let staying = brokers.map(\.brokerId).filter {
@@ -30,7 +41,7 @@ struct Evacuation {
         guard !staying.isEmpty else {
             throw Failure("no broker would remain", advice: "Let a new one join first.")
         }
-        var layout = try ClusterLayout.present(by: client, needsAll: true)
+        var layout = present
         let running = brokers.filter { !$0.isFenced }.map(\.brokerId)
         for (index, partition) in layout.partitions.enumerated()
         where partition.replicas.contains(where: nodes.contains) {
