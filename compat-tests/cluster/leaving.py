@@ -10,6 +10,7 @@ from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import NotReady, binary
 from placement import OFFSETS, copied, partitions, strom
 from roles import voters_are
+from words import brokers, quorum
 
 
 def run(node, line, records=b""):
@@ -181,3 +182,64 @@ def kept(_):
         assert "IDs of" in refusal(first, "config set --broker all strom.nodes.maintenance=three")
         assert "of all brokers" in refusal(first, "config set --broker 1 strom.nodes.maintenance=1")
         assert set(modes(first).values()) == {"active"}
+
+
+def racks_kept(_):
+    """Replicas and the vote stay in their rack, although its other broker is in maintenance."""
+    with Cluster.joined(1, ["broker.rack=a"]) as cluster:
+        first = cluster.nodes[0]
+        for racks in "bc", "a":
+            for rack in racks:
+                cluster.join([f"broker.rack={rack}"])
+            healthy(first, [1, 2, 3])
+        create(cluster, "orders", 4)
+        assert b"4 partitions will be in fewer racks" in run(first, "cluster decommission 3 --dry-run").stderr
+        cluster.join(["broker.rack=c"])
+        everywhere(cluster, lambda node: len(brokers(node)) == 5, "five brokers")
+        strom(first, "cluster", "maintenance", "5")
+        strom(first, "cluster", "decommission", "3")
+        healthy(first, [1, 2, 5])
+        until(lambda: all(5 in each["ReplicaNodes"] for each in partitions(first, "orders")), "replicas in rack c")
+        until(lambda: [each["ReplicaId"] for each in quorum(first)["Observers"]] == [4], "no trace of node 3")
+        until(lambda: run(first, "cluster decommission 3 --dry-run").stdout == b"node 3: decommissioned already\n", "one line")
+
+
+def warned(_):
+    """A dry run tells what will be worse, and does not promise what the quorum would refuse."""
+    with Cluster.joined(3, [*SETTINGS, "default.replication.factor=3"]) as cluster:
+        first, second, _ = cluster.nodes
+        healthy(first, [1, 2, 3])
+        create(cluster, "orders", 1, "--replicas", "2")
+        transact(first, "orders")
+        until(lambda: "strom cluster decommission" in refusal(first, "cluster drain 3"), "the advice")
+        told = run(first, "cluster decommission 3 --dry-run").stderr
+        assert b"two voters will remain" in told and b"default.replication.factor=3" in told, told
+        second.end()
+        until(lambda: "too few voters would run" in refusal(first, "cluster decommission 3 --dry-run"), "the refusal")
+        cluster.join(SETTINGS)
+        until(lambda: b"will wait for it" in run(first, "cluster decommission 3 --dry-run").stderr, "the warning")
+
+
+def table_kept(_):
+    """A node stays while it has the only copy of a table."""
+    with Cluster.joined(1) as cluster:
+        first = cluster.nodes[0]
+        create(cluster, "orders", 1, "--config", "strom.lake=iceberg")
+        assert run(first, "produce orders", b"x\n").returncode == run(first, "lake flush orders").returncode == 0
+        cluster.join()
+        until(lambda: "tables do not move" in refusal(first, "cluster decommission 1"), "the refusal")
+        strom(first, "config", "delete", "--topic", "orders", "strom.lake")
+        until(lambda: run(first, "lake drop orders").returncode == 0, "the drop")
+        strom(first, "cluster", "decommission", "1")
+
+
+def throttled_rounds(_):
+    """More replicas of one topic move with a throttle than a setting can list. Long ids make that cheap."""
+    old, new = 2_000_000_001, 2_000_000_002
+    with Cluster.joined(1, [f"node.id={old}"]) as cluster:
+        create(cluster, "wide", 1100)
+        second = cluster.join([f"node.id={new}"])
+        healthy(second, [old])
+        strom(second, "cluster", "decommission", str(old), "--throttle", "1GB")
+        assert holders(second, "wide") == {new}
+        assert str(new).encode() not in run(second, "config describe --topic wide").stdout

@@ -142,7 +142,9 @@ def test_a_restored_cluster_delivers_the_records_that_waited(_):
             logs.fill_up(connect(to=old.bootstrap), queue.topic)
             until(lambda: (told := restore("--dry-run"))["groups"] and told["partitions"][0]["restored"]["endOffset"] >= 5,
                   "the catalog", pause=0.2)
-        assert restore()["groups"] == [queue.group]
+        # The file of a former node may name the lost cluster.
+        new.settings.append(join := f"strom.join={old.bootstrap}")
+        assert restore("--override", join)["groups"] == [queue.group]
         with new:
             line = [binary(), "consume", queue.topic, "--share", queue.group, "-n", "3", "--json", "-b", new.bootstrap]
             records = subprocess.run(line, capture_output=True, check=True, timeout=60).stdout.splitlines()

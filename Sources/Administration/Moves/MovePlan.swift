@@ -161,14 +161,15 @@ extension ClusterLayout {
                 "there is no broker \(broker)", advice: "`strom cluster status` shows the brokers.")
         }
         let stuck = vacate(brokers)
-        if let first = stuck.first {
+        if let first = stuck.first(where: { !$0.growsWithCluster }) ?? stuck.first {
             let names = brokers.map { "\($0)" }.joined(separator: " and ")
             throw Failure(
                 "\(Count.of(stuck.count, "partition")) cannot leave broker \(names), because every other "
-                    + "broker has a replica already; the first is \(first.topic):\(first.partition)",
-                advice:
-                    "Add a broker, or use `strom topic reassign TOPIC --replicas COUNT` to have fewer "
-                    + "replicas.")
+                    + "broker that runs has a replica already; the first is \(first.topic):\(first.partition)",
+                advice: first.growsWithCluster
+                    ? "Add or start a broker. Only `strom cluster decommission` gives this topic fewer replicas."
+                    : "Add or start a broker, or use `strom topic reassign TOPIC --replicas COUNT` to have "
+                        + "fewer replicas.")
         }
     }
 
@@ -198,6 +199,11 @@ extension Failure {
     package static var hiddenTopics: Failure {
         Failure("this plan needs DESCRIBE on all topics", advice: "It would leave out the others.")
     }
+}
+
+extension TopicPartition {
+    /// Whether the controller adds replicas as brokers join, so that no operator can take them away.
+    package var growsWithCluster: Bool { TopicName.isInternal(topic) || topic == SchemasTopic.name }
 }
 
 extension PartitionName {

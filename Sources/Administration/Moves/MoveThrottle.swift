@@ -2,6 +2,7 @@ import Configuration
 package import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import Text
 
 /// The settings that limit the rate of moves (KIP-73): topics list replicas, and brokers have rates.
 ///
@@ -11,9 +12,32 @@ package struct MoveThrottle {
 
     static let rates = ["leader", "follower"].map { "\($0).replication.throttled.rate" }
     private static let directoryRate = "replica.alter.log.dirs.io.max.bytes.per.second"
+    /// A setting has room for four such lists, so also for what interrupted commands have left.
+    private static let bytesPerRound: Int = 8000
 
     package init(client: KafkaClient) {
         self.client = client
+    }
+
+    /// Divides moves into rounds whose replicas fit into the lists of their topics.
+    package func rounds(of targets: [PartitionName: [Int32]?]) throws -> [[PartitionName: [Int32]?]]
+    {
+        var rounds = [targets]
+        for topic in try client.metadata(of: nil).topics {
+            var bytes = 0
+            for partition in topic.partitions {
+                let name = PartitionName(topic.name ?? "", partition.partitionIndex)
+                guard let target = targets[name] ?? nil else { continue }
+                let round = min(bytes / Self.bytesPerRound, rounds.count)
+                if round == rounds.count { rounds.append([:]) }
+                rounds[0].removeValue(forKey: name)
+                rounds[round][name] = target
+                for broker in Set(partition.replicaNodes + target) {
+                    bytes += "\(name.index):\(broker),".utf8.count
+                }
+            }
+        }
+        return rounds
     }
 
     /// Limits the old and the new replicas of partitions; those in sync are never slowed down.
@@ -143,7 +167,14 @@ package struct MoveThrottle {
         for (key, entries) in try lists(of: topic) where entries != ["*"] {
             let next = change(entries)
             guard next != entries else { continue }
-            changes.append((key, next.isEmpty ? nil : next.sorted().joined(separator: ",")))
+            let text = next.sorted().joined(separator: ",")
+            guard text.utf8.count <= Int(Int16.max) else {
+                throw Failure(
+                    "so many partitions of topic \(topic) cannot be throttled at once",
+                    advice: "Cancel its moves with `strom topic reassign \(topic) --cancel`. "
+                        + "Strom's commands with --throttle then move them in rounds.")
+            }
+            changes.append((key, next.isEmpty ? nil : text))
         }
         if !changes.isEmpty { try client.change(.topic(topic), changes) }
     }

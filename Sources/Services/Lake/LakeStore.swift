@@ -52,10 +52,15 @@ package struct LakeStore: Sendable {
         } catch {
             throw .lasting(error.reason)
         }
-        let digits = "\(configuration.nodeID) \(clusterID)".utf8.reduce(UInt64(0)) {
+        (url, isServed) = (Self.servedURL(of: configuration.nodeID, in: clusterID), true)
+    }
+
+    /// The URL of the store in a node's data directory.
+    package static func servedURL(of node: Int32, in clusterID: String) -> String {
+        let digits = "\(node) \(clusterID)".utf8.reduce(UInt64(0)) {
             ($0 * 131 + UInt64($1)) % 999_999_999_989
         }
-        (url, isServed) = ("\(Self.servedStart)\(digits)", true)
+        return "\(servedStart)\(digits)"
     }
 
     /// Where an operator finds the files of a table.

@@ -86,13 +86,13 @@ package struct ClusterLayout: Sendable {
     /// The broker that should get another replica of a partition: in a rack that has the fewest, with the emptiest
     /// disk, with the fewest replicas.
     ///
-    /// One in maintenance is the last resort, and one that is leaving gets none.
+    /// One in maintenance is the last resort in such racks, and one that is leaving gets none.
     func bestBroker(for partition: Partition, insteadOf leaving: Int32? = nil) -> Int32? {
         let racks = partition.replicas.filter { $0 != leaving }.compactMap { brokers[$0]?.rack }
         func rank(_ broker: Broker) -> (Int, Int, Double, Int, Int32) {
             let sharing = broker.rack.map { rack in racks.count { $0 == rack } } ?? 0
             return (
-                broker.mode == .active ? 0 : 1, sharing, broker.fullness, broker.replicas, broker.id
+                sharing, broker.mode == .active ? 0 : 1, broker.fullness, broker.replicas, broker.id
             )
         }
         return brokers.values.filter { $0.mode != .leaving && !partition.replicas.contains($0.id) }

@@ -22,13 +22,17 @@ package enum DescribeQuorum: Api {
         _ request: DescribeQuorumRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
         let quorum = context.broker.quorum.describe(now: context.loop.wallTime)
+        var described = Partition(quorum)
+        described.observers.removeAll {
+            context.image.isDecommissioned($0.replicaId, directories: [$0.replicaDirectoryId])
+        }
         var response = DescribeQuorumResponse()
         response.topics = request.topics.map { topic in
             var entry = DescribeQuorumResponse.Topics()
             entry.topicName = topic.topicName
             entry.partitions = topic.partitions.map { partition in
                 topic.topicName == TopicName.clusterMetadata && partition.partitionIndex == 0
-                    ? Partition(quorum) : unknown(partition.partitionIndex)
+                    ? described : unknown(partition.partitionIndex)
             }
             return entry
         }

@@ -75,7 +75,8 @@ struct ClusterRestore: ParsableCommand {
         var serve = ServeOptions()
         serve.dataDirectory = dataDir
         serve.configFile = options.store.config
-        serve.overrides = options.store.overrides
+        // The file of a former node names the cluster that is lost.
+        serve.overrides = options.store.overrides + [KeyValue(key: "strom.join", value: "")]
         let path = FileSystem.absolutePath(try Startup.dataDirectory(serve.sources))
         for name in try Startup.dataDirectories(serve.sources)
         where NodeIdentity.properties(in: name) != nil {

@@ -44,19 +44,25 @@ struct MoveOptions: ParsableArguments {
             return try complete(replicas, by: client, isWanted)
         }
         let settings = MoveThrottle(client: client)
-        var brokers: Set<Int32> = []
-        let outcomes: [PartitionOutcome]
-        do {
-            brokers = try settings.limit(replicas, to: Int64(throttle))
-            Notice.print(
-                "if this command is interrupted, the throttle stays until `strom topic reassign TOPIC --cancel`"
-            )
-            outcomes = try complete(replicas, by: client, isWanted)
-        } catch {
-            try? settings.release(replicas.keys, limited: brokers)
-            throw error
+        let rounds = try settings.rounds(of: replicas)
+        var outcomes: [PartitionOutcome] = []
+        for (index, round) in rounds.enumerated() {
+            var brokers: Set<Int32> = []
+            do {
+                brokers = try settings.limit(round, to: Int64(throttle))
+                if index == 0 {
+                    Notice.print(
+                        "if this command is interrupted, the throttle stays until `strom topic reassign TOPIC --cancel`"
+                    )
+                }
+                if rounds.count > 1 { Notice.print("round \(index + 1) of \(rounds.count)") }
+                outcomes += try complete(round, by: client, isWanted)
+            } catch {
+                try? settings.release(round.keys, limited: brokers)
+                throw error
+            }
+            try settings.release(round.keys, limited: brokers)
         }
-        try settings.release(replicas.keys, limited: brokers)
         return outcomes
     }
 

@@ -45,9 +45,11 @@ struct ClusterDecommission: ParsableCommand {
             if !options.json { try Output.print([$0]) }
         }
         if dryRun {
-            let plan = try decommission.check()
-            return try options.json
-                ? Output.print(plan.json) : Output.print(plan.lines + ["can be done"])
+            let plan = try decommission.nodes.isEmpty ? nil : decommission.check()
+            guard !options.json else { return try Output.print(plan?.json ?? .array([])) }
+            guard let plan else { return }
+            return try Output.print(
+                (plan.steps.isEmpty ? ["no partition has to move"] : plan.lines) + ["can be done"])
         }
         try cancel ? decommission.cancel() : decommission.run()
         if options.json {

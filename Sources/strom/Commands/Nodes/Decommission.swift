@@ -23,11 +23,8 @@ struct Decommission {
         try client.requireModes()
         let overview = try ClusterSurvey(by: client).overview()
         let (modes, gone) = (try client.nodeModes(), try client.decommissionedNodes())
-        // For some seconds the leader still lists a node that has left as an observer.
-        let members = overview.nodes.filter {
-            $0.isBroker || $0.isVoter == true || !gone.contains($0.id)
+        let nodes = named.filter { id in modes[id] != nil || overview.nodes.contains { $0.id == id }
         }
-        let nodes = named.filter { id in modes[id] != nil || members.contains { $0.id == id } }
         for node in named where !nodes.contains(node) {
             guard gone.contains(node) else {
                 throw Failure(
@@ -40,17 +37,21 @@ struct Decommission {
         votes = VoteHandover(nodes: nodes, client: client, tell: tell)
     }
 
-    /// The moves that are needed; fails if the nodes cannot leave.
-    func check() throws -> MovePlan {
-        try votes.check()
-        return try drain.plan()
+    /// The moves that are needed; warns of their effects, and fails if the nodes cannot leave.
+    ///
+    /// With `resumes` it first takes up the moves of an interrupted run.
+    func check(resumes: Bool = false) throws -> MovePlan {
+        let ofVotes = try votes.check()
+        try drain.checkTables()
+        if resumes { try drain.resume() }
+        let plan = try drain.plan()
+        for warning in try ofVotes + drain.warnings(about: plan) { Notice.print(warning) }
+        return plan
     }
 
     func run() throws {
         guard !nodes.isEmpty else { return }
-        try votes.check()
-        try drain.resume()
-        _ = try drain.plan()
+        _ = try check(resumes: true)
         try client.list(nodes, in: NodeMode.leavingSetting, true)
         try awaitMode()
         for node in nodes { try tell("node \(node): leaving") }

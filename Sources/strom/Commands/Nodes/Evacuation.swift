@@ -4,6 +4,7 @@ import Configuration
 import KafkaClient
 import KafkaMessages
 import KafkaProtocol
+import LakeService
 import LogEngine
 import Text
 
@@ -23,10 +24,7 @@ struct Evacuation {
             try wait.pause(for: move.cause(by: client), advice: Self.advice)
         }
         let brokers = try client.cluster().brokers
-        let modes = try client.nodeModes()
-        let staying = brokers.map(\.brokerId).filter {
-            !nodes.contains($0) && modes[$0] != .leaving
-        }
+        let staying = try staying(of: brokers.map(\.brokerId))
         guard !staying.isEmpty else {
             throw Failure("no broker would remain", advice: "Let a new one join first.")
         }
@@ -41,16 +39,61 @@ struct Evacuation {
                         "Start broker \(partition.replicas.commaSeparated). If its disk is lost, delete the topic."
                 )
             }
-            // The controller gives these topics replicas as the cluster grows, so no operator could take them away.
-            let topic = partition.name.topic
-            guard TopicName.isInternal(topic) || topic == SchemasTopic.name,
-                partition.replicas.count > staying.count
+            guard partition.name.growsWithCluster, partition.replicas.count > staying.count
             else { continue }
             let kept = partition.replicas.filter(staying.contains)
             layout.place(index, on: kept + staying.filter { !kept.contains($0) })
         }
         try layout.drain(brokers.map(\.brokerId).filter(nodes.contains), by: client)
         return MovePlan(layout)
+    }
+
+    /// Fails if a node has a table in its data directory, which no move would take along.
+    func checkTables() throws {
+        let cluster = try client.cluster().clusterId
+        let tables = try LakeClient(client, timeoutMs: .max, lateAdvice: Self.advice).list()
+        for node in nodes {
+            let store = LakeStore.servedURL(of: node, in: cluster) + "/"
+            let own = tables.first { $0.state != "dropped" && $0.location.hasPrefix(store) }
+            guard let name = own?.name else { continue }
+            throw Failure(
+                "the table \(name) lies in the data directory of node \(node), and tables do not move",
+                advice: "Copy the rows that you need, and delete it with `strom lake drop \(name)`."
+            )
+        }
+    }
+
+    /// What a plan waits for, and what is worse afterwards.
+    func warnings(about plan: MovePlan) throws -> [String] {
+        let brokers = try client.cluster().brokers
+        var warnings: [String] = []
+        for broker in brokers.filter(\.isFenced).map(\.brokerId) {
+            let count = plan.steps.count { $0.to.contains(broker) }
+            guard count > 0 else { continue }
+            warnings.append(
+                "broker \(broker) is down, and \(Count.of(count, "move")) will wait for it; start it, or name it too"
+            )
+        }
+        func racks(_ replicas: [Int32]) -> Int {
+            Set(brokers.filter { replicas.contains($0.brokerId) }.compactMap(\.rack)).count
+        }
+        let narrowed = plan.steps.count { racks($0.to) < racks($0.from) }
+        if narrowed > 0 {
+            warnings.append("\(Count.of(narrowed, "partition")) will be in fewer racks")
+        }
+        let staying = try staying(of: brokers.map(\.brokerId))
+        let name = "default.replication.factor"
+        // The sources 2 to 4 are an operator's; the default follows the number of brokers.
+        if let broker = brokers.first(where: { !$0.isFenced && staying.contains($0.brokerId) }),
+            let given = try? client.configs(of: .broker(broker.brokerId), keys: [name]).first,
+            (2...4).contains(given.configSource), let count = Int(given.value ?? ""),
+            count > staying.count
+        {
+            warnings.append(
+                "with \(Count.of(staying.count, "broker")), \(name)=\(count) will refuse new topics; lower it"
+            )
+        }
+        return warnings
     }
 
     /// Takes up the moves of an interrupted run with this run's throttle, and cancels those with a useless target.
@@ -106,6 +149,11 @@ struct Evacuation {
         guard !unwanted.isEmpty else { return }
         _ = try moves.cancel(
             Dictionary(uniqueKeysWithValues: unwanted.map { ($0.name, nil) }), by: client)
+    }
+
+    private func staying(of brokers: [Int32]) throws -> [Int32] {
+        let modes = try client.nodeModes()
+        return brokers.filter { !nodes.contains($0) && modes[$0] != .leaving }
     }
 
     private func ownMoves() throws -> [Move] {

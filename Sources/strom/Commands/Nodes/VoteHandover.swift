@@ -13,9 +13,12 @@ struct VoteHandover {
     let tell: (String) throws -> Void
 
     /// Fails if the nodes cannot give up their votes.
-    func check() throws {
+    ///
+    /// - Returns: warnings.
+    func check() throws -> [String] {
         let overview = try survey()
-        guard let voter = overview.voters.first(where: { nodes.contains($0.id) }) else { return }
+        let leaving = overview.voters.filter { nodes.contains($0.id) }
+        guard let voter = leaving.first else { return [] }
         if overview.hasNamedVoters, try overview.voters.count > 1 || settingsNameVoters(overview) {
             throw Failure(
                 "controller.quorum.voters names node \(voter.id), so it cannot give up its vote",
@@ -23,9 +26,22 @@ struct VoteHandover {
                     "`strom cluster drain \(voter.id)` empties it. To replace its machine, start a node "
                     + "with its node.id and address.")
         }
-        guard overview.voters.contains(where: isStaying) || successor(in: overview) != nil else {
+        let spare = try successors(in: overview).count
+        guard overview.voters.contains(where: isStaying) || spare > 0 else {
             throw Failure("no voter would remain", advice: "Let a new node join first.")
         }
+        let remaining = overview.voters.count - leaving.count + min(spare, leaving.count)
+        // A new leader may not have heard yet of a node that answers.
+        let down = overview.voters.filter {
+            !nodes.contains($0.id) && $0.state == .down && $0.version == nil
+        }
+        if let first = down.first?.id, remaining - down.count <= remaining / 2 {
+            throw Failure(
+                "too few voters would run, because node \(first) is down",
+                advice: "Start node \(first), or name it too.")
+        }
+        guard remaining == 2, spare <= leaving.count else { return [] }
+        return ["two voters will remain, and both must run until there is a third"]
     }
 
     /// Returns when none of the nodes votes.
@@ -37,12 +53,13 @@ struct VoteHandover {
             let leaving = overview.voters.filter { nodes.contains($0.id) }
             let next = leaving.first { !$0.canVote } ?? leaving.first { $0.id != overview.leader }
             guard let voter = next ?? leaving.first else { return }
-            if !overview.voters.count.isMultiple(of: 2), let successor = successor(in: overview) {
+            if !overview.voters.count.isMultiple(of: 2),
+                let successor = try successors(in: overview).first
+            {
                 if overview.hasNamedVoters {
                     try client.update([FeatureStep(ClusterFeature.kraftVersion, from: 0, to: 1)])
                 }
-                _ = try changes.add(successor)
-                try tell("node \(successor): votes now")
+                if try changes.add(successor) { try tell("node \(successor): votes now") }
             }
             if try changes.remove(voter.id) { try tell("node \(voter.id): votes no more") }
         }
@@ -62,15 +79,23 @@ struct VoteHandover {
         !nodes.contains(node.id) && node.mode != .leaving
     }
 
-    /// An observer that can vote; one in maintenance only if there is no other.
-    private func successor(in overview: ClusterOverview) -> Int32? {
-        let trial = VoterChanges(client: client, isDryRun: true)
+    /// Observers that can vote, at most one more than are needed: first those of racks with few voters, then active ones.
+    private func successors(in overview: ClusterOverview) throws -> [Int32] {
+        var racks: [Int32: String] = [:]
+        for broker in try client.cluster().brokers { racks[broker.brokerId] = broker.rack }
+        let taken = overview.voters.filter(isStaying).compactMap { racks[$0.id] }
+        func rank(_ node: ClusterNode) -> Int {
+            2 * taken.count { $0 == racks[node.id] } + (node.mode == .active ? 0 : 1)
+        }
         let observers = overview.nodes.filter {
             $0.isVoter == false && $0.state == .up && isStaying($0)
         }
-        let ordered =
-            observers.filter { $0.mode == .active } + observers.filter { $0.mode != .active }
-        return ordered.first { isController($0) && (try? trial.add($0.id)) == true }?.id
+        let trial = VoterChanges(client: client, isDryRun: true)
+        var found: [Int32] = []
+        for node in observers.sorted(by: { rank($0) < rank($1) }) where found.count <= nodes.count {
+            if isController(node), (try? trial.add(node.id)) == true { found.append(node.id) }
+        }
+        return found
     }
 
     private func isController(_ node: ClusterNode) -> Bool {
