@@ -97,7 +97,8 @@ def decommissioned(_):
         assert strom(first, "cluster", "decommission", "1", "--dry-run") and set(modes(first).values()) == {"active"}
 
         def interrupt():
-            assert "--timeout" in refusal(second, "cluster decommission 1 --throttle 1KB --timeout 3s")
+            # On a busy machine the time may pass before a move has begun.
+            until(lambda: "to be copied" in refusal(second, "cluster decommission 1 --throttle 1KB --timeout 3s"), "a move", 90)
             assert modes(second)[1] == "leaving" and strom(second, "topic", "reassign")
 
         def is_free(node):

@@ -128,7 +128,7 @@ extension Draft {
         return { topic in
             var known: ElectionSettings?
             let configuration = {
-                let resolved = known ?? ElectionSettings(configurations[topic])
+                let resolved = known ?? ElectionSettings(configurations.unthrottled(topic))
                 known = resolved
                 return resolved
             }

@@ -18,7 +18,18 @@ package struct TopicConfigurations {
 
     /// What holds for a topic; the brokers' own topics are always synced.
     package subscript(topic: TopicImage) -> TopicConfiguration {
-        let overrides = image.overrides(of: .topic(topic.name))
+        resolve(image.overrides(of: .topic(topic.name)), of: topic)
+    }
+
+    /// The same without the throttled replicas, whose lists are too long to be read for each partition.
+    package func unthrottled(_ topic: TopicImage) -> TopicConfiguration {
+        var overrides = image.overrides(of: .topic(topic.name))
+        for name in ThrottledReplicas.settingNames { overrides[name] = nil }
+        return resolve(overrides, of: topic)
+    }
+
+    private func resolve(_ overrides: [String: String], of topic: TopicImage) -> TopicConfiguration
+    {
         var configuration =
             overrides.isEmpty
             ? common : TopicConfiguration(overrides: overrides, broker: layers)

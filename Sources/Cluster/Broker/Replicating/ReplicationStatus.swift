@@ -69,7 +69,8 @@ package final class ReplicationStatus: Sendable {
                     partition.isr.count < partition.replicas.count
                 else { continue }
                 health.underReplicated += 1
-                let least = image.minInsyncReplicas(of: partition, configurations[topic])
+                let least = image.minInsyncReplicas(
+                    of: partition, configurations.unthrottled(topic))
                 if partition.isr.count < least { health.underMinInSync += 1 }
             }
         }
