@@ -14,7 +14,7 @@ struct LeaderElection {
     var hasDirectory: (Int32, PartitionImage) -> Bool = { _, _ in true }
     /// Whether the first replica takes over from a leader that could go on.
     var prefersFirst = false
-    /// Brokers that become the leader only if no other can. With ``prefersFirst`` they also give way.
+    /// Brokers that become the leader only if no other can; with ``prefersFirst`` they also give way.
     var demoted: [Int32] = []
     /// Whether a replica that may lack records leads rather than none (`unclean.leader.election.enable`).
     var allowsUnclean: () -> Bool
