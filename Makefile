@@ -49,7 +49,7 @@ test-build:
 
 # The tests load these libraries. The packages are resolved once, before two builds need them.
 test-dependencies: dependencies
-	scripts/install-dependencies libmicrohttpd12 libcurl4 openssl
+	scripts/install-dependencies libmicrohttpd12 librocksdb7.8 libcurl4 openssl
 	$(SWIFT) package resolve
 
 sanitize: test-dependencies ## Runs unit tests with a sanitizer (SANITIZER=address or thread).

@@ -69,6 +69,7 @@ let layers = [
     Row("LogEngine", without: "Tier Dump", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol"),
     Row("LogTier", in: "LogEngine/Tier", [unchecked, small], imports: "Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),
     Row("SegmentDump", in: "LogEngine/Dump", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol LogEngine"),
+    Row("KeyStores", [unchecked], imports: "LogEngine CRocks"),
     Row("KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security Kerberos TLS KafkaProtocol KafkaMessages"),
     Row("ClusterAlerts", in: "Cluster/Alerts", [unchecked, small], imports: "Syscalls Telemetry"),
     Row("ClusterMetadata", in: "Cluster/Metadata", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine CRE2"),
@@ -97,7 +98,7 @@ let layers = [
     Row("GatewayNetwork", in: "KafkaGateway/Network", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterBroker KafkaGateway"),
     Row("Admin", [small], imports: "Text Syscalls Scheduling Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
     Row("HttpApi", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS Schemas/* KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterBroker SchemaService LakeService Administration Records/* CAssets"),
-    Row("Server", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Kerberos Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin HttpApi"),
+    Row("Server", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Kerberos Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KeyStores KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin HttpApi"),
 ]
 
 // Each test target, and what it imports beside Swift Testing and Foundation.
@@ -203,11 +204,12 @@ let cLibraries: [Target] = [
     .target(name: "CShims"),
     // RE2 is C++: a shim of ours gives it a C face.
     .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
-    // libmicrohttpd, OpenSSL, libcurl and GSSAPI are loaded when a setting asks for them: nothing is linked.
+    // libmicrohttpd, OpenSSL, libcurl, GSSAPI and RocksDB are loaded when a setting asks for them: nothing is linked.
     .target(name: "CHttp"),
     .target(name: "COpenSSL"),
     .target(name: "CCurl"),
     .target(name: "CKerberos"),
+    .target(name: "CRocks"),
     .target(name: "CAssets", exclude: ["console", "openapi", "list.inc"]),
     // Counts what the microbenchmarks allocate: a program that links it has another malloc.
     .target(name: "CAllocations"),
@@ -295,7 +297,7 @@ let simulation = Target.target(
     dependencies: dependencies(
         """
         Server KafkaGateway Services/* Cluster/* LogEngine/* Lake/* ObjectStorage Raft Configuration
-        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Text Bytes
+        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Text Bytes KeyStores
         """),
     path: "Tests/Simulation",
     swiftSettings: strict + (tests.contains { $0.name == "SimulationTests" } ? [optimized] : []))

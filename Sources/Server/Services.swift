@@ -1,5 +1,6 @@
 import Catalog
 package import ClusterBroker
+package import KeyStores
 import LakeService
 import LogTier
 import Mirroring
@@ -14,9 +15,10 @@ package enum Services {
     /// One line for each service.
     ///
     /// `store` is that of `strom.tier`, and `lake` that of `strom.lake.store`, if any. `segmentsInPage` is smaller in a
-    /// simulation.
+    /// simulation, which also has its own store of `keys`.
     package static func all(
         store: (any ObjectStore)?, lake: (any ObjectStore)? = nil,
+        keys: any KeyStore.Type = RocksStore.self,
         segmentsInPage: Int = ManifestPage.usualCount
     ) -> [ServiceFactory] {
         [

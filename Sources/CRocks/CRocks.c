@@ -1,0 +1,193 @@
+#define _GNU_SOURCE
+#include "CRocks.h"
+#include "library.h"
+#include "slots.h"
+
+#include <dlfcn.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+// Set before any store exists, and never again.
+static struct library lib;
+static void *reading, *writing, *flushing;
+static pthread_mutex_t loading = PTHREAD_MUTEX_INITIALIZER;
+
+struct rocks_store {
+    /// Calls hold it for reading, and closing for writing.
+    pthread_rwlock_t use;
+    void *database;
+};
+
+/// Each release has another name, and distributions link the plain one only in their packages for developers.
+static void *find_library(void) {
+    void *library = NULL;
+    for (int major = 7; major <= 12 && !library; major++)
+        for (int minor = -1; minor <= 15 && !library; minor++) {
+            char name[40];
+            snprintf(name, sizeof name, "librocksdb.so.%d.%d", major, minor);
+            if (minor < 0)
+                *strrchr(name, '.') = 0;
+            library = dlopen(name, RTLD_LAZY | RTLD_LOCAL);
+        }
+    return library;
+}
+
+#define FIND(result, name, ...) &&(*(void **)&lib.name = dlsym(library, "rocksdb_" #name))
+
+/// Tries again after a failure, so that the library can be installed while the broker runs.
+static bool load(void) {
+    pthread_mutex_lock(&loading);
+    void *library = reading ? NULL : find_library();
+    if (library FUNCTIONS(FIND)) {
+        reading = lib.readoptions_create();
+        flushing = lib.flushoptions_create();
+        writing = lib.writeoptions_create();
+        // What a crash loses is read from the topic again.
+        lib.writeoptions_disable_WAL(writing, 1);
+    }
+    bool is_loaded = reading != NULL;
+    pthread_mutex_unlock(&loading);
+    return is_loaded;
+}
+
+// Filters and indexes lie in the cache in small pieces, so the memory does not grow with the keys. Files are
+// rewritten within a week, so that removed values leave the disk.
+#define OPTIONS                                                                                                        \
+    "create_if_missing=true;write_buffer_size=%zu;max_write_buffer_number=2;max_bytes_for_level_base=%zu;"             \
+    "level_compaction_dynamic_level_bytes=true;compression=kNoCompression;max_open_files=256;"                         \
+    "table_cache_numshardbits=0;memtable_whole_key_filtering=true;memtable_prefix_bloom_size_ratio=0.02;"              \
+    "periodic_compaction_seconds=604800;avoid_flush_during_shutdown=true;allow_fallocate=false;"                       \
+    "info_log_level=WARN_LEVEL;keep_log_file_num=1;max_log_file_size=1048576;max_manifest_file_size=8388608;"          \
+    "stats_dump_period_sec=0;stats_persist_period_sec=0;max_file_opening_threads=1;max_successive_merges=16;"          \
+    "block_based_table_factory={block_cache={capacity=%zu;num_shard_bits=2;high_pri_pool_ratio=0.8};"                  \
+    "cache_index_and_filter_blocks=true;index_type=kTwoLevelIndexSearch;partition_filters=true;"                       \
+    "filter_policy=bloomfilter:10:false;checksum=kXXH3}"
+
+char *rocks_open(const char *folder, size_t memory, rocks_store **store) {
+    if (!load())
+        return strdup("RocksDB 7.8 or newer is not installed (Debian 12: apt install librocksdb7.8)");
+    char text[sizeof OPTIONS + 64], *error = NULL;
+    snprintf(text, sizeof text, OPTIONS, memory / 6, memory * 2, memory / 3 * 2);
+    void *defaults = lib.options_create(), *options = lib.options_create();
+    lib.get_options_from_string(defaults, text, options, &error);
+    lib.options_set_merge_operator(
+        options, lib.mergeoperator_create(NULL, free, slots_merge, slots_merge_some, NULL, slots_name));
+    void *database = error ? NULL : lib.open(options, folder, &error);
+    lib.options_destroy(options);
+    lib.options_destroy(defaults);
+    if (error)
+        return error;
+    *store = malloc(sizeof **store);
+    if (!*store)
+        abort();
+    pthread_rwlock_init(&(*store)->use, NULL);
+    (*store)->database = database;
+    return NULL;
+}
+
+/// Begins a call, which `leave` ends also if it fails.
+static char *enter(rocks_store *store) {
+    pthread_rwlock_rdlock(&store->use);
+    return store->database ? NULL : strdup("the store is closed");
+}
+
+static char *leave(rocks_store *store, char *error) {
+    pthread_rwlock_unlock(&store->use);
+    return error;
+}
+
+char *rocks_get(rocks_store *store, const uint8_t *key, size_t count, rocks_visitor visit, void *context) {
+    char *error = enter(store);
+    void *found = error ? NULL : lib.get_pinned(store->database, reading, key, count, &error);
+    if (found) {
+        size_t value_count;
+        const uint8_t *value = lib.pinnableslice_value(found, &value_count);
+        visit(context, key, count, value, value_count);
+        lib.pinnableslice_destroy(found);
+    }
+    return leave(store, error);
+}
+
+char *rocks_scan(rocks_store *store, const uint8_t *start, size_t start_count, const uint8_t *end, size_t end_count,
+                 rocks_visitor visit, void *context) {
+    char *error = enter(store);
+    if (error)
+        return leave(store, error);
+    void *options = lib.readoptions_create();
+    lib.readoptions_set_iterate_upper_bound(options, end, end_count);
+    void *place = lib.create_iterator(store->database, options);
+    for (lib.iter_seek(place, start, start_count); lib.iter_valid(place); lib.iter_next(place)) {
+        size_t key_count, value_count;
+        const uint8_t *key = lib.iter_key(place, &key_count), *value = lib.iter_value(place, &value_count);
+        if (!visit(context, key, key_count, value, value_count))
+            break;
+    }
+    lib.iter_get_error(place, &error);
+    lib.iter_destroy(place);
+    lib.readoptions_destroy(options);
+    return leave(store, error);
+}
+
+/// Has the files of removed ranges rewritten soon; no later write may come near them.
+static void free_ranges(void *database, const uint32_t *shapes, size_t changes, const uint8_t *bytes, char **error) {
+    for (; changes-- && !*error; bytes += shapes[1] + shapes[2], shapes += 3)
+        if (shapes[0] == 2) {
+            lib.flush(database, flushing, error);
+            lib.suggest_compact_range(database, bytes, shapes[1], bytes + shapes[1], shapes[2], error);
+        }
+}
+
+char *rocks_write(rocks_store *store, const uint32_t *shapes, size_t changes, const uint8_t *bytes) {
+    char *error = enter(store);
+    if (error)
+        return leave(store, error);
+    void *batch = lib.writebatch_create();
+    const uint8_t *key = bytes;
+    for (const uint32_t *shape = shapes; shape < shapes + 3 * changes; key += shape[1] + shape[2], shape += 3)
+        if (shape[0] == 0)
+            lib.writebatch_put(batch, key, shape[1], key + shape[1], shape[2]);
+        else if (shape[0] == 1)
+            lib.writebatch_delete(batch, key, shape[1]);
+        else if (shape[0] == 3)
+            lib.writebatch_merge(batch, key, shape[1], key + shape[1], shape[2]);
+        else
+            lib.writebatch_delete_range(batch, key, shape[1], key + shape[1], shape[2]);
+    lib.write(store->database, writing, batch, &error);
+    lib.writebatch_destroy(batch);
+    free_ranges(store->database, shapes, changes, bytes, &error);
+    return leave(store, error);
+}
+
+char *rocks_sync(rocks_store *store) {
+    char *error = enter(store);
+    if (!error)
+        lib.flush(store->database, flushing, &error);
+    return leave(store, error);
+}
+
+uint64_t rocks_size(rocks_store *store) {
+    uint64_t size = 0;
+    char *error = enter(store);
+    if (!error)
+        lib.property_int(store->database, "rocksdb.total-sst-files-size", &size);
+    free(leave(store, error));
+    return size;
+}
+
+void rocks_close(rocks_store *store) {
+    pthread_rwlock_wrlock(&store->use);
+    if (store->database)
+        lib.close(store->database);
+    store->database = NULL;
+    pthread_rwlock_unlock(&store->use);
+}
+
+void rocks_free(rocks_store *store) {
+    rocks_close(store);
+    pthread_rwlock_destroy(&store->use);
+    free(store);
+}
+
+void rocks_free_message(char *message) { free(message); }
