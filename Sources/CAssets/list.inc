@@ -102,108 +102,114 @@ static const unsigned char file34[] = {
 #embed "console/records/detail.js"
 };
 static const unsigned char file35[] = {
-#embed "console/records/produce.js"
+#embed "console/records/keys.js"
 };
 static const unsigned char file36[] = {
-#embed "console/records/record.js"
+#embed "console/records/produce.js"
 };
 static const unsigned char file37[] = {
-#embed "console/records/scan.js"
+#embed "console/records/record.js"
 };
 static const unsigned char file38[] = {
-#embed "console/records/search.js"
+#embed "console/records/scan.js"
 };
 static const unsigned char file39[] = {
-#embed "console/records/transfer.js"
+#embed "console/records/search.js"
 };
 static const unsigned char file40[] = {
-#embed "console/schemas/comparison.js"
+#embed "console/records/transfer.js"
 };
 static const unsigned char file41[] = {
-#embed "console/schemas/registry.js"
+#embed "console/schemas/comparison.js"
 };
 static const unsigned char file42[] = {
-#embed "console/style/base.css"
+#embed "console/schemas/registry.js"
 };
 static const unsigned char file43[] = {
-#embed "console/style/layout.css"
+#embed "console/style/base.css"
 };
 static const unsigned char file44[] = {
-#embed "console/style/parts.css"
+#embed "console/style/layout.css"
 };
 static const unsigned char file45[] = {
-#embed "console/topics/changes.js"
+#embed "console/style/parts.css"
 };
 static const unsigned char file46[] = {
-#embed "console/topics/partitions.js"
+#embed "console/topics/changes.js"
 };
 static const unsigned char file47[] = {
-#embed "console/ui/chart.js"
+#embed "console/topics/partitions.js"
 };
 static const unsigned char file48[] = {
-#embed "console/ui/dialog.js"
+#embed "console/ui/chart.js"
 };
 static const unsigned char file49[] = {
-#embed "console/ui/form.js"
+#embed "console/ui/dialog.js"
 };
 static const unsigned char file50[] = {
-#embed "console/ui/highlight.js"
+#embed "console/ui/form.js"
 };
 static const unsigned char file51[] = {
-#embed "console/ui/icons.js"
+#embed "console/ui/highlight.js"
 };
 static const unsigned char file52[] = {
-#embed "console/ui/jump.js"
+#embed "console/ui/icons.js"
 };
 static const unsigned char file53[] = {
-#embed "console/ui/login.js"
+#embed "console/ui/jump.js"
 };
 static const unsigned char file54[] = {
-#embed "console/ui/parts.js"
+#embed "console/ui/login.js"
 };
 static const unsigned char file55[] = {
-#embed "console/ui/settings.js"
+#embed "console/ui/parts.js"
 };
 static const unsigned char file56[] = {
-#embed "console/ui/shell.js"
+#embed "console/ui/settings.js"
 };
 static const unsigned char file57[] = {
-#embed "console/ui/table.js"
+#embed "console/ui/shell.js"
 };
 static const unsigned char file58[] = {
-#embed "console/ui/tabs.js"
+#embed "console/ui/table.js"
 };
 static const unsigned char file59[] = {
-#embed "console/ui/view.js"
+#embed "console/ui/tabs.js"
 };
 static const unsigned char file60[] = {
-#embed "openapi/access.json"
+#embed "console/ui/view.js"
 };
 static const unsigned char file61[] = {
-#embed "openapi/cluster.json"
+#embed "openapi/access.json"
 };
 static const unsigned char file62[] = {
-#embed "openapi/groups.json"
+#embed "openapi/cluster.json"
 };
 static const unsigned char file63[] = {
-#embed "openapi/moves.json"
+#embed "openapi/groups.json"
 };
 static const unsigned char file64[] = {
-#embed "openapi/proxy.json"
+#embed "openapi/keys.json"
 };
 static const unsigned char file65[] = {
-#embed "openapi/records.json"
+#embed "openapi/moves.json"
 };
 static const unsigned char file66[] = {
-#embed "openapi/session.json"
+#embed "openapi/proxy.json"
 };
 static const unsigned char file67[] = {
-#embed "openapi/storage.json"
+#embed "openapi/records.json"
 };
 static const unsigned char file68[] = {
-#embed "openapi/topics.json"
+#embed "openapi/session.json"
 };
 static const unsigned char file69[] = {
+#embed "openapi/storage.json"
+};
+static const unsigned char file70[] = {
+#embed "openapi/topics.json"
+};
+static const unsigned char file71[] = {
 #embed "openapi/transactions.json"
 };
 static const asset all[] = {
@@ -241,39 +247,41 @@ static const asset all[] = {
     {"console/pages/transactions.js", file32, sizeof file32},
     {"console/records/browser.js", file33, sizeof file33},
     {"console/records/detail.js", file34, sizeof file34},
-    {"console/records/produce.js", file35, sizeof file35},
-    {"console/records/record.js", file36, sizeof file36},
-    {"console/records/scan.js", file37, sizeof file37},
-    {"console/records/search.js", file38, sizeof file38},
-    {"console/records/transfer.js", file39, sizeof file39},
-    {"console/schemas/comparison.js", file40, sizeof file40},
-    {"console/schemas/registry.js", file41, sizeof file41},
-    {"console/style/base.css", file42, sizeof file42},
-    {"console/style/layout.css", file43, sizeof file43},
-    {"console/style/parts.css", file44, sizeof file44},
-    {"console/topics/changes.js", file45, sizeof file45},
-    {"console/topics/partitions.js", file46, sizeof file46},
-    {"console/ui/chart.js", file47, sizeof file47},
-    {"console/ui/dialog.js", file48, sizeof file48},
-    {"console/ui/form.js", file49, sizeof file49},
-    {"console/ui/highlight.js", file50, sizeof file50},
-    {"console/ui/icons.js", file51, sizeof file51},
-    {"console/ui/jump.js", file52, sizeof file52},
-    {"console/ui/login.js", file53, sizeof file53},
-    {"console/ui/parts.js", file54, sizeof file54},
-    {"console/ui/settings.js", file55, sizeof file55},
-    {"console/ui/shell.js", file56, sizeof file56},
-    {"console/ui/table.js", file57, sizeof file57},
-    {"console/ui/tabs.js", file58, sizeof file58},
-    {"console/ui/view.js", file59, sizeof file59},
-    {"openapi/access.json", file60, sizeof file60},
-    {"openapi/cluster.json", file61, sizeof file61},
-    {"openapi/groups.json", file62, sizeof file62},
-    {"openapi/moves.json", file63, sizeof file63},
-    {"openapi/proxy.json", file64, sizeof file64},
-    {"openapi/records.json", file65, sizeof file65},
-    {"openapi/session.json", file66, sizeof file66},
-    {"openapi/storage.json", file67, sizeof file67},
-    {"openapi/topics.json", file68, sizeof file68},
-    {"openapi/transactions.json", file69, sizeof file69},
+    {"console/records/keys.js", file35, sizeof file35},
+    {"console/records/produce.js", file36, sizeof file36},
+    {"console/records/record.js", file37, sizeof file37},
+    {"console/records/scan.js", file38, sizeof file38},
+    {"console/records/search.js", file39, sizeof file39},
+    {"console/records/transfer.js", file40, sizeof file40},
+    {"console/schemas/comparison.js", file41, sizeof file41},
+    {"console/schemas/registry.js", file42, sizeof file42},
+    {"console/style/base.css", file43, sizeof file43},
+    {"console/style/layout.css", file44, sizeof file44},
+    {"console/style/parts.css", file45, sizeof file45},
+    {"console/topics/changes.js", file46, sizeof file46},
+    {"console/topics/partitions.js", file47, sizeof file47},
+    {"console/ui/chart.js", file48, sizeof file48},
+    {"console/ui/dialog.js", file49, sizeof file49},
+    {"console/ui/form.js", file50, sizeof file50},
+    {"console/ui/highlight.js", file51, sizeof file51},
+    {"console/ui/icons.js", file52, sizeof file52},
+    {"console/ui/jump.js", file53, sizeof file53},
+    {"console/ui/login.js", file54, sizeof file54},
+    {"console/ui/parts.js", file55, sizeof file55},
+    {"console/ui/settings.js", file56, sizeof file56},
+    {"console/ui/shell.js", file57, sizeof file57},
+    {"console/ui/table.js", file58, sizeof file58},
+    {"console/ui/tabs.js", file59, sizeof file59},
+    {"console/ui/view.js", file60, sizeof file60},
+    {"openapi/access.json", file61, sizeof file61},
+    {"openapi/cluster.json", file62, sizeof file62},
+    {"openapi/groups.json", file63, sizeof file63},
+    {"openapi/keys.json", file64, sizeof file64},
+    {"openapi/moves.json", file65, sizeof file65},
+    {"openapi/proxy.json", file66, sizeof file66},
+    {"openapi/records.json", file67, sizeof file67},
+    {"openapi/session.json", file68, sizeof file68},
+    {"openapi/storage.json", file69, sizeof file69},
+    {"openapi/topics.json", file70, sizeof file70},
+    {"openapi/transactions.json", file71, sizeof file71},
 };

@@ -13,7 +13,8 @@ package final class ApiRouter: Sendable {
     private let broker: BrokerCore
     private let access: ApiTransport
     private let version: String
-    private let endpoints: [Endpoint]
+    /// By the number of their segments.
+    private let endpoints: [Int: [Endpoint]]
     private let memory: ApiMemory
     private let workers: ApiWorkers
     private let clients: ClientPool = ClientPool()
@@ -26,7 +27,7 @@ package final class ApiRouter: Sendable {
         let settings = broker.configuration
         guard settings.roles.isBroker, settings.admin.services.contains(.api) else { return nil }
         (self.broker, self.access, self.version) = (broker, access, version)
-        endpoints = Endpoint.all(version: version)
+        endpoints = Dictionary(grouping: Endpoint.all(version: version)) { $0.segments.count }
         workers = ApiWorkers(places: places)
         memory = ApiMemory(broker.memory)
     }
@@ -57,6 +58,9 @@ package final class ApiRouter: Sendable {
         ) { [self] request, reply in
             do throws(ApiError) {
                 let (endpoint, parameters) = try endpoint(for: request)
+                if endpoint.isQuick, let answer = try runAtOnce(endpoint, request, parameters) {
+                    return reply.send(answer.guarded)
+                }
                 try workers.start(in: endpoint.lane) { [self] in
                     do { reply.send(try run(endpoint, request, parameters).guarded) } catch {
                         reply.send(refusal(ApiError(error)))
@@ -70,10 +74,16 @@ package final class ApiRouter: Sendable {
 
     private func endpoint(for request: RouteRequest) throws(ApiError) -> (Endpoint, [String]) {
         // An empty name must not shift the others: `/groups//offsets` is not the group `offsets`.
-        var asked = request.path.split(separator: "/", omittingEmptySubsequences: false)
-            .drop(while: \.isEmpty).map { String($0).percentDecoded }
+        var asked = Array(request.path.utf8).split(
+            separator: UInt8(ascii: "/"), omittingEmptySubsequences: false
+        )
+        .drop(while: \.isEmpty).map { bytes in
+            let text = String(decoding: bytes, as: UTF8.self)
+            return bytes.contains(UInt8(ascii: "%")) ? text.percentDecoded : text
+        }
         if asked.last == "", request.method != "DELETE" { asked.removeLast() }
-        let ofPath = asked.contains("") ? [] : endpoints.filter { $0.parameters(in: asked) != nil }
+        let alike = asked.contains("") ? [] : endpoints[asked.count] ?? []
+        let ofPath = alike.filter { $0.parameters(in: asked) != nil }
         guard !ofPath.isEmpty else {
             throw ApiError(
                 404, "the API has no such path", advice: "GET /api/v1/openapi.json lists all.")
@@ -93,6 +103,25 @@ package final class ApiRouter: Sendable {
         return (endpoint, endpoint.parameters(in: asked) ?? [])
     }
 
+    private func client(of caller: Caller) -> ClientPool.Lent {
+        clients.lend(to: caller, now: .now()) {
+            CallerDialer(caller: caller, broker: broker, access: access, version: version).client()
+        }
+    }
+
+    /// Spares a call the change of threads; nil if it would have to wait.
+    private func runAtOnce(
+        _ endpoint: Endpoint, _ request: RouteRequest, _ parameters: [String]
+    ) throws(ApiError) -> HttpAnswer? {
+        let lent = client(of: Caller(principal: request.principal, address: request.address))
+        defer { clients.takeBack(lent) }
+        let call = ApiCall(request, parameters, lent.client, broker, memory, workers)
+        call.mayWait = false
+        let result = Result { try endpoint.run(call) }
+        guard !call.needsThread else { return nil }
+        return try result.mapError { ApiError($0) }.get()
+    }
+
     private func run(
         _ endpoint: Endpoint, _ request: RouteRequest, _ parameters: [String]
     ) throws -> HttpAnswer {
@@ -101,9 +130,7 @@ package final class ApiRouter: Sendable {
         if delayMs > 0 { Thread.sleep(milliseconds: delayMs) }
         guard !workers.isStopping else { throw ApiError.stopping }
         guard !request.hasLeft() else { throw ApiError(400, "the client has closed its side") }
-        let lent = clients.lend(to: caller, now: .now()) {
-            CallerDialer(caller: caller, broker: broker, access: access, version: version).client()
-        }
+        let lent = client(of: caller)
         let call = ApiCall(request, parameters, lent.client, broker, memory, workers)
         defer {
             let pauseMs = lent.client.quotaRemainingMs
@@ -126,7 +153,8 @@ extension Endpoint {
         let description = Endpoint("GET", "/openapi.json") { _ in
             .json(try ApiDescription.document(version: version))
         }
-        return records + administration + SessionCalls.endpoints(version: version) + [description]
+        return records + KeyCalls.endpoints + administration
+            + SessionCalls.endpoints(version: version) + [description]
     }
 }
 

@@ -121,6 +121,7 @@ extension ApiTable {
             AskLake.self,
             needs: [.describe(.topic), .read(.topic), .delete(.topic), .clusterAction]),
         Row(ActForClient.self, needs: [.clusterAction]),
+        Row(LookUpKeys.self, needs: [.read(.topic)]),
         Row(DescribeHistory.self, needs: [.describe(.cluster)]),
     ])
 

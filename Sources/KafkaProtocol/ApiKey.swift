@@ -55,6 +55,7 @@ extension ApiKey: CustomStringConvertible {
         (.askRegistry, "AskRegistry"), (.alterLakeTable, "AlterLakeTable"),
         (.askLake, "AskLake"), (.actForClient, "ActForClient"),
         (.describeHistory, "DescribeHistory"),
+        (.lookUpKeys, "LookUpKeys"),
     ]
 
     /// The names, by number.
@@ -257,4 +258,5 @@ extension ApiKey {
     package static let askLake = ApiKey(rawValue: 10_067)
     package static let actForClient = ApiKey(rawValue: 10_068)
     package static let describeHistory = ApiKey(rawValue: 10_069)
+    package static let lookUpKeys = ApiKey(rawValue: 10_063)
 }

@@ -24,7 +24,9 @@ package import LogEngine
             return true
         }
         try unsafe Self.check(
-            withUnsafeMutablePointer(to: &found) { unsafe rocks_get(store, key, key.count, keep, $0) })
+            withUnsafeMutablePointer(to: &found) {
+                unsafe rocks_get(store, key, key.count, keep, $0)
+            })
         return found
     }
 

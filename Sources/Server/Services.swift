@@ -1,5 +1,6 @@
 import Catalog
 package import ClusterBroker
+import KeyIndex
 package import KeyStores
 import LakeService
 import LogTier
@@ -28,6 +29,7 @@ package enum Services {
             RegistryService.factory,
             LakeService.factory(own: lake, tier: store),
             CatalogService.factory,
+            IndexService.factory(keys),
             OtlpService.factory,
         ]
     }

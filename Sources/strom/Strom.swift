@@ -83,7 +83,8 @@ struct Root: ParsableCommand {
             """,
         version: "strom \(Version.number)",
         subcommands: [
-            Serve.self, Topic.self, Produce.self, Consume.self, SchemaCommand.self, Group.self,
+            Serve.self, Topic.self, Produce.self, Consume.self, Get.self, SchemaCommand.self,
+            Group.self,
             Txn.self,
             ClusterCommand.self, Config.self, User.self, AclCommand.self, Quota.self, Cert.self,
             Storage.self, Doctor.self, Mirror.self, LogCommand.self, TierCommand.self,

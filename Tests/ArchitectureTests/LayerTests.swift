@@ -36,7 +36,7 @@ import Testing
     @Test func `an arrow only ever points up the list`() throws {
         var below: Set = [
             "CShims", "CZlib", "CSnappy", "CLZ4", "CZstd", "CRE2", "CHttp", "COpenSSL",
-            "CCurl", "CKerberos", "CAssets", "Logging",
+            "CCurl", "CKerberos", "CRocks", "CAssets", "Logging",
         ]
         for layer in try Repository.layers() {
             #expect(layer.imports.isSubset(of: below), "\(layer.target) reaches above itself")

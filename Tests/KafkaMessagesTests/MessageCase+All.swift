@@ -187,6 +187,8 @@ extension MessageCase {
         MessageCase(LocateNodesResponse.self, "10040_LocateNodes.txt", "response"),
         MessageCase(DescribeNodeRequest.self, "10060_DescribeNode.txt", "request"),
         MessageCase(DescribeNodeResponse.self, "10060_DescribeNode.txt", "response"),
+        MessageCase(LookUpKeysRequest.self, "10063_LookUpKeys.txt", "request"),
+        MessageCase(LookUpKeysResponse.self, "10063_LookUpKeys.txt", "response"),
         MessageCase(AskRegistryRequest.self, "10065_AskRegistry.txt", "request"),
         MessageCase(AskRegistryResponse.self, "10065_AskRegistry.txt", "response"),
         MessageCase(AlterLakeTableRequest.self, "10066_AlterLakeTable.txt", "request"),

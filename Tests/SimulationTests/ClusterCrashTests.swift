@@ -44,6 +44,14 @@ struct ClusterCrashTests {
         }
     }
 
+    @Test(arguments: 0..<8 as Range<UInt64>)
+    func `Keyed topics give their newest records to look-ups, tables and histories`(first: UInt64) {
+        Seeds.run(every: Seeds.areChosen ? 8 : 128, from: first, steps: 20, of: "Keyed.topics") {
+            seed in
+            try KeyedWorld(seed: seed)
+        }
+    }
+
     @Test(arguments: [false, true], 0..<4 as Range<UInt64>)
     func `The first answer after a kill names the new leader`(ofController: Bool, seed: UInt64)
         throws

@@ -177,3 +177,21 @@ def a_page_of_another_origin_neither_reads_nor_changes(site, tab):
 def a_foreign_name_for_the_broker_is_refused(site, tab):
     answer = tab.page.goto(site.url.replace("127.0.0.1", REBOUND) + "/api/v1/topics")
     assert not answer.ok and "strom.admin.hosts" in answer.text(), answer.text()
+
+
+def keys_are_looked_up_in_the_index(site, tab):
+    site.create("unindexed")
+    tab.open("topics/unindexed/keys")
+    tab.sees("strom.index=key")
+    site.create("keyed", [{"key": f"k/{n % 60:02}", "value": json.dumps({"n": n})} for n in range(61)],
+                configs={"strom.index": "key,value.n"})
+    places = tab.rows("records").locator("a")
+    tab.open("topics/keyed/keys")
+    tab.click("Next page")
+    expect(places).to_have_text([f"0:{n}" for n in range(50, 60)])
+    for by, wanted, offsets in ("Key", "k/00", [60]), ("value.n", "0", []), ("Prefix", "k/1", range(10, 20)):
+        tab.fill({"Look up by": by, "Wanted": wanted})
+        tab.click("Look up")
+        expect(places).to_have_text([f"0:{n}" for n in offsets])
+    places.first.click()
+    tab.sees("Partition 0, offset 10")

@@ -30,6 +30,7 @@ TOUR = [
     ("fields", "topics/shipments/records?fields=key, parcel", "PX-00007"),
     ("mistake", "topics/payments/records?filter=amount >> 5", "amount >> 5"),
     ("empty-topic", "topics/orders.dead-letters", "No records yet"),
+    ("keys", "topics/orders/keys", "current record"),
     ("partitions", "topics/orders/partitions", "Partition 5"),
     ("delete-topic", "topics/orders/groups", "for good", "Delete topic"),
     ("settings", "topics/orders/settings", "4 weeks"),
@@ -73,7 +74,7 @@ class Shop:
         self.site, self.chance, self.sold = site, random.Random(1), 0
         site.register("orders-value", FIRST_ORDER)
         self.prefix = site.register("orders-value", ORDER)
-        site.create("orders", [], 6, {"retention.ms": "2419200000", "strom.lake": "iceberg"})
+        site.create("orders", [], 6, {"retention.ms": "2419200000", "strom.lake": "iceberg", "strom.index": "key"})
         site.create("payments", [], 3)
         site.create("page-views", [], 4, {"remote.storage.enable": "true", "segment.bytes": "1048576"})
         site.create("orders.dead-letters")

@@ -88,6 +88,7 @@ PROCESSES = [
     Part("http", "compat-tests/http/run"),
     Part("api-administration", f"{PYTHON} compat-tests/api/administration"),
     Part("api-doors", f"{PYTHON} compat-tests/api/doors"),
+    Part("api-keys", f"{PYTHON} compat-tests/api/keys"),
     Part("api-schema", f"{PYTHON} compat-tests/api/schema {SEED}"),
     Part("lake", f"{PYTHON} compat-tests/lake/run {SEED}"),
     Part("lake-catalog", f"{PYTHON} compat-tests/lake/catalog"),

@@ -63,6 +63,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write {{ $value }} tables"
           description: Retention waits for them, so the disk fills. `strom lake status` has the reason.
+      - alert: StromIndexFails
+        expr: strom_index_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its index of keys"
+          description: Look-ups fail. `strom cluster status` has the reason.
       - alert: StromErrors
         expr: >-
           sum by (job, instance, api, error) (rate(strom_request_errors_total{error=~

@@ -34,6 +34,8 @@ package struct NodeAlert: Sendable, Equatable {
         case offlineLogs
         /// The table of a topic with `strom.lake` cannot be written.
         case failingLake
+        /// The index of a topic with `strom.index` cannot be written.
+        case failingIndex
         /// A share group cannot write its dead letters or its state.
         case failingQueue
         /// The state of a share group with members is lost, or cannot be initialized.

@@ -76,7 +76,7 @@ package final class BrokerCore: Sendable {
     }
 
     /// Whether clients can use the broker.
-    var isServing: Bool { hasJoined && !pauseDetector.isWithdrawn }
+    package var isServing: Bool { hasJoined && !pauseDetector.isWithdrawn }
 
     /// Whether the cluster has let this node go, with the data directories that it has.
     package var isDecommissioned: Bool {

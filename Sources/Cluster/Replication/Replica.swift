@@ -54,6 +54,8 @@ package final class Replica: Sendable {
         var recordedStart = Offset.zero
         /// How far the topic's table is known to have come; nil if nothing waits for it.
         var tablePosition: LakeTable.Position? = LakeTable.Position()
+        /// The index of keys still needs the tombstones from here on.
+        var indexedEnd: Offset = Offset(rawValue: .max)
         package var service = Service.online { didSet { usage.noteFault() } }
         /// A checkpoint is writing to the log's directory, without the lock.
         package var isBeingWritten = false

@@ -25,6 +25,8 @@ extension Setting {
         case partitionTerms
         /// What ``ShareOffsetReset`` reads.
         case offsetReset
+        /// What ``IndexedField`` reads.
+        case indexedFields
     }
 
     /// Checks a value, and gives it as it is stored: without blanks around it.
@@ -75,6 +77,8 @@ extension Setting {
         case .hostCounts: "a list of address:count"
         case .login: "a login module with its options in JAAS format"
         case .offsetReset: "earliest, latest or by_duration:PnDTnHnMn.nS"
+        case .indexedFields:
+            "a list of key and up to \(IndexedField.most) of value.FIELD and headers.NAME"
         case .partitionTerms:
             "none, or a list of up to \(PartitionTerm.mostTerms) of COLUMN, year(COLUMN), month(COLUMN), "
                 + "day(COLUMN), hour(COLUMN), bucket(N, COLUMN) and truncate(N, COLUMN)"
@@ -143,6 +147,7 @@ extension Setting {
         return switch allowed {
         case .listOf(let words): isDistinct && items.allSatisfy(words.contains)
         case .distinct: isDistinct
+        case .indexedFields: items.isEmpty || isDistinct && IndexedField.list(items) != nil
         case .nonEmptyList: isDistinct && !items.isEmpty
         case .replicas: items == ["*"] || items.allSatisfy(isReplica)
         default: true

@@ -4,7 +4,15 @@
 package enum TopicSettings {
     /// All rows, in Kafka's order.
     package static let all: [Setting] =
-        segments + retention + messages + validation + replication + tiering + lake + queues
+        [segments, retention, messages, validation, replication, tiering, lake, queues, lookups]
+        .flatMap { $0 }
+
+    static let lookups: [Setting] = [
+        Setting(
+            IndexedField.setting, .list, "", in: .indexedFields, update: .clusterWide,
+            "key makes brokers keep an index for look-ups by key. Each further item allows look-ups by that field. An empty list means no index."
+        )
+    ]
 
     static let queues: [Setting] = [
         Setting(

@@ -21,6 +21,10 @@ final class ApiCall {
     private var nextLook: Instant = .now()
     /// Whether the call goes on after its endpoint has returned.
     private(set) var isStream: Bool = false
+    /// False on the listener's thread.
+    var mayWait: Bool = true
+    /// Whether the call must be made again on a thread that may wait, whatever it has returned.
+    private(set) var needsThread: Bool = false
 
     /// The listener asks for one piece after the other, so no two threads have the function at a time.
     private struct Pieces: @unchecked Sendable {
@@ -53,6 +57,12 @@ final class ApiCall {
         return wasAbandoned
     }
 
+    /// Whether the call may wait; if not, it is to end and be made again.
+    func beginWaiting() -> Bool {
+        needsThread = !mayWait
+        return mayWait
+    }
+
     /// Throws unless the caller may read a topic.
     func requireRead(of topic: String) throws {
         guard !request.rights.allows(.read, onTopic: topic) else { return }
@@ -63,6 +73,9 @@ final class ApiCall {
     /// Asks for further memory, until the call ends or gives it back with a negative number.
     func hold(_ byteCount: Int) throws {
         if byteCount > 0 {
+            guard heldBytes + byteCount <= ApiMemory.smallBytes || beginWaiting() else {
+                throw ApiError.mustWait
+            }
             try memory.take(byteCount, beside: heldBytes)
         } else {
             memory.giveBack(-byteCount)

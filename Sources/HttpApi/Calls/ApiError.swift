@@ -3,6 +3,7 @@ import ClusterBroker
 import Encoding
 import KafkaClient
 import KafkaProtocol
+import RecordScanning
 import Text
 
 /// Why a call fails, and what to do.
@@ -13,6 +14,7 @@ struct ApiError: Error {
     /// Of the mistake in a filter.
     let position: Int?
     private var code: ErrorCode?
+    private var progress: JSON?
     var headers: [(name: String, value: String)] = []
 
     init(_ status: Int, _ message: String, advice: String? = nil, position: Int? = nil) {
@@ -27,6 +29,10 @@ struct ApiError: Error {
         case let own as ApiError: self = own
         case let failure as Failure: self.init(400, because: failure)
         case let mistake as InputError: self.init(400, mistake.description)
+        case let index as KeyReader.Unfinished:
+            self.init(503, index.description, advice: "Try again later.")
+            progress = .object([("indexed", JSON(index.indexed)), ("total", JSON(index.total))])
+            headers = [("Retry-After", "1")]
         case let error as ClientError:
             let (status, advice) = error.answeredCode.map(Self.meaning) ?? Self.meaning(of: error)
             self.init(status, error.message, advice: advice)
@@ -37,6 +43,9 @@ struct ApiError: Error {
 
     static let stopping: ApiError = ApiError(
         503, "the broker is stopping", advice: "Ask another one.")
+
+    /// No client sees it: see ``ApiCall/needsThread``.
+    static let mustWait: ApiError = ApiError(503, "the call must wait")
 
     private static let retry: String =
         "Try again. The overview (GET /api/v1/cluster) shows what is wrong."
@@ -78,7 +87,8 @@ struct ApiError: Error {
             ("status", JSON(status)), ("message", .string(message)), ("advice", JSON(advice)),
             ("code", JSON(code?.description)), ("position", JSON(known: position.map(Int64.init))),
         ]
-        return .object([("error", .object(members))])
+        guard let progress else { return .object([("error", .object(members))]) }
+        return .object([("error", .object(members)), ("building", progress)])
     }
 }
 

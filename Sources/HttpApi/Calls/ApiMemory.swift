@@ -10,7 +10,7 @@ final class ApiMemory: Sendable {
     private let account: ServiceAccount
     private let total: Monitor<Int> = Monitor(0)
 
-    private static let smallBytes: Int = 256 << 10
+    static let smallBytes: Int = 256 << 10
 
     init(_ ledger: MemoryLedger) {
         self.ledger = ledger

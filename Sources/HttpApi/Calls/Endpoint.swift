@@ -15,18 +15,21 @@ struct Endpoint: Sendable {
     let lane: Lane
     /// Whether `strom.api.read.only` refuses it.
     let changes: Bool
+    /// Whether it is tried on the listener's thread first; see ``ApiCall/beginWaiting()``.
+    let isQuick: Bool
     let run: @Sendable (ApiCall) throws -> HttpAnswer
 
     /// `path` is below `/api/v1`, unless it begins at the listener's `root`.
     @inline(never) init(
         _ method: String, _ path: String, query: [String] = [], lane: Lane = .calls,
-        changes: Bool? = nil, root: Bool = false,
+        changes: Bool? = nil, root: Bool = false, isQuick: Bool = false,
         run: @escaping @Sendable (ApiCall) throws -> HttpAnswer
     ) {
         self.method = method
         segments = (root ? [] : ["api", "v1"]) + path.split(separator: "/").map(String.init)
         self.query = query
         self.lane = lane
+        self.isQuick = isQuick
         self.changes = changes ?? (method != "GET")
         self.run = run
     }

@@ -23,6 +23,7 @@ final class OwnRegistry: RegistryTransport {
     var catalog: SchemaCatalog { SchemaCatalog(RegistryClient(self)) }
 
     func exchange(_ method: String, _ path: String, body: JSON?) throws(RegistryError) -> [UInt8] {
+        guard call.beginWaiting() else { throw .unsent(ApiError.mustWait.message) }
         if let outage, Instant.now() < outage.until { throw outage.error }
         guard method == "GET" || call.settings.services.contains(.registry) else {
             throw .refused(
@@ -72,6 +73,14 @@ final class OwnRegistry: RegistryTransport {
         return RegistryRequest(
             method: method, segments: route.split(separator: "/").map { String($0).percentDecoded },
             query: query, body: Array((body?.text ?? "").utf8))
+    }
+}
+
+extension ApiError {
+    /// What the encoding of a key or a value has thrown.
+    init(encoding error: any Error) {
+        self =
+            (error as? RegistryError).map { ApiError($0.status, $0.description) } ?? ApiError(error)
     }
 }
 

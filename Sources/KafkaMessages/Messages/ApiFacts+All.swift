@@ -95,6 +95,7 @@ extension ApiFacts {
         ApiFacts(key: 92, name: "DeleteShareGroupOffsets", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10040, name: "LocateNodes", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
         ApiFacts(key: 10060, name: "DescribeNode", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
+        ApiFacts(key: 10063, name: "LookUpKeys", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10065, name: "AskRegistry", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10066, name: "AlterLakeTable", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.controller]),
         ApiFacts(key: 10067, name: "AskLake", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),

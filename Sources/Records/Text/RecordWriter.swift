@@ -39,7 +39,8 @@ package final class RecordWriter {
         of record: borrowing Record, at place: RecordPlace, in partition: Int32
     ) throws -> [UInt8] {
         defer { (output, masked, truncated) = ([], [], []) }
-        output += "{\"partition\":\(partition)".utf8
+        output.reserveCapacity(256)
+        add("{\"partition\":\(partition)")
         write("offset", JSON(place.offset.rawValue))
         write("timestamp", JSON(place.timestamp))
         if let fields = style.fields {
@@ -103,7 +104,7 @@ package final class RecordWriter {
     private func write(_ name: String, _ shown: RawSpan, stored: RawSpan?, as asked: PartEncoding?)
         throws
     {
-        output += ",\"\(name)\":".utf8
+        begin(name)
         let isCut = max(shown.byteCount, stored?.byteCount ?? 0) > style.previewBytes
         if isCut { truncated.append(.string(name)) }
         guard !isCut, let json = Self.json(shown, asked) else {
@@ -147,7 +148,19 @@ package final class RecordWriter {
     }
 
     private func write(_ name: String, _ value: JSON) {
-        output += ",\"\(name)\":\(value.text)".utf8
+        begin(name)
+        add(value.text)
+    }
+
+    private func begin(_ name: String) {
+        add(",\"")
+        add(name)
+        add("\":")
+    }
+
+    private func add(_ text: String) {
+        var text = text
+        text.withUTF8 { unsafe output.append(contentsOf: $0) }
     }
 
     /// Writes a string piece by piece, so that a large one is in memory once.

@@ -245,6 +245,7 @@ extension AccessSample {
         AccessSample(ActForClient.self), AccessSample(DescribeHistory.self),
         AccessSample(LocateNodes.self), AccessSample(AskRegistry.self),
         AccessSample(AlterLakeTable.self), AccessSample(AskLake.self) { $0.table = "t" },
+        AccessSample(LookUpKeys.self) { $0.topic = "t" },
         AccessSample(AlterUserScramCredentials.self) { request in
             request.deletions = [.init()]
             request.deletions[0].name = "u"

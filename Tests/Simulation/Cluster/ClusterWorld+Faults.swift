@@ -26,7 +26,7 @@ extension ClusterWorld {
         }
     }
 
-    func takeStep() throws {
+    func causeFaults() {
         let node = random.pick(nodes)
         if random.happens(rates.crash) { armCrash(of: node) }
         if random.happens(rates.pause) { pause(node) }
@@ -40,6 +40,10 @@ extension ClusterWorld {
         if random.happens(rates.voterChange) { removeVoter() }
         refuseCalls(of: node)
         changeStore()
+    }
+
+    func takeStep() throws {
+        causeFaults()
         changeMetadata()
         try beginClients()
         try renewTopic()

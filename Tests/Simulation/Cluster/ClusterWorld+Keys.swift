@@ -8,6 +8,10 @@ internal import Syscalls
 /// A compacted topic with aborted transactions, whose tombstones and transaction markers are kept for less time than a node may be away.
 extension ClusterWorld {
     private static let keysName = "keys"
+    static let compactionConfigs: [(name: String, value: String?)] = [
+        ("cleanup.policy", "compact"), ("delete.retention.ms", "200"),
+        ("segment.ms", "200"), ("min.cleanable.dirty.ratio", "0.01"),
+    ]
 
     /// Creates the topic, and starts its writer when it is there.
     func beginKeys() throws {
@@ -25,10 +29,7 @@ extension ClusterWorld {
     private func createKeyTopics() throws {
         let topic = NewTopic(
             name: Self.keysName, partitionCount: 1, replicationFactor: SharedTopic.copies,
-            configs: [
-                ("cleanup.policy", "compact"), ("delete.retention.ms", "200"),
-                ("segment.ms", "200"), ("min.cleanable.dirty.ratio", "0.01"),
-            ])
+            configs: Self.compactionConfigs)
         try create(topic, and: TopicName.transactionState)
     }
 

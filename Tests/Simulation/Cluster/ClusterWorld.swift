@@ -76,17 +76,19 @@ package final class ClusterWorld: SeededWorld {
     /// With `hasRegistry` clients also register schemas, and no operator works, whose acts may lose all copies of a log.
     ///
     /// With `hasLake` the topics of producers and of transactions are tables; with `hasQueues` a share group reads them.
+    /// One that `isSmall` has three nodes, short time-outs and no operator.
     package init(
-        seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false
+        seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false,
+        isSmall: Bool = false
     ) throws {
         self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
         random = SeededGenerator(seed: seed)
-        let count = random.pick([3, 3, 5])
-        plan = hasRegistry ? [] : Operator.plan(of: seed)
+        let count = isSmall ? 3 : random.pick([3, 3, 5])
+        plan = hasRegistry || isSmall ? [] : Operator.plan(of: seed)
         // A procedure may need another machine.
         stage = ClusterStage(nodes: count + plan.count, seed: random.next())
-        rates = FaultRates(&random, risksVoters: plan.isEmpty)
+        rates = FaultRates(&random, risksVoters: plan.isEmpty && !isSmall)
         minInsyncReplicas = random.pick([1, 2])
         var workload = SeededGenerator(seed: ~seed)
         hasTransactions = workload.happens(0.3) || hasLake || hasQueues
@@ -100,7 +102,7 @@ package final class ClusterWorld: SeededWorld {
         hasKeys = workload.happens(0.3)
         refusals = workload.happens(0.3) ? workload : nil
         var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)
-        if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
+        if isSmall || !plan.isEmpty && random.happens(0.8) { settings.shortenTimeouts() }
         if hasLake, store == nil { settings.nameLake() }
         if hasQueues { settings.shortenLocks() }
         self.settings = settings

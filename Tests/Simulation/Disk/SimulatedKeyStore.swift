@@ -93,7 +93,8 @@ package final class SimulatedKeyStore: KeyStore {
     private static func merge(_ slot: [UInt8], into value: [UInt8]) -> [UInt8] {
         var (merged, rest) = (slot, value[...])
         while !rest.isEmpty {
-            let old = take(8 + rest.prefix(8).suffix(4).reduce(0) { $0 << 8 | Int($1) }, from: &rest)
+            let old = take(
+                8 + rest.prefix(8).suffix(4).reduce(0) { $0 << 8 | Int($1) }, from: &rest)
             if old.prefix(4) != slot.prefix(4) { merged += old }
         }
         return merged

@@ -4,6 +4,7 @@ import { path } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { bytes, count, sum } from "../lib/format.js";
 import { browse } from "../records/browser.js";
+import { lookUp } from "../records/keys.js";
 import { countRecords } from "../records/scan.js";
 import { remove } from "../topics/changes.js";
 import { health, partitionsTable, traits } from "../topics/partitions.js";
@@ -19,6 +20,8 @@ export function show(view, name, tab = "records") {
     let topic;
     /** @type {ReturnType<typeof browse> | undefined} */
     let browser;
+    /** @type {ReturnType<typeof lookUp> | undefined} */
+    let keys;
     let counted = "";
     /** @param {string} operation */
     const may = (operation) => topic.operations.includes(operation);
@@ -65,6 +68,7 @@ export function show(view, name, tab = "records") {
     }
     return showTabs(view, path`#/topics/${name}`, tab, load, {
         Records: () => browser ??= browse(view, name, () => !topic.internal && may("WRITE")),
+        Keys: () => (keys ??= lookUp(view, name, () => topic.configs?.["strom.index"]))(),
         Partitions: () => () => partitionsTable(view, topic),
         Groups: () => groupsTable(view, name),
         async Settings() {

@@ -69,6 +69,22 @@ function columns(view, first) {
     ];
 }
 
+/** A click opens a record. @param {View} view @param {Exact[]} records @param {Detail} detail */
+export function recordsGrid(view, records, detail) {
+    /** @param {Exact} record */
+    const attributes = (record) => ({
+        class: "opens",
+        "aria-current": placeOf(record) === view.query.record,
+        /** @param {MouseEvent} event */
+        onclick(event) {
+            if (event.ctrlKey || event.metaKey) return;
+            event.preventDefault();
+            detail.open(placeOf(record));
+        },
+    });
+    return grid("records", records, columns(view, records[0]), { attributes });
+}
+
 /** @param {View} view @param {string} topic @param {Scan} scan */
 function nothing({ query }, topic, scan) {
     if (scan.hasFollowed && scan.isBusy) {
@@ -119,17 +135,6 @@ export function browse(view, topic, mayWrite) {
         scan.stop();
         view.set({ live: "" });
     }
-    /** @param {Exact} record */
-    const attributes = (record) => ({
-        class: "opens",
-        "aria-current": placeOf(record) === view.query.record,
-        /** @param {MouseEvent} event */
-        onclick(event) {
-            if (event.ctrlKey || event.metaKey) return;
-            event.preventDefault();
-            detail.open(placeOf(record));
-        },
-    });
 
     start();
     return () => {
@@ -150,7 +155,7 @@ export function browse(view, topic, mayWrite) {
             ]),
         );
         const list = records.length
-            ? grid("records", records, columns(view, records[0]), { attributes })
+            ? recordsGrid(view, records, detail)
             : nothing(view, topic, scan);
         return [
             searchForm(view, submit, button("Live", toggleLive, "", { "aria-pressed": `${!!view.query.live}` })),

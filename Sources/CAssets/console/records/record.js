@@ -8,7 +8,7 @@ import { members, pieces } from "../lib/json.js";
 /** @typedef {"key" | "value"} Part */
 
 /** @param {string} text @returns {Exact} */
-const recordOf = (text) => ({ ...JSON.parse(text), json: members(text) });
+export const recordOf = (text) => ({ ...JSON.parse(text), json: members(text) });
 
 /** @param {string} text @returns {Page} */
 export const pageOf = (text) => ({ ...JSON.parse(text), records: pieces(members(text).records).map(recordOf) });

@@ -45,7 +45,7 @@ enum Producing {
 
     private static func refusal(_ error: any Error, of index: Int) -> ApiError {
         var refusal =
-            (error as? RegistryError).map { ApiError($0.status, $0.description) } ?? ApiError(error)
+            ApiError(encoding: error)
         refusal.message = "records[\(index)]: \(refusal.message)"
         return refusal
     }

@@ -32,7 +32,8 @@ struct RecordQuery {
             "isolation", "previewBytes", "maxBytes", "timeoutMs", "follow",
         ]
 
-    init(_ call: ApiCall, cuts: Bool = true) throws {
+    /// Unless the call `scans`, its cursor is of another kind.
+    init(_ call: ApiCall, cuts: Bool = true, scans: Bool = true) throws {
         let topic = call.parameters[0]
         self.topic = topic
         // The leaders check it too, but an empty topic is never fetched.
@@ -41,7 +42,7 @@ struct RecordQuery {
         isBackward = try call.word("direction", of: ["forward", "backward"]) == "backward"
         guard !follows || !isBackward else { throw ApiError(400, "follow reads only forward") }
         from = try call.place() ?? (follows || isBackward ? .end : .beginning)
-        cursor = try call.cursor(follows: follows)
+        cursor = try scans ? call.cursor(follows: follows) : nil
         partitions = try call.partitions()
         let level = try call.word("isolation", of: ["read_uncommitted", "read_committed"])
         isolation = level == "read_committed" ? .readCommitted : .readUncommitted
@@ -72,7 +73,7 @@ extension TopicLeaders {
 }
 
 extension ApiCall {
-    fileprivate func word(_ name: String, of words: [String]) throws -> String {
+    func word(_ name: String, of words: [String]) throws -> String {
         try choice(name, of: words, { $0 }) ?? words[0]
     }
 

@@ -163,10 +163,7 @@ struct Consume: ParsableCommand {
                 throw ValidationError("--property: \(error).")
             }
         }
-        guard let format = RecordFormat(format ?? "%s\\n") else {
-            throw ValidationError("--format contains an unknown token; see --help.")
-        }
-        return .tokens(format)
+        return try RecordPrinter(format: format ?? "%s\\n")
     }
 
     func run() throws {

@@ -1,3 +1,4 @@
+internal import ArgumentParser
 import Encoding
 import Filtering
 import KafkaProtocol
@@ -9,6 +10,14 @@ enum RecordPrinter {
     case fields(FieldList)
     case tokens(RecordFormat)
     case kafka(KafkaFormat)
+
+    /// Reads the text of `--format`.
+    init(format text: String) throws {
+        guard let format = RecordFormat(text) else {
+            throw ValidationError("--format contains an unknown token; see --help.")
+        }
+        self = .tokens(format)
+    }
 
     /// The bytes of a record; a terminal is spared control characters.
     func bytes(of record: PrintedRecord) -> [UInt8] {

@@ -16,6 +16,8 @@ final class SimulatedKeyWriter: @unchecked Sendable {
     static let abortedValue = "aborted"
 
     private let topic: SharedTopic
+    private let partition: Int32
+    private let hasHeaders: Bool
     private let coordinators: SharedTopic
     private let stage: ClusterStage
     /// Nil while it must ask for a new epoch, which aborts what it has left open.
@@ -25,10 +27,19 @@ final class SimulatedKeyWriter: @unchecked Sendable {
     private var isStopping = false
     private(set) var isDone = false
 
-    private static let transactionalID = "keys"
+    private var transactionalID: String { partition == 0 ? "keys" : "keys\(partition)" }
 
-    /// Writes to the first partition of `topic`; `coordinators` is the topic of the transactions' states.
-    init(of topic: SharedTopic, coordinators: SharedTopic, on stage: ClusterStage) {
+    /// Its keys so far are numbers below this one.
+    var keyLimit: Int { recordCount / 3 + 4 }
+
+    /// Writes to a partition of `topic`; `coordinators` is the topic of the transactions' states.
+    ///
+    /// With `hasHeaders` each record has a `tag` from 0 to 2, and some are too large for a copy in an index.
+    init(
+        of topic: SharedTopic, partition: Int32 = 0, coordinators: SharedTopic,
+        hasHeaders: Bool = false, on stage: ClusterStage
+    ) {
+        (self.partition, self.hasHeaders) = (partition, hasHeaders)
         self.topic = topic
         self.coordinators = coordinators
         self.stage = stage
@@ -67,10 +78,10 @@ final class SimulatedKeyWriter: @unchecked Sendable {
     /// Asks the coordinator something whose answer is the identity for the next transaction.
     private func ask(_ request: TransactionCall.Request, by producer: ProducerIdentity) {
         let call = TransactionCall(
-            number: 0, client: 0, transactionalID: Self.transactionalID, isNewProtocol: true,
+            number: 0, client: 0, transactionalID: transactionalID, isNewProtocol: true,
             identity: producer, request: request)
         let partition = TransactionCoordinator.partition(
-            of: Self.transactionalID, count: coordinators.partitionCount)
+            of: transactionalID, count: coordinators.partitionCount)
         send(to: partition, of: coordinators) {
             call.requests(source: SharedTopic.source, now: $0)[0]
         } done: { [self] answer in
@@ -92,7 +103,10 @@ final class SimulatedKeyWriter: @unchecked Sendable {
         let key = "\(recordCount / 3 + stage.draw { $0.number(in: 0..<4) })"
         let isTombstone = stage.draw { $0.happens(0.4) }
         let value = isTombstone ? nil : isAborted ? Self.abortedValue : "\(recordCount)"
-        send(to: 0, of: topic) { [topic] now in
+        let filling = [UInt8](repeating: 0, count: recordCount % 11 == 0 ? 1100 : 0)
+        let headers: [(name: String, value: [UInt8]?)] =
+            hasHeaders ? [("tag", [UInt8(recordCount % 3)]), ("filling", filling)] : []
+        send(to: partition, of: topic) { [topic, partition, transactionalID] now in
             var builder = RecordBatchBuilder()
             if let producer {
                 builder.header.attributes.isTransactional = true
@@ -101,10 +115,11 @@ final class SimulatedKeyWriter: @unchecked Sendable {
                 builder.header.baseSequence = 0
             }
             builder.append(
-                timestamp: now.rawValue, key: Array(key.utf8), value: value.map { Array($0.utf8) })
+                timestamp: now.rawValue, key: Array(key.utf8), value: value.map { Array($0.utf8) },
+                headers: headers)
             let request = ProduceRequest(
-                builder.finish(), to: TopicPartition(topic.name, 0), topicID: topic.id,
-                transactionalID: producer == nil ? nil : Self.transactionalID)
+                builder.finish(), to: TopicPartition(topic.name, partition), topicID: topic.id,
+                transactionalID: producer == nil ? nil : transactionalID)
             return EncodedRequest(request) { ProduceAnswer($0.response).error == .none }
         } done: { [self] isWritten in
             if isWritten != true { routes[topic.name] = nil }

@@ -1,0 +1,79 @@
+// Look-ups in the index of a topic.
+/** @import {View} from "../ui/view.js" */
+import { path, request } from "../lib/api.js";
+import { h } from "../lib/dom.js";
+import { plural } from "../lib/format.js";
+import { members, pieces } from "../lib/json.js";
+import { choice, field, valuesOf } from "../ui/form.js";
+import { button, card, empty, failure, notice, row } from "../ui/parts.js";
+import { recordsGrid } from "./browser.js";
+import { Detail } from "./detail.js";
+import { recordOf } from "./record.js";
+
+const FORMATS = { "": "Text", base64: "Base64", schema: "JSON of the key's schema" };
+
+/** A key travels in the body, where it may be any text. @param {View} view @param {string} topic */
+async function read({ query: { by = "", text = "", keyFormat, cursor }, signal }, topic) {
+    const route = path`topics/${topic}/keys`, paged = { keyFormat, cursor, limit: 50 };
+    const body = `{"keys": [${keyFormat === "schema" ? text : JSON.stringify(text)}]}`;
+    const wanted = !text ? {} : by === "prefix" ? { prefix: text } : { field: by, value: text };
+    const answer = text && !by
+        ? await request("POST", route, { body, query: { keyFormat }, signal })
+        : await request("GET", route, { query: { ...paged, ...wanted }, signal });
+    const page = members(await answer.text());
+    return {
+        records: pieces(page.records).filter((json) => json !== "null").map(recordOf),
+        cursor: String(JSON.parse(page.cursor ?? "null") ?? ""),
+    };
+}
+
+/**
+ * Returns what loads the tab.
+ * @param {View} view @param {string} topic @param {() => string | null | undefined} setting gives `strom.index`
+ */
+export function lookUp(view, topic, setting) {
+    const detail = new Detail(view, topic, view);
+
+    /** @param {Record<string, string>} changes */
+    function go(changes) {
+        view.set({ cursor: "", record: "", ...changes }, true);
+        return view.refresh();
+    }
+    function form() {
+        const fields = (setting() ?? "").split(",").map((name) => name.trim()).filter((name) => name.includes("."));
+        const ways = { "": "Key", prefix: "Prefix", ...Object.fromEntries(fields.map((name) => [name, name])) };
+        /** @param {Event} event */
+        function onsubmit(event) {
+            event.preventDefault();
+            go(valuesOf(event.currentTarget));
+        }
+        return h("form.stack", { role: "search", onsubmit }, [
+            row(
+                choice("Look up by", "by", ways, view.query.by),
+                field("Wanted", "text", { value: view.query.text ?? "", placeholder: "all keys" }),
+                choice("Given as", "keyFormat", FORMATS, view.query.keyFormat),
+            ),
+            row(h("button.primary", {}, "Look up")),
+        ]);
+    }
+    /** @param {Awaited<ReturnType<typeof read>>} page */
+    function results({ records, cursor }) {
+        const spread = records.filter((record) => record.json.alsoIn).length;
+        const list = card(
+            plural(records.length, "current record"),
+            !!cursor && button("Next page", () => go({ cursor })),
+            records.length ? recordsGrid(view, records, detail) : empty("Not found", "It may have been deleted."),
+        );
+        return [
+            spread > 0 && notice("info", `${plural(spread, "key")} in several partitions`, "The newest timestamp wins."),
+            h("div.split", {}, list, detail.render()),
+        ];
+    }
+    const command = `strom config set --topic ${topic} strom.index=key`;
+    const advice = () => empty("No index", "With one, any key is found at once:", command);
+    return () =>
+        read(view, topic).then(
+            (page) => () => [form(), results(page)],
+            (error) => () => error.status === 409 && !setting() ? advice() : [form(), failure(error)],
+        );
+}

@@ -1,0 +1,61 @@
+package import KafkaProtocol
+package import LogEngine
+import Syscalls
+
+/// What an index of committed records must know of a replica, taken at one moment.
+package struct StableRecords: Sendable {
+    /// Whether it leads, and knows all that earlier leaders have committed.
+    package let isLeading: Bool
+    package let leaderEpoch: LeaderEpoch
+    package let start: Offset
+    /// The last stable offset.
+    package let end: Offset
+    package let purge: PurgeMark
+    /// Before it the object store has compacted, and may have purged tombstones that ``purge`` does not tell of.
+    package let cleanedInTier: Offset
+    /// The high watermark with the epoch of the record before it, or with none if that can never change.
+    ///
+    /// Which records are committed depends on markers up to there.
+    package let anchor: EpochEnd
+    /// Whether the log still has the anchor that was asked for; nil if this follower has not come so far.
+    package let hasAnchor: Bool?
+}
+
+extension Replica {
+    /// Nil while the log is out of service.
+    package func stableRecords(since anchor: EpochEnd) -> StableRecords? {
+        state.withLock { state in
+            guard state.isOnline else { return nil }
+            let committed = state.highWatermark
+            var isLeading = false
+            if case .leading(_, let start) = state.role { isLeading = committed >= start }
+            let isFinal = committed <= state.tier?.pointer?.endOffset ?? .zero
+            return StableRecords(
+                isLeading: isLeading, leaderEpoch: state.leaderEpoch, start: state.startOffset,
+                end: state.lastStableOffset, purge: state.log?.purge ?? .none,
+                cleanedInTier: state.tier?.pointer?.cleanedTo ?? .zero,
+                anchor: EpochEnd(
+                    epoch: isFinal ? .none : state.epoch(before: committed), endOffset: committed),
+                hasAnchor: state.has(anchor))
+        }
+    }
+
+    /// Keeps compaction from purging tombstones from an offset on; nil ends that.
+    package func holdTombstones(from offset: Offset?) {
+        state.withLock { $0.indexedEnd = offset ?? Offset(rawValue: .max) }
+    }
+}
+
+extension Replica.State {
+    fileprivate func has(_ anchor: EpochEnd) -> Bool? {
+        guard anchor.endOffset <= endOffset else { return isLeading ? false : nil }
+        return anchor.endOffset <= startOffset || anchor.epoch == .none
+            || anchor.epoch == epoch(before: anchor.endOffset)
+    }
+
+    /// Before the log it is the first epoch that is known: a log that has it continues that leader's.
+    fileprivate func epoch(before offset: Offset) -> LeaderEpoch {
+        let entries = log?.epochs.entries ?? []
+        return (entries.last { $0.startOffset < offset } ?? entries.first)?.epoch ?? .none
+    }
+}

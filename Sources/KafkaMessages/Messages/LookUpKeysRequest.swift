@@ -1,0 +1,63 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10063_LookUpKeys.txt.
+package import Bytes
+
+/// The request of LookUpKeys.
+package struct LookUpKeysRequest: RequestMessage {
+    package typealias Response = LookUpKeysResponse
+    package static var apiKey: Int16 { 10063 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var topic: String = ""
+    package var partitions: [Int32] = []
+    package var timeoutMs: Int32 = 0
+    package var keys: [Keys] = []
+    package var field: String = ""
+    package var term: [UInt8] = []
+    package var from: [UInt8] = []
+    package var limit: Int32 = 0
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        topic = reader.string(true)
+        partitions = reader.int32s(true)
+        timeoutMs = reader.int32()
+        keys = reader.structs(true, version)
+        field = reader.string(true)
+        term = reader.bytes(true)
+        from = reader.bytes(true)
+        limit = reader.int32()
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.string(topic, true)
+        writer.int32s(partitions, true)
+        writer.int32(timeoutMs)
+        writer.structs(keys, true, version)
+        writer.string(field, true)
+        writer.bytes(term, true)
+        writer.bytes(from, true)
+        writer.int32(limit)
+        writer.noTags(true)
+    }
+
+    /// What one of `keys` holds.
+    package struct Keys: Fields {
+        package var key: [UInt8] = []
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            key = reader.bytes(true)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.bytes(key, true)
+            writer.noTags(true)
+        }
+    }
+}

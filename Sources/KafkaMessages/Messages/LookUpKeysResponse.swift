@@ -1,0 +1,120 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10063_LookUpKeys.txt.
+package import Bytes
+
+/// The response of LookUpKeys.
+package struct LookUpKeysResponse: ResponseMessage {
+    package static var apiKey: Int16 { 10063 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var throttleTimeMs: Int32 = 0
+    package var errorCode: Int16 = 0
+    package var errorMessage: String? = nil
+    package var partitionCount: Int32 = 0
+    package var partitions: [Partitions] = []
+    package var keys: [Keys] = []
+    package var answeredKeys: Int32 = 0
+    package var hits: [Hits] = []
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        throttleTimeMs = reader.int32()
+        errorCode = reader.int16()
+        errorMessage = reader.optionalString(true, nullable: true)
+        partitionCount = reader.int32()
+        partitions = reader.structs(true, version)
+        keys = reader.structs(true, version)
+        answeredKeys = reader.int32()
+        hits = reader.structs(true, version)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.int32(throttleTimeMs)
+        writer.errorCode(errorCode)
+        writer.optionalString(errorMessage, true, nullable: true)
+        writer.int32(partitionCount)
+        writer.structs(partitions, true, version)
+        writer.structs(keys, true, version)
+        writer.int32(answeredKeys)
+        writer.structs(hits, true, version)
+        writer.noTags(true)
+    }
+
+    /// What one of `partitions` holds.
+    package struct Partitions: Fields {
+        package var index: Int32 = 0
+        package var startOffset: Int64 = 0
+        package var nextOffset: Int64 = 0
+        package var endOffset: Int64 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            index = reader.int32()
+            startOffset = reader.int64()
+            nextOffset = reader.int64()
+            endOffset = reader.int64()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(index)
+            writer.int64(startOffset)
+            writer.int64(nextOffset)
+            writer.int64(endOffset)
+            writer.noTags(true)
+        }
+    }
+
+    /// What one of `keys` holds.
+    package struct Keys: Fields {
+        package var key: [UInt8] = []
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            key = reader.bytes(true)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.bytes(key, true)
+            writer.noTags(true)
+        }
+    }
+
+    /// What one of `hits` holds.
+    package struct Hits: Fields {
+        package var keyIndex: Int32 = 0
+        package var partition: Int32 = 0
+        package var offset: Int64 = 0
+        package var timestamp: Int64 = 0
+        package var hasTerm: Bool = false
+        package var body: [UInt8] = []
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            keyIndex = reader.int32()
+            partition = reader.int32()
+            offset = reader.int64()
+            timestamp = reader.int64()
+            hasTerm = reader.bool()
+            body = reader.bytes(true)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(keyIndex)
+            writer.int32(partition)
+            writer.int64(offset)
+            writer.int64(timestamp)
+            writer.bool(hasTerm)
+            writer.bytes(body, true)
+            writer.noTags(true)
+        }
+    }
+}

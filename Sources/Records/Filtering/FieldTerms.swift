@@ -1,0 +1,55 @@
+/// Finds the values of a field in JSON, as texts that an index can hold.
+///
+/// A string gives its characters, a number its digits as they are written, and an array those of its items.
+package final class FieldTerms {
+    private let names: [[UInt8]]
+    private let escapes: Unescaper = Unescaper()
+    private var terms: [[UInt8]] = []
+    private var hasUnions: Bool = false
+
+    /// Further values of one record are left out.
+    private static let most: Int = 1000
+
+    /// `names` lead from the top of the JSON to the field.
+    package init(_ names: [String]) { self.names = names.map { Array($0.utf8) } }
+
+    /// None if the bytes are no JSON; with `hasUnions`, an inner object of one member may be Avro's around a branch.
+    package func terms(in json: RawSpan, hasUnions: Bool) -> [[UInt8]] {
+        var scanner = JSONScanner(json)
+        scanner.skipByteOrderMark()
+        let whole = scanner.value()
+        guard scanner.finish() else { return [] }
+        (terms, self.hasUnions) = ([], hasUnions)
+        collect(json.extracting(whole), step: 0)
+        return terms
+    }
+
+    private func collect(_ json: RawSpan, step: Int) {
+        var scanner = JSONScanner(json)
+        if scanner.take("[") {
+            guard !scanner.take("]") else { return }
+            repeat {
+                collect(json.extracting(scanner.value()), step: step)
+            } while scanner.hasMore(before: "]")
+        } else if scanner.take("{") {
+            guard !scanner.take("}") else { return }
+            var (count, value, found) = (0, 0..<0, 0..<0)
+            repeat {
+                let name = json.extracting(scanner.name())
+                (count, value) = (count + 1, scanner.value())
+                if step < names.count, escapes.test(name, { $0.equals(names[step]) }) {
+                    found = value
+                }
+            } while scanner.hasMore(before: "}")
+            if !found.isEmpty { return collect(json.extracting(found), step: step + 1) }
+            if hasUnions, count == 1, step > 0 { collect(json.extracting(value), step: step) }
+        } else if step == names.count, !json.has("n", at: 0), terms.count < Self.most {
+            let quotes = json.has("\"", at: 0) ? 1 : 0
+            _ = escapes.test(json.extracting(quotes..<json.byteCount - quotes)) { text in
+                terms.append([])
+                terms[terms.count - 1].add(text)
+                return true
+            }
+        }
+    }
+}

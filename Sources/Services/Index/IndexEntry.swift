@@ -1,0 +1,80 @@
+import Bytes
+import KafkaProtocol
+
+/// The newest record of a key in one partition: a slot of the key's value in the store.
+///
+/// ```
+/// 0 partition  4 length  8 run  12 offset  20 timestamp  28 isTombstone  29 count of terms  33 terms, body
+/// ```
+struct IndexEntry {
+    let partition: Int32
+    /// See ``PartitionMark/run``.
+    let run: Int32
+    let offset: Offset
+    let timestamp: Int64
+    let isTombstone: Bool
+    /// See ``IndexKeys/term(_:ofField:)``.
+    private(set) var terms: [[UInt8]] = []
+    /// The whole slot.
+    let bytes: ArraySlice<UInt8>
+    /// The record's value and headers; empty if they must be read from the log.
+    let body: ArraySlice<UInt8>
+
+    /// A copy spares a look-up the reading and expanding of a whole batch.
+    private static let largestCopy: Int = 1024
+
+    /// The entries in a value of the store.
+    static func all(in value: [UInt8]) -> [IndexEntry] {
+        var entries: [IndexEntry] = []
+        var reader = ByteReader(unsafe value.span.bytes)
+        while reader.remaining > 0, let entry = IndexEntry(&reader, value) { entries.append(entry) }
+        return entries
+    }
+
+    private init?(_ reader: inout ByteReader, _ value: [UInt8]) {
+        let start = reader.position
+        partition = reader.read(Int32.self)
+        let end = start + 8 + Int(reader.read(UInt32.self))
+        run = reader.read(Int32.self)
+        offset = Offset(rawValue: reader.read(Int64.self))
+        timestamp = reader.read(Int64.self)
+        isTombstone = reader.readBool()
+        for _ in 0..<min(Int(reader.read(UInt32.self)), reader.remaining) {
+            let count = Int(reader.read(UInt8.self))
+            terms.append(reader.readBytes(count).array)
+        }
+        guard !reader.failed, reader.position <= end, end <= value.count else { return nil }
+        (bytes, body) = (value[start..<end], value[reader.position..<end])
+        reader.skip(body.count)
+    }
+
+    /// Makes `slot` the entry of a record.
+    static func write(
+        _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionMark,
+        terms: [[UInt8]], to slot: inout [UInt8]
+    ) {
+        slot.removeAll(keepingCapacity: true)
+        slot.append(number: Int64(mark.partition) << 32)
+        slot.append(number: Int64(mark.run), bytes: 4)
+        slot.append(number: header.baseOffset.advanced(by: record.offsetDelta).rawValue)
+        slot.append(number: header.timestamp(ofDelta: record.timestampDelta))
+        slot.append(record.value == nil ? 1 : 0)
+        slot.append(number: Int64(terms.count), bytes: 4)
+        for term in terms {
+            slot.append(UInt8(term.count))
+            slot += term
+        }
+        if record.value != nil, record.bodyLimit <= largestCopy { record.appendBody(to: &slot) }
+        let length = slot.count - 8
+        for index in 0..<4 { slot[7 - index] = UInt8(truncatingIfNeeded: length >> (8 * index)) }
+    }
+}
+
+extension [UInt8] {
+    /// Appends the last bytes of a number, big-endian.
+    mutating func append(number: Int64, bytes count: Int = 8) {
+        unsafe Swift.withUnsafeBytes(of: number.bigEndian) {
+            unsafe append(contentsOf: UnsafeRawBufferPointer(rebasing: $0[(8 - count)...]))
+        }
+    }
+}

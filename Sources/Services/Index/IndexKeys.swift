@@ -1,0 +1,53 @@
+import Bytes
+import Security
+
+/// Where the index of a topic lies among the keys of the store.
+///
+/// | key | value |
+/// |---|---|
+/// | 0, topic | ``TopicMarks`` |
+/// | 1, topic, 0, the record's key | an ``IndexEntry`` for each partition that has the key |
+/// | 1, topic, 1, term, the record's key | none; it is there while one of those entries has the term |
+struct IndexKeys {
+    /// What all keys but that of the marks begin with.
+    let prefix: [UInt8]
+
+    /// Records with longer keys are left out.
+    static let longest: Int = 4096
+
+    init(_ topic: Uuid) {
+        var prefix: [UInt8] = []
+        prefix.reserveCapacity(17)
+        prefix.append(1)
+        prefix.append(number: Int64(bitPattern: topic.high))
+        prefix.append(number: Int64(bitPattern: topic.low))
+        self.prefix = prefix
+    }
+
+    var marks: [UInt8] { [0] + prefix.dropFirst() }
+
+    func entries(of key: [UInt8]) -> [UInt8] {
+        var whole: [UInt8] = []
+        whole.reserveCapacity(prefix.count + 1 + key.count)
+        whole += prefix
+        whole.append(0)
+        whole += key
+        return whole
+    }
+
+    func postings(of term: [UInt8]) -> [UInt8] { prefix + [1] + term }
+
+    /// A field with one of its values; no term begins with another.
+    static func term(_ text: [UInt8], ofField field: Int) -> [UInt8] {
+        let length = UInt8(min(text.count, 65))
+        return [UInt8(field), length] + (length < 65 ? text : HashFunction.sha256.hash(text))
+    }
+
+    /// The first key behind all that have a prefix.
+    static func end(of prefix: [UInt8]) -> [UInt8] {
+        var end = prefix
+        while end.last == .max { end.removeLast() }
+        end[end.count - 1] += 1
+        return end
+    }
+}

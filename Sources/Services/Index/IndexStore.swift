@@ -1,0 +1,107 @@
+import Bytes
+import ClusterBroker
+import KeyStores
+import LogEngine
+import Syscalls
+import Telemetry
+
+/// The one store of a broker's indexes, and how far they have come.
+///
+/// Only the ``Indexer`` changes it. Look-ups take a ``View`` on any thread.
+final class IndexStore: Sendable {
+    struct View {
+        var store: (any KeyStore)?
+        /// The store has at least what they say.
+        var topics: [Uuid: TopicMarks] = [:]
+        /// Changes before entries go that an earlier view counts on.
+        var era: Int = 0
+        /// Why the store does not work.
+        var failure: KeyStoreError?
+    }
+
+    static let folder: String = "key-index"
+
+    private let kind: any KeyStore.Type
+    private let disk: any Disk
+    private let account: ServiceAccount
+    private let memoryBytes: Int
+    private let state: Lock<View> = Lock(View())
+
+    init(_ kind: any KeyStore.Type, _ context: ServiceContext) {
+        (self.kind, disk) = (kind, context.files.disk)
+        account = context.memory.openAccount("index")
+        memoryBytes = context.memory.ceiling / 4
+    }
+
+    var view: View { state.withLock { $0 } }
+
+    /// The store; the first call opens it and reads the marks.
+    func open() throws(KeyStoreError) -> any KeyStore {
+        let known = view
+        if let store = known.store {
+            if let failure = known.failure { throw failure }
+            return store
+        }
+        let store = try kind.init(in: Self.folder, on: disk, memoryBytes: memoryBytes)
+        var (topics, isKnown) = ([Uuid: TopicMarks](), true)
+        try store.scan(from: [0], below: [1]) { key, value in
+            var reader = ByteReader(unsafe key.span.bytes)
+            reader.skip(1)
+            let marks = TopicMarks(value)
+            topics[reader.readUuid()] = marks
+            isKnown = marks != nil
+            return isKnown
+        }
+        guard isKnown else { throw .damaged("another version of Strom has written it") }
+        account.enter(memoryBytes)
+        state.withLock { [topics] in $0 = View(store: store, topics: topics, era: $0.era + 1) }
+        return store
+    }
+
+    /// Writes changes together with the marks that they lead to.
+    func commit(_ batch: consuming KeyBatch, _ marks: TopicMarks, of topic: Uuid)
+        throws(KeyStoreError)
+    {
+        batch.put(IndexKeys(topic).marks, marks.bytes)
+        try open().write(batch)
+        state.withLock { $0.topics[topic] = marks }
+    }
+
+    /// Lets no look-up use a partition's entries any more.
+    func withdraw(_ partition: Int32, of topic: Uuid) {
+        state.withLock { view in
+            view.topics[topic]?.partitions[partition] = nil
+            view.era += 1
+        }
+    }
+
+    func remove(_ topic: Uuid) throws(KeyStoreError) {
+        state.withLock { view in
+            view.topics[topic] = nil
+            view.era += 1
+        }
+        let keys = IndexKeys(topic)
+        var batch = KeyBatch()
+        batch.remove(keys.marks)
+        batch.remove(from: keys.prefix, below: IndexKeys.end(of: keys.prefix))
+        try open().write(batch)
+    }
+
+    /// Leaves the failure of a look-up for the indexer.
+    func report(_ failure: KeyStoreError, inEra era: Int) {
+        state.withLock { if $0.era == era { $0.failure = failure } }
+    }
+
+    func close(after failure: KeyStoreError? = nil) {
+        let store = view.store
+        state.withLock { $0 = View(era: $0.era + 1, failure: failure) }
+        store?.close()
+        account.enter(-account.byteCount)
+    }
+
+    /// If the files stay, the next opening tells why.
+    func destroy() {
+        close()
+        try? disk.removeTree(Self.folder)
+    }
+}

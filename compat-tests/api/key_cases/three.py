@@ -1,0 +1,33 @@
+"""Three brokers with logins and ACLs."""
+
+import signal
+
+from administration_cases import three
+from administration_cases.three import admin, allow
+from lib.api import Api
+from lib.cluster import until
+from record_cases import column, write
+
+from . import index_of, metric
+
+world = three.world
+
+
+def test_any_broker_answers_readers_and_a_new_leader_needs_no_new_index(cluster):
+    api, keys = admin(cluster), [f"k{n:03}" for n in range(600)]
+    api.post("/topics", {"topic": "t", "partitions": 3, "replicas": 3, "configs": {"strom.index": "key"}}, status=201)
+    readers = [Api(node, "bob:bob") for node in cluster.nodes]
+    readers[1].get("/topics/t/keys/k001", status=403)
+    readers[1].post("/topics/t/keys", {"keys": keys}, status=403)
+    allow(api, "User:bob", "read topic t")
+    for reader in readers:
+        until(lambda: reader.get("/topics/t/keys"), "the rights and the leaders")
+    write(api, "t", [{"key": key, "value": key} for key in keys], enable_idempotence=True, **three.CLIENT)
+    for reader in readers:
+        assert column(index_of(reader, "t").scan()) == keys
+        until(lambda: metric(reader, "records_total") == 600, "the index of the followers")
+    leader = api.get("/topics/t")["partitions"][0]["leader"]
+    readers.pop(leader - 1).broker.end(signal.SIGKILL)
+    for reader in readers:
+        assert column(index_of(reader, "t").get_many(keys)) == keys
+        assert (metric(reader, "records_total"), metric(reader, "rebuilds_total")) == (600, 0)
