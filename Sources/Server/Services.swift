@@ -26,7 +26,7 @@ package enum Services {
             MirrorService.factory,
             QueueService.factory,
             RegistryService.factory,
-            LakeService.factory(own: lake, tier: store),
+            LakeService.factory(own: lake, tier: store, keys: keys),
             CatalogService.factory,
             OtlpService.factory,
         ]

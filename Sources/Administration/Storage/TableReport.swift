@@ -1,3 +1,4 @@
+import Configuration
 package import Encoding
 package import KafkaMessages
 import Text
@@ -6,8 +7,13 @@ import Text
 package typealias TableReport = AskLakeResponse.Tables
 
 extension TableReport {
-    /// Fails if its topic has `strom.lake`: such a table cannot be dropped.
+    /// Fails if its topic has `strom.lake`, or if it is a history: such a table cannot be dropped.
     package func requireUnfilled() throws {
+        if let history = TableHistory(rawValue: mode) {
+            throw Failure(
+                "\(name) is a history, which goes only with its table",
+                advice: "`strom lake drop \(name.dropLast(history.suffix.count))` deletes both.")
+        }
         guard !formats.isEmpty else { return }
         throw Failure(
             "the topic \(topic) still fills the table",
@@ -25,6 +31,7 @@ extension TableReport {
             ("table", .string(name)), ("topic", .string(topic)), ("state", .string(state)),
             ("location", location.isEmpty ? .null : .string(location)),
             ("formats", .array(formats.map(JSON.string))),
+            ("mode", mode.isEmpty ? .null : .string(mode)),
             ("nextOffsets", .array(nextOffsets.map(JSON.int))),
         ]
         members += counts.map { ($0, $1 < 0 ? .null : .int($1)) }

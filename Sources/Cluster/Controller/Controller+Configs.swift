@@ -76,6 +76,9 @@ extension Draft {
     /// Adds a record for each value that is not what it was.
     fileprivate mutating func set(_ values: [(String, String?)], of resource: ConfigResource) {
         let present = image.overrides(of: resource)
+        if resource.kind == .topic {
+            prepareUpserts(for: values.reduce(into: present) { $0[$1.0] = $1.1 }, of: resource.name)
+        }
         for (name, value) in values.sorted(by: { $0.0 < $1.0 }) where present[name] != value {
             if resource.kind == .topic { finalizeValidation(before: name, is: value) }
             nameTier(before: name, is: value)
@@ -176,7 +179,7 @@ extension Draft {
     }
 
     /// What is set for this broker, on which the topics' defaults rest.
-    private var brokerLayers: BrokerLayers {
+    var brokerLayers: BrokerLayers {
         image.layers(ofBroker: configuration.nodeID, given: configuration.layers.given)
     }
 

@@ -37,6 +37,7 @@ extension Draft {
                 [name], "\(name) needs a newer version of Strom on all nodes. \(reason)")
         }
         guard let settings = TableConfiguration(overrides: values) else { return }
+        try checkShape(of: values, replacing: present, of: topic)
         if let before = TableConfiguration(overrides: present) {
             guard settings.hasVariant, !before.hasVariant else { return }
             throw .conflict(
@@ -61,7 +62,8 @@ extension Draft {
         guard setting.hasPrefix(TopicSettings.lakeName), let value else { return }
         if !image.hasLake { setLevel(of: SupportedFeature.lakeVersion, to: 1) }
         guard TableConfiguration(overrides: [setting: value]) != nil,
-            var table = image.lakeTables.named(topic), table.topicID != image.topics[topic]?.id
+            var table = image.lakeTables.named(topic), table.topicID != image.topics[topic]?.id,
+            table.history == nil
         else { return }
         table.takeSuffix { image.topics[$0] != nil || image.lakeTables.named($0) != nil }
         add(.lakeTable(LakeTableRecord(table)))
@@ -102,6 +104,9 @@ extension Draft {
         else { throw .invalidUpdateVersion("The table has another commit since.") }
         guard pointer.positions.count <= topic.partitions.count else {
             throw .invalidRequest("The commit has more partitions than the topic.")
+        }
+        guard allows(pointer.shape, for: topic) else {
+            throw .invalidRequest("The table has another mode or history than the commit.")
         }
         var table = present ?? LakeTable(id: id, of: topic.id, called: topic.name, pointer)
         table.pointer = pointer

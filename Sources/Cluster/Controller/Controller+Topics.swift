@@ -116,6 +116,7 @@ extension Draft {
         try allowance.take(replicas.count)
         let id = newTopicID()
         add(.topic(TopicRecord(name: topic.name, id: id)))
+        prepareUpserts(for: overrides, of: topic.name)
         for (name, value) in overrides.sorted(by: { $0.key < $1.key }) {
             finalizeValidation(before: name, is: value)
             nameTier(before: name, is: value)

@@ -1,3 +1,4 @@
+import Configuration
 package import Bytes
 package import ClusterMetadata
 package import KafkaMessages
@@ -27,7 +28,7 @@ package enum LakeChange: Sendable, Equatable {
                 metadataKey: request.metadataKey,
                 positions: .init(
                     nextOffsets: request.nextOffsets, lastEpochs: request.lastEpochs,
-                    epochEnds: request.epochEnds))
+                    epochEnds: request.epochEnds), shape: TableShape(bits: request.shape))
             self = .commit(
                 table: request.tableId, topic: request.topicId, pointer,
                 in: LeaderEpoch(rawValue: request.leaderEpoch))
@@ -53,6 +54,7 @@ package enum LakeChange: Sendable, Equatable {
             request.nextOffsets = pointer.positions.map(\.nextOffset.rawValue)
             request.lastEpochs = pointer.positions.map(\.lastEpoch.rawValue)
             request.epochEnds = pointer.positions.epochEnds
+            request.shape = pointer.shape.bits
         case .drop(let table): (request.action, request.tableId) = (Action.drop.rawValue, table)
         case .forget(let table): (request.action, request.tableId) = (Action.forget.rawValue, table)
         }

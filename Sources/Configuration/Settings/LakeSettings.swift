@@ -20,9 +20,18 @@ extension TopicSettings {
             "strom.lake.key", .string, "auto", in: .oneOf(columnModes), update: .clusterWide,
             "How keys become the column __key_decoded, as in strom.lake.value."),
         Setting(
-            "strom.lake.mode", .string, "auto", in: .oneOf(["auto", "append"]),
+            "strom.lake.mode", .string, "auto", in: .oneOf(["auto", "append", "upsert"]),
             update: .clusterWide,
-            "append gives the table a row for each record. auto means the same, but is refused for a compacted topic."
+            "append gives the table a row for each record, and upsert one for each partition and key. auto means upsert for a compacted topic. It is fixed when the table is made."
+        ),
+        Setting(
+            "strom.lake.history", .list, "", in: .listOf(["changelog", "binlog"]),
+            update: .clusterWide,
+            "Tables with the changes of an upsert table: TOPIC__changelog and TOPIC__binlog. It is fixed when the table is made."
+        ),
+        Setting(
+            "strom.lake.delete.lag.ms", .long, "604800000", in: .atLeast(0), update: .clusterWide,
+            "Time in milliseconds after which a file of an upsert table is written again without its deleted and replaced rows."
         ),
         Setting(
             "strom.lake.partition.by", .string, "day(__timestamp)", in: .partitionTerms,
@@ -65,17 +74,28 @@ extension TopicSettings {
             let names = ["strom.lake.retention.ms", "strom.lake.maintenance"]
             return .conflict(names, "\(names[0]) would delete nothing with \(names[1])=false")
         }
-        // People expect one row for each key in the table of a compacted topic, so they must ask for anything else.
-        let mode = "strom.lake.mode"
-        guard
-            TopicConfiguration(overrides: overrides, broker: broker).cleanupPolicy.contains(
-                .compact),
-            overrides[mode] != "append"
-        else { return nil }
-        return .conflict(
-            [lakeName, mode],
-            "the table of a compacted topic keeps each record, also those that later ones replace: "
-                + "set \(mode)=append to accept that")
+        let (mode, history) = ("strom.lake.mode", "strom.lake.history")
+        guard TopicConfiguration(overrides: overrides, broker: broker).tableShape != .append else {
+            guard !table.histories.isEmpty else { return nil }
+            return .conflict(
+                [history, mode], "\(history) needs an upsert table: set \(mode)=upsert")
+        }
+        let (partitioning, retention) = ("strom.lake.partition.by", "strom.lake.retention.ms")
+        func refusal(_ name: String, _ reason: String) -> SettingError {
+            .conflict(
+                [name, mode],
+                "an upsert table \(reason), or set \(mode)=append for a row for each record")
+        }
+        if let format = table.appendingFormats.first {
+            return refusal(
+                lakeName, "deletes rows, which Strom cannot do in \(format): take iceberg and delta"
+            )
+        }
+        if overrides[partitioning] != nil, !table.partitioning.isEmpty {
+            return refusal(partitioning, "has no partitions: remove \(partitioning)")
+        }
+        guard table.retentionMs >= 0, table.histories.isEmpty else { return nil }
+        return refusal(retention, "keeps each key until its tombstone: remove \(retention)")
     }
 }
 

@@ -7,6 +7,10 @@ package final class TableConfiguration: Sendable, Equatable {
     /// The words of `strom.lake.value` and `strom.lake.key`.
     package let value: String
     package let key: String
+    /// The word of `strom.lake.mode`.
+    private let mode: String
+    package let histories: [TableHistory]
+    package let deleteLagMs: Int64
     package let partitioning: [PartitionTerm]
     package let commitIntervalMs: Int64
     /// -1 for ever.
@@ -27,12 +31,24 @@ package final class TableConfiguration: Sendable, Equatable {
         guard !formats.isEmpty else { return nil }
         value = text("strom.lake.value")
         key = text("strom.lake.key")
+        mode = text("strom.lake.mode")
+        histories = listItems(text("strom.lake.history")).compactMap { TableHistory(rawValue: $0) }
+        deleteLagMs = Int64(text("strom.lake.delete.lag.ms")) ?? 0
         partitioning = PartitionTerm.list(text("strom.lake.partition.by")) ?? []
         commitIntervalMs = Int64(text("strom.lake.commit.interval.ms")) ?? 0
         retentionMs = Int64(text("strom.lake.retention.ms")) ?? -1
         snapshotRetentionMs = Int64(text("strom.lake.snapshot.retention.ms")) ?? 0
         isMaintained = boolean(text("strom.lake.maintenance")) ?? true
     }
+
+    /// The shape of a table that is made now.
+    package func shape(isCompacted: Bool) -> TableShape {
+        mode == "upsert" || mode == "auto" && isCompacted
+            ? TableShape(upsertWith: histories) : .append
+    }
+
+    /// Those of the formats that cannot delete a row.
+    package var appendingFormats: [String] { formats.filter { $0 == "hudi" || $0 == "paimon" } }
 
     package static func == (left: TableConfiguration, right: TableConfiguration) -> Bool {
         left.formats == right.formats && left.value == right.value && left.key == right.key
@@ -41,5 +57,14 @@ package final class TableConfiguration: Sendable, Equatable {
             && left.retentionMs == right.retentionMs
             && left.snapshotRetentionMs == right.snapshotRetentionMs
             && left.isMaintained == right.isMaintained
+            && left.mode == right.mode && left.histories == right.histories
+            && left.deleteLagMs == right.deleteLagMs
+    }
+}
+
+extension TopicConfiguration {
+    /// The shape of a table that is made now; nil without `strom.lake`.
+    package var tableShape: TableShape? {
+        table?.shape(isCompacted: cleanupPolicy.contains(.compact))
     }
 }

@@ -21,6 +21,7 @@ package struct AlterLakeTableRequest: RequestMessage {
     package var nextOffsets: [Int64] = []
     package var lastEpochs: [Int32] = []
     package var epochEnds: String = ""
+    package var shape: Int8 = 0
 
     package init() {}
 
@@ -40,6 +41,7 @@ package struct AlterLakeTableRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: epochEnds = reader.string(true)
+            case 1: shape = reader.int8()
             default: break
             }
         }
@@ -61,6 +63,11 @@ package struct AlterLakeTableRequest: RequestMessage {
         if !epochEnds.isEmpty {
             writer.begin(0, &tags)
             writer.string(epochEnds, true)
+            writer.end(&tags)
+        }
+        if shape != 0 {
+            writer.begin(1, &tags)
+            writer.int8(shape)
             writer.end(&tags)
         }
     }

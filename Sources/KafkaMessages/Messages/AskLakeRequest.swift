@@ -91,6 +91,10 @@ package struct AskLakeRequest: RequestMessage {
         package var keyMode: String = ""
         package var valueMode: String = ""
         package var isUrgent: Bool = false
+        package var shape: Int8 = 0
+        package var metadataKey: String = ""
+        package var version: Int64 = 0
+        package var tableId: Uuid = .zero
 
         package init() {}
 
@@ -102,7 +106,16 @@ package struct AskLakeRequest: RequestMessage {
             keyMode = reader.string(true)
             valueMode = reader.string(true)
             isUrgent = reader.bool()
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 0: shape = reader.int8()
+                case 1: metadataKey = reader.string(true)
+                case 2: self.version = reader.int64()
+                case 3: tableId = reader.uuid()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -113,7 +126,27 @@ package struct AskLakeRequest: RequestMessage {
             writer.string(keyMode, true)
             writer.string(valueMode, true)
             writer.bool(isUrgent)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if shape != 0 {
+                writer.begin(0, &tags)
+                writer.int8(shape)
+                writer.end(&tags)
+            }
+            if !metadataKey.isEmpty {
+                writer.begin(1, &tags)
+                writer.string(metadataKey, true)
+                writer.end(&tags)
+            }
+            if self.version != 0 {
+                writer.begin(2, &tags)
+                writer.int64(self.version)
+                writer.end(&tags)
+            }
+            if !tableId.isZero {
+                writer.begin(3, &tags)
+                writer.uuid(tableId)
+                writer.end(&tags)
+            }
         }
     }
 }

@@ -16,6 +16,7 @@ package struct AskLakeResponse: ResponseMessage {
     package var badRecords: Int64 = 0
     package var tables: [Tables] = []
     package var findings: Findings = Findings()
+    package var removedFiles: [UInt8] = []
 
     package init() {}
 
@@ -28,7 +29,13 @@ package struct AskLakeResponse: ResponseMessage {
         badRecords = reader.int64()
         tables = reader.structs(true, version)
         findings = Findings(fieldsFrom: &reader, version: version)
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: removedFiles = reader.bytes(true)
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -40,7 +47,12 @@ package struct AskLakeResponse: ResponseMessage {
         writer.int64(badRecords)
         writer.structs(tables, true, version)
         findings.encode(to: &writer, version: version)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if !removedFiles.isEmpty {
+            writer.begin(0, &tags)
+            writer.bytes(removedFiles, true)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `partitions` holds.
@@ -122,6 +134,7 @@ package struct AskLakeResponse: ResponseMessage {
         package var lag: Int64 = -1
         package var lastError: String? = nil
         package var outsideName: String? = nil
+        package var mode: String = ""
 
         package init() {}
 
@@ -144,7 +157,13 @@ package struct AskLakeResponse: ResponseMessage {
             lag = reader.int64()
             lastError = reader.optionalString(true, nullable: true)
             outsideName = reader.optionalString(true, nullable: true)
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 0: mode = reader.string(true)
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -166,7 +185,12 @@ package struct AskLakeResponse: ResponseMessage {
             writer.int64(lag)
             writer.optionalString(lastError, true, nullable: true)
             writer.optionalString(outsideName, true, nullable: true)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if !mode.isEmpty {
+                writer.begin(0, &tags)
+                writer.string(mode, true)
+                writer.end(&tags)
+            }
         }
     }
 

@@ -12,11 +12,18 @@ package struct TableChange: Sendable {
         case replace
         /// Drops files with their rows.
         case delete
+        /// Deletes rows, and may add others.
+        case overwrite
     }
 
     package var added: [DataFile]
     /// Files as a plan or a walk gave them.
     package var removed: [DataFile]
+    /// Each replaces the one that its data file had, which must be among the removed.
+    package var addedDeletes: [DeleteFile] = []
+    package var removedDeletes: [DeleteFile] = []
+    /// Whether records have replaced or deleted rows; it is then no merge.
+    package var replacesRows: Bool = false
     /// Each partition's next offset; nil leaves them as they are.
     package var offsets: [Int64]?
     /// More entries for the snapshot's summary.
@@ -34,7 +41,7 @@ package struct TableChange: Sendable {
 
     /// What the change is.
     package var operation: Operation {
-        removed.isEmpty ? .append : added.isEmpty ? .delete : .replace
+        replacesRows ? .overwrite : removed.isEmpty ? .append : added.isEmpty ? .delete : .replace
     }
 }
 
@@ -94,7 +101,7 @@ extension TableFolder {
             next.properties[TableMetadata.offsetsName] = JSON.object(members).text
         }
         let hasMoved: Bool = change.offsets.map { $0 != table.offsets } ?? false
-        if hasMoved || !change.added.isEmpty || !change.removed.isEmpty {
+        if hasMoved || change.replacesRows || !change.added.isEmpty || !change.removed.isEmpty {
             var writer = SnapshotWriter(in: self, of: next, id: id)
             let snapshot = try writer.write(change)
             next.snapshots.append(snapshot)

@@ -38,7 +38,15 @@ package struct TableFolder: Sendable {
     package func forEachFile(
         of table: TableMetadata, _ body: (DataFile) throws(TableError) -> Void
     ) throws(TableError) {
-        for manifest in try manifests(of: table.currentSnapshot, in: table) where manifest.hasData {
+        try forEachEntry(of: table, hasData: true, body)
+    }
+
+    /// The same for data files or for delete files.
+    func forEachEntry(
+        of table: TableMetadata, hasData: Bool, _ body: (DataFile) throws(TableError) -> Void
+    ) throws(TableError) {
+        for manifest in try manifests(of: table.currentSnapshot, in: table)
+        where manifest.hasData == hasData {
             var reader = try open(manifest, in: table)
             while let entry = try reader.next() {
                 if entry.status != .deleted { try body(entry.file) }

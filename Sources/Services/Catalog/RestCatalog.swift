@@ -120,7 +120,7 @@ struct RestCatalog: Sendable {
     private func tables(
         for request: RouteRequest, where fits: (LakeTable) -> Bool = { _ in true }
     ) -> [LakeTable] {
-        broker.image.lakeTables.all.filter { table in
+        broker.image.lakeTables.all.flatMap { $0.views }.filter { table in
             table.state != .dropped && fits(table)
                 && request.rights.shows(.read, onTopic: table.topicName)
         }
@@ -129,8 +129,8 @@ struct RestCatalog: Sendable {
     /// Whether a topic has its name and does not fill it; `live` would hide the records of that topic.
     private func isBehindTopic(_ table: LakeTable) -> Bool {
         let image = broker.image
-        return image.topics[table.name] != nil
-            && TableConfiguration(overrides: image.overrides(of: .topic(table.name))) == nil
+        return image.topics[table.baseName] != nil
+            && TableConfiguration(overrides: image.overrides(of: .topic(table.baseName))) == nil
     }
 
     /// The table of this name, or the only one that has it without case: Trino lowers names.
@@ -145,7 +145,10 @@ struct RestCatalog: Sendable {
             let similar = tables(for: request) { $0.name.lowercased() == lowered }
             if similar.count == 1 { table = similar[0] }
         }
-        guard request.rights.allows(.read, onTopic: table?.topicName ?? name) else {
+        guard
+            request.rights.allows(
+                .read, onTopic: table?.topicName ?? broker.image.topic(withHistory: name) ?? name)
+        else {
             throw CatalogError(403, "the table \(name) needs READ on its topic")
         }
         return table
@@ -158,9 +161,10 @@ struct RestCatalog: Sendable {
         -> String?
     {
         guard let table = try table(named: name, for: request) else {
-            return broker.image.hasLake && broker.image.topics[name] != nil ? name : nil
+            let topic = broker.image.topic(withHistory: name) ?? name
+            return broker.image.hasLake && broker.image.topics[topic] != nil ? topic : nil
         }
-        return request.isHead || table.name != table.topicName ? nil : table.topicName
+        return request.isHead || table.baseName != table.topicName ? nil : table.topicName
     }
 
     private func flush(
@@ -187,7 +191,7 @@ struct RestCatalog: Sendable {
         guard !(isLive(request) && isBehindTopic(table)) else {
             throw CatalogError(
                 404, type: "NoSuchTable",
-                "the topic \(table.name) has no strom.lake; the namespace strom has its earlier table"
+                "the topic \(table.baseName) has no strom.lake; the namespace strom has its earlier table"
             )
         }
         if request.isHead { return HttpAnswer(204, []) }

@@ -1,3 +1,4 @@
+import KeyStores
 import Bytes
 import ClusterBroker
 import ClusterMetadata
@@ -25,6 +26,7 @@ final class Lake: Sendable {
     /// For a ``Verification``, which holds the offsets of rows.
     let checks: Turns
     let awaited = AwaitedBrokers()
+    let indexes: IndexStores
     /// How many bytes of rows a job may hold.
     ///
     /// Buffers have spare room, and pages of the log need some too.
@@ -36,7 +38,7 @@ final class Lake: Sendable {
     static let surveyMs: Int32 = 5000
     static let orderMs: Int32 = 120_000
 
-    init(_ work: LakeWork, _ store: LakeStore) {
+    init(_ work: LakeWork, _ store: LakeStore, keys: any KeyStore.Type) {
         self.work = work
         self.store = store
         // One more than there are threads, so that a long job leaves room for short ones.
@@ -45,6 +47,7 @@ final class Lake: Sendable {
         jobs = Turns(jobCount, work)
         checks = Turns(1, work)
         rowBytes = min(work.broker.memory.ceiling / 4 / jobCount / 4, RowGroup.fullByteCount)
+        indexes = IndexStores(keys, storeBytes: rowBytes, work)
     }
 
     var broker: BrokerCore { work.broker }
@@ -52,6 +55,7 @@ final class Lake: Sendable {
     func stop() {
         work.stop()
         awaited.stop()
+        indexes.stop()
         for turns in [rounds, jobs, checks] { turns.stop() }
     }
 
@@ -62,8 +66,8 @@ final class Lake: Sendable {
         let line: Int
         switch LakeQuestion(rawValue: request.question) {
         case .survey, .consent: line = 0
-        case .write where !request.order.isUrgent, .offsets: line = 1
-        case .write: line = 2
+        case .offsets, .values, .keys: line = 1
+        case .write, .upsert: line = request.order.isUrgent ? 2 : 1
         default: line = 3 + request.table.utf8.reduce(0) { ($0 + Int($1)) % 4 }
         }
         let reply = awaited.expect(node, in: broker.image, work.continuing(done))
@@ -155,8 +159,8 @@ final class Lake: Sendable {
     /// Answers a question of brokers, on any thread; a survey is answered at once.
     func answerAsLeader(_ request: AskLakeRequest, _ done: @escaping Reply) {
         switch LakeQuestion(rawValue: request.question) {
-        case .write: WriteJob.begin(request, in: self, done)
-        case .offsets: OffsetListing(request, in: self, done).begin()
+        case .write, .upsert: WriteJob.begin(request, in: self, done)
+        case .offsets, .values, .keys: OffsetListing(request, in: self, done).begin()
         default:
             var response = AskLakeResponse()
             response.partitions = request.partitions.map { order in

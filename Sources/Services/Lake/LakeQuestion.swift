@@ -18,6 +18,12 @@ package enum LakeQuestion: Int8, Sendable {
     case offsets
     /// Of any broker: that a table may be made without an outside catalog.
     case consent
+    /// Like `write`, for an upsert table; a broker that does not know those refuses it.
+    case upsert
+    /// Like `offsets`, without tombstones.
+    case values
+    /// Of a leader: the committed records of a partition that have keys.
+    case keys
 
     /// Whether only brokers may ask it.
     package var isOfBrokers: Bool { rawValue >= Self.survey.rawValue }

@@ -1,3 +1,4 @@
+package import KeyStores
 import ClusterAlerts
 package import ClusterBroker
 package import ClusterMetadata
@@ -25,23 +26,27 @@ package import Telemetry
 package final class LakeService: Service {
     private let context: ServiceContext
     private let shared: LakeStore?
+    private let keys: any KeyStore.Type
     private let memory: ServiceAccount
     private let running = Lock<Lake?>(nil)
     private let committers = Committers()
     private let dropped = DroppedTables()
 
     /// The service of every broker; `own` and `tier` are the stores of `strom.lake.store` and `strom.tier`.
-    package static func factory(own: (any ObjectStore)?, tier: (any ObjectStore)?) -> ServiceFactory
-    {
+    package static func factory(
+        own: (any ObjectStore)?, tier: (any ObjectStore)?, keys: any KeyStore.Type
+    ) -> ServiceFactory {
         ServiceFactory(metrics: LakeMetrics.all) { context in
             guard context.configuration.roles.isBroker else { return nil }
-            return LakeService(context, LakeStore(context.configuration, own: own, tier: tier))
+            return LakeService(
+                context, LakeStore(context.configuration, own: own, tier: tier), keys)
         }
     }
 
-    private init(_ context: ServiceContext, _ shared: LakeStore?) {
+    private init(_ context: ServiceContext, _ shared: LakeStore?, _ keys: any KeyStore.Type) {
         self.context = context
         self.shared = shared
+        self.keys = keys
         memory = context.memory.openAccount("lake")
     }
 
@@ -51,7 +56,7 @@ package final class LakeService: Service {
             if let shared { shared } else {
                 try LakeStore(in: context.configuration, clusterID: broker.image.clusterID)
             }
-        let new = Lake(LakeWork(on: broker, context, memory), store)
+        let new = Lake(LakeWork(on: broker, context, memory), store, keys: keys)
         return running.withLock { running in
             let lake = running ?? new
             running = lake
@@ -120,7 +125,8 @@ package final class LakeService: Service {
     }
 
     private func proceed(on broker: BrokerCore, _ round: SchedulerRound) {
-        guard !committers.isEmpty || !broker.image.lakeTables.isEmpty else { return }
+        guard !committers.isEmpty || !broker.image.lakeTables.isEmpty || broker.image.hasUpserts
+        else { return }
         do throws(LakeFault) {
             let lake = try lake(on: broker)
             broker.alerts.clear(.failingLake, subject: "")
@@ -128,6 +134,7 @@ package final class LakeService: Service {
             lake.awaited.review(against: broker.image)
             committers.proceed(in: lake)
             dropped.proceed(in: lake)
+            if broker.image.hasUpserts { lake.indexes.tidy() }
         } catch {
             broker.alerts.raise(
                 NodeAlert(

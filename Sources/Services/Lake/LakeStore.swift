@@ -95,15 +95,26 @@ package struct LakeStore: Sendable {
     /// The cluster from which a table is inherited may have gone on, and deleted what the pointer names.
     package func metadataKey(of table: LakeTable) throws(LakeFault) -> String {
         let folder = TableFolder(objects, prefix: try prefix(of: table))
-        guard table.state == .inherited else { return table.pointer.metadataKey }
-        return try Receipts(in: folder).other(than: table.pointer) ?? table.pointer.metadataKey
+        var key = table.pointer.metadataKey
+        if table.state == .inherited {
+            key = try Receipts(in: folder).other(than: table.pointer) ?? key
+        }
+        guard let history = table.history else { return key }
+        do throws(TableError) {
+            guard let name = try folder.load(key).properties[history.propertyName] else {
+                throw .unreadable("\(key) names no \(history.rawValue)")
+            }
+            return folder.folder(of: history).prefix + name
+        } catch {
+            throw LakeFault(error)
+        }
     }
 
     /// Reads that metadata.
     package func load(_ table: LakeTable) throws(LakeFault) -> (
         folder: TableFolder, metadata: TableMetadata
     ) {
-        let folder = TableFolder(objects, prefix: try prefix(of: table))
+        let folder = TableFolder(objects, prefix: try prefix(of: table)).folder(of: table.history)
         if let outside = try OutsideTable(table, in: catalog) { return (folder, outside.metadata) }
         let key = try metadataKey(of: table)
         do throws(TableError) {
@@ -134,7 +145,7 @@ package struct LakeStore: Sendable {
     /// Tries to delete files that were written for a commit which was not made.
     func discard(_ files: [DataFile], at location: String) {
         guard !files.isEmpty, let prefix = try? prefix(at: location) else { return }
-        try? objects.delete(files.map { prefix + $0.name })
+        try? objects.delete(files.flatMap { $0.objectNames }.map { prefix + $0 })
     }
 
     func prefix(at location: String) throws(LakeFault) -> String {

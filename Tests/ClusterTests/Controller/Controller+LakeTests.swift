@@ -22,6 +22,11 @@ import Testing
             .value[0].error?.message
     }
 
+    private func compact() throws {
+        let change = ResourceChange(.topic("t"), [ConfigChange("cleanup.policy", .set, "compact")])
+        _ = try world.controller.incrementalAlterConfigs([change], now: world.now)
+    }
+
     private func isAccepted(_ change: LakeChange, from broker: Int32 = 1) throws -> Bool {
         let epoch = try #require(world.epochs[broker])
         #expect(LakeChange(change.request(of: broker, epoch: epoch)) == change)
@@ -29,10 +34,13 @@ import Testing
             .value == nil
     }
 
-    private func commit(_ table: Uuid, version: Int64, epoch: Int32 = 0) throws -> LakeChange {
+    private func commit(
+        _ table: Uuid, version: Int64, epoch: Int32 = 0, shape: TableShape = .append
+    ) throws -> LakeChange {
         let pointer = LakeTable.Pointer(
             location: "s3://b/t", version: version, metadataKey: "v\(version)",
-            positions: [.init(nextOffset: Offset(rawValue: version), lastEpoch: .none)])
+            positions: [.init(nextOffset: Offset(rawValue: version), lastEpoch: .none)],
+            shape: shape)
         let topic = try #require(world.image.topics["t"])
         return .commit(table: table, topic: topic.id, pointer, in: LeaderEpoch(rawValue: epoch))
     }
@@ -84,6 +92,29 @@ import Testing
         try world.succeed(with: world.registration(1))
         #expect(!world.image.hasLake)
         #expect(try setLake("iceberg") == nil && world.image.hasLake)
+    }
+
+    @Test func `an upsert table needs nodes that know it`() throws {
+        let name = SupportedFeature.lakeVersion
+        let older =
+            SupportedFeature.ofThisBuild.filter { $0.name != name } + [
+                SupportedFeature(name: name, versions: 0...1)
+            ]
+        try world.succeed(with: world.registration(1, features: older))
+        try compact()
+        #expect(try setLake("iceberg")?.contains("only supports versions 0-1") == true)
+        try world.succeed(with: world.registration(1))
+        #expect(try setLake("iceberg") == nil && world.image.hasUpserts)
+    }
+
+    @Test func `an upsert table takes no commit that appends`() throws {
+        try compact()
+        _ = try setLake("iceberg")
+        for version: Int64 in 1...2 {
+            #expect(try !isAccepted(commit(first, version: version)))
+            #expect(
+                try isAccepted(commit(first, version: version, shape: TableShape(upsertWith: []))))
+        }
     }
 
     @Test func `several brokers need a shared store`() throws {

@@ -6,7 +6,8 @@ struct TableConfigurationTests {
         ("strom.lake", "iceberg,delta"), ("strom.lake.value", "json"), ("strom.lake.key", "string"),
         ("strom.lake.partition.by", "none"), ("strom.lake.commit.interval.ms", "100"),
         ("strom.lake.retention.ms", "7"), ("strom.lake.snapshot.retention.ms", "7"),
-        ("strom.lake.maintenance", "false"),
+        ("strom.lake.maintenance", "false"), ("strom.lake.mode", "upsert"),
+        ("strom.lake.history", "binlog"), ("strom.lake.delete.lag.ms", "7"),
     ])
     func `each setting changes a table, and none but the first makes one`(
         name: String, value: String
@@ -17,8 +18,8 @@ struct TableConfigurationTests {
         #expect((TableConfiguration(overrides: [name: value]) != nil) == (name == "strom.lake"))
     }
 
-    @Test func `a compacted topic must ask for a row for each record`() throws {
-        var values: [String: String?] = ["strom.lake": "iceberg", "cleanup.policy": "compact"]
+    @Test func `a compacted topic must ask for a row for each record in Hudi`() throws {
+        var values: [String: String?] = ["strom.lake": "hudi", "cleanup.policy": "compact"]
         #expect(throws: SettingError.self) { try TopicSettings.check(values) }
         values["strom.lake.mode"] = "append"
         #expect(try TopicSettings.check(values).count == 3)
@@ -26,7 +27,7 @@ struct TableConfigurationTests {
 
     @Test func `a conflict that the broker's defaults have brought stops no other change`() throws {
         let values = try TopicSettings.apply(
-            [ConfigChange("retention.ms", .set, "7")], to: ["strom.lake": "iceberg"],
+            [ConfigChange("retention.ms", .set, "7")], to: ["strom.lake": "hudi"],
             broker: BrokerLayers(given: ["log.cleanup.policy": "compact"]))
         #expect(values["retention.ms"] == "7")
     }

@@ -47,7 +47,7 @@ final class LakeBroker {
     init(partitions: Int32 = 1, _ configs: [String: String] = [:]) throws {
         let services = [
             TieringService.factory(store), RegistryService.factory,
-            LakeService.factory(own: nil, tier: store),
+            LakeService.factory(own: nil, tier: store, keys: SimulatedKeyStore.self),
         ]
         let tier = try TierConfiguration("file:///tier")
         world = try BrokerWorld(services: services) {

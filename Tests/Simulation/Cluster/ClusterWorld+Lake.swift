@@ -100,7 +100,7 @@ extension ClusterWorld {
 }
 
 extension SimulatedProcess {
-    fileprivate func askLake(
+    func askLake(
         _ question: LakeQuestion, _ table: String,
         _ done: @escaping @Sendable (AskLakeResponse) -> Void
     ) {

@@ -15,6 +15,7 @@ from lib.cluster import until
 from lib.lake import catalog
 from lib.strom import Broker, binary
 from table_cases.judges import http
+from table_cases.keyed import UPSERTS, KeyedOrders, agree
 from table_cases.orders import Orders
 
 from .engines import EXAMPLES
@@ -93,6 +94,7 @@ class Tables:
             tables.fill_served(pathlib.Path(home, "client.properties"))
             subprocess.run([EXAMPLES / "orders.sh"], env=tables.environment() | {"STROM": binary()}, check=True, capture_output=True)
             tables.fill_merged(seed)
+            tables.fill_keyed(seed)
             tables.fill_kinds()
             tables.fill_events()
             tables.fill_changes()
@@ -116,7 +118,7 @@ class Tables:
 
     def load(self, topic):
         """The table for pyiceberg, with all records, and with times that are not dated back."""
-        self.strom("lake", "flush", topic)
+        self.strom("lake", "flush", topic.partition("__")[0])
         return catalog(self.broker).load_table(("strom", topic))
 
     def encoder(self, subject, schema):
@@ -160,6 +162,18 @@ class Tables:
         until(has_merged, "files merge", 180)
         self.consumed = orders.expected()
         self.strom("lake", "flush", "merged")
+
+    def fill_keyed(self, seed):
+        """An upsert table with both histories, in which files that were rewritten have delete files again."""
+        self.create("keyed", *UPSERTS)
+        orders = KeyedOrders([self.broker], "keyed", seed)
+        for version, maintains in [(0, "true"), (1, "true"), (1, "true"), (2, "false"), (2, "false")]:
+            self.strom("config", "set", "--topic", "keyed", f"strom.lake.maintenance={maintains}")
+            orders.evolve(version)
+            orders.write(300)
+            records = orders.expected()
+            self.strom("lake", "flush", "keyed")
+        agree(self.broker, "keyed", records)
 
     def fill_kinds(self):
         self.create("kinds")

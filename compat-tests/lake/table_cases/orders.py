@@ -63,6 +63,13 @@ class Orders:
             "address": {"street": f"street {number % 50}", "city": "Bern"}, "tags": {"size": number} if number % 5 else {},
         }
 
+    def record(self, number, value):
+        return {"key": b"%d" % number, "value": value, "headers": [("trace", b"%d" % number)] * (number % 2)}
+
+    def name(self, row):
+        """What `begin` has returned for a row's record."""
+        return row["__key"]
+
     def begin(self, count):
         """Writes the records of a transaction, each kind and partition in turn, and leaves it open. Returns their keys."""
         self.producer.begin_transaction()
@@ -72,7 +79,7 @@ class Orders:
             value = {7: value[:7], 17: None, 27: b"no order"}.get(number % 31, value)
             keys.append(b"%d" % number)
             self.producer.produce(
-                self.topic, value, keys[-1], number % PARTITIONS, headers=[("trace", keys[-1])] * (number % 2),
+                self.topic, partition=number % PARTITIONS, **self.record(number, value),
                 timestamp=int(time.time() * 1000) - DAY_MS * (number % 11 == 0),
             )
         assert self.producer.flush(120) == 0
@@ -139,10 +146,10 @@ class Orders:
         """The same, once it has every confirmed record: a commit is confirmed before its markers are written."""
         def complete():
             rows = self.consumed()
-            return self.confirmed <= {row["__key"] for row in rows} and rows
+            return self.confirmed <= {self.name(row) for row in rows} and rows
 
         rows = until(complete, "the consumer has every confirmed record", 60)
-        assert not self.aborted & {row["__key"] for row in rows}
+        assert not self.aborted & {self.name(row) for row in rows}
         return rows
 
     def row(self, message):

@@ -132,8 +132,8 @@ def follow_has_both_rows_of_a_repeated_offset(_):
         assert "".join(value for batch in batches for value in batch.rows["value"].to_pylist()) == "abcdefxyz"
 
 
-def fill_as_the_manual(broker):
-    subprocess.run(["bash", EXAMPLES / "orders.sh"], check=True, stdout=subprocess.DEVNULL, env={
+def fill_as_the_manual(broker, script="orders.sh"):
+    subprocess.run(["bash", EXAMPLES / script], check=True, stdout=subprocess.DEVNULL, env={
         "PATH": "/usr/bin:/bin", "STROM": binary(), "STROM_BOOTSTRAP": broker.bootstrap, "STROM_REGISTRY": f"http://{broker.admin}",
     })
 

@@ -53,7 +53,7 @@ function one(view, t) {
             typed: t.table,
             act: () => call("DELETE", route).then(() => location.hash = "#/tables"),
         });
-    const flush = () => call("POST", `${route}/flush`).then(view.refresh);
+    const flush = () => call("POST", path`tables/${t.topic}/flush`).then(view.refresh);
     const actions = ["new", "active"].includes(t.state)
         ? action("Commit now", flush)
         : action("Drop table", drop, "bad");
@@ -73,10 +73,12 @@ function one(view, t) {
             "Storage",
             null,
             stack(
-                pairs([["Topic", link("topics", t.topic)], ["Formats", t.formats.join(", ")], [
-                    "Location",
-                    t.location,
-                ]]),
+                pairs([
+                    ["Topic", link("topics", t.topic)],
+                    ["Mode", t.mode],
+                    ["Formats", t.formats.join(", ")],
+                    ["Location", t.location],
+                ]),
             ),
         ),
     ];

@@ -112,7 +112,7 @@ package struct SupportedFeature: Sendable, Hashable {
 
     /// At level 1 topics can be tables, and the metadata log has their pointers.
     ///
-    /// The controller finalizes it with the first setting for a table.
+    /// The controller finalizes it with the first setting for a table, and level 2 with the first upsert table.
     package static let lakeVersion = "strom.lake.version"
 
     /// What this build can do, as ApiVersions tells it.
@@ -123,7 +123,7 @@ package struct SupportedFeature: Sendable, Hashable {
         SupportedFeature(name: eligibleLeaders, versions: 0...1),
         SupportedFeature(name: shareVersion, versions: 0...1),
         SupportedFeature(name: streamsVersion, versions: 0...1),
-        SupportedFeature(name: lakeVersion, versions: 0...1),
+        SupportedFeature(name: lakeVersion, versions: 0...2),
         SupportedFeature(name: tierVersion, versions: 0...2),
         SupportedFeature(name: clusterVersion, versions: 0...1),
         SupportedFeature(name: validationVersion, versions: 0...1),

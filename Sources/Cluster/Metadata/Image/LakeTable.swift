@@ -1,3 +1,4 @@
+package import Configuration
 package import Bytes
 package import KafkaMessages
 import KafkaProtocol
@@ -23,12 +24,18 @@ package struct LakeTable: Sendable, Equatable {
         package var metadataKey: String
         /// By partition; those that were added since the commit have none.
         package var positions: [Position]
+        /// The same in all versions.
+        package var shape: TableShape
 
-        package init(location: String, version: Int64, metadataKey: String, positions: [Position]) {
+        package init(
+            location: String, version: Int64, metadataKey: String, positions: [Position],
+            shape: TableShape = .append
+        ) {
             self.location = location
             self.version = version
             self.metadataKey = metadataKey
             self.positions = positions
+            self.shape = shape
         }
 
         /// The position in a partition; its beginning if the table has nothing of it.
@@ -46,6 +53,8 @@ package struct LakeTable: Sendable, Equatable {
     package var name: String
     package var state: State = .active
     package var pointer: Pointer
+    /// Nil, except in the ``views`` of a table's histories.
+    package private(set) var history: TableHistory?
 
     package init(id: Uuid, of topicID: Uuid, called topicName: String, _ pointer: Pointer) {
         self.id = id
@@ -55,11 +64,24 @@ package struct LakeTable: Sendable, Equatable {
         self.pointer = pointer
     }
 
+    /// What readers find of it: itself, and a copy under the name of each history.
+    package var views: [LakeTable] {
+        [self]
+            + pointer.shape.histories.map { history in
+                var view = self
+                (view.name, view.history) = (name + history.suffix, history)
+                return view
+            }
+    }
+
+    /// Its name without the suffix of a history.
+    package var baseName: String { String(name.dropLast(history?.suffix.count ?? 0)) }
+
     /// Gives up the topic's name, for one like `orders__5f0c19ab`; a topic or a table may be named like that too.
     package mutating func takeSuffix(avoiding isTaken: (String) -> Bool) {
         let digits = String(UInt64(UInt32(truncatingIfNeeded: id.low)) | 1 << 32, radix: 16)
         name = "\(topicName)__\(digits.dropFirst())"
-        while isTaken(name) { name += "_" }
+        while views.contains(where: { isTaken($0.name) }) { name += "_" }
     }
 
     /// About what it takes, in bytes.
@@ -79,7 +101,7 @@ extension LakeTable {
                 metadataKey: record.metadataKey,
                 positions: .init(
                     nextOffsets: record.nextOffsets, lastEpochs: record.lastEpochs,
-                    epochEnds: record.epochEnds)))
+                    epochEnds: record.epochEnds), shape: TableShape(bits: record.shape)))
         name = record.name
         state = State(rawValue: record.state) ?? .inherited
     }
@@ -99,5 +121,6 @@ extension LakeTableRecord {
         nextOffsets = table.pointer.positions.map(\.nextOffset.rawValue)
         lastEpochs = table.pointer.positions.map(\.lastEpoch.rawValue)
         epochEnds = table.pointer.positions.epochEnds
+        shape = table.pointer.shape.bits
     }
 }

@@ -1,3 +1,4 @@
+import Configuration
 package import Bytes
 
 /// The tables of a cluster, by their own ids and by those of their topics.
@@ -18,9 +19,11 @@ package struct LakeTables: Sendable {
     /// The active table of a topic.
     package subscript(topic id: Uuid) -> LakeTable? { active[id].flatMap { byID[$0] } }
 
-    /// The table that readers find under a name; it goes through all.
+    /// The table or the view of a history that readers find under a name; it goes through all.
     package func named(_ name: String) -> LakeTable? {
-        byID.values.first { $0.name == name && $0.state != .dropped }
+        let similar = byID.values.filter { name.hasPrefix($0.name) && $0.state != .dropped }
+        return similar.first { $0.name == name }
+            ?? similar.flatMap { $0.views }.first { $0.name == name }
     }
 
     /// Adds, replaces or removes a table.
@@ -39,4 +42,17 @@ package struct LakeTables: Sendable {
 extension MetadataImage {
     /// Whether a topic has ever had a setting for tables.
     package var hasLake: Bool { features[SupportedFeature.lakeVersion] != nil }
+
+    /// Whether all nodes know upsert tables, and a topic has asked for one.
+    package var hasUpserts: Bool { features[SupportedFeature.lakeVersion] ?? 0 >= 2 }
+
+    /// The topic whose settings ask for a history of this name.
+    package func topic(withHistory name: String) -> String? {
+        guard let history = TableHistory.allCases.first(where: { name.hasSuffix($0.suffix) }) else {
+            return nil
+        }
+        let topic = String(name.dropLast(history.suffix.count))
+        let settings = TableConfiguration(overrides: overrides(of: .topic(topic)))
+        return settings?.histories.contains(history) == true ? topic : nil
+    }
 }

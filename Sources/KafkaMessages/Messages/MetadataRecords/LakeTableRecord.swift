@@ -19,6 +19,7 @@ package struct LakeTableRecord: TypedMessage {
     package var nextOffsets: [Int64] = []
     package var lastEpochs: [Int32] = []
     package var epochEnds: String = ""
+    package var shape: Int8 = 0
 
     package init() {}
 
@@ -37,6 +38,7 @@ package struct LakeTableRecord: TypedMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: epochEnds = reader.string(true)
+            case 1: shape = reader.int8()
             default: break
             }
         }
@@ -57,6 +59,11 @@ package struct LakeTableRecord: TypedMessage {
         if !epochEnds.isEmpty {
             writer.begin(0, &tags)
             writer.string(epochEnds, true)
+            writer.end(&tags)
+        }
+        if shape != 0 {
+            writer.begin(1, &tags)
+            writer.int8(shape)
             writer.end(&tags)
         }
     }

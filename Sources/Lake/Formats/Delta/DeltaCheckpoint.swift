@@ -3,12 +3,19 @@ import Parquet
 
 /// A checkpoint of Delta's log: a Parquet file with an action in each row.
 struct DeltaCheckpoint: ~Copyable {
-    private var rows: RowGroup = RowGroup(fields: fields)
-    private var writer: ParquetWriter = ParquetWriter(fields: fields)
+    private let fields: [Field]
+    private var rows: RowGroup
+    private var writer: ParquetWriter
     private var bytes: [UInt8] = []
 
+    init(hasVectors: Bool) {
+        fields = Self.fields(hasVectors: hasVectors)
+        rows = RowGroup(fields: fields)
+        writer = ParquetWriter(fields: fields)
+    }
+
     /// Some readers expect `remove` and `txn`, which are always null here.
-    private static let fields: [Field] = {
+    private static func fields(hasVectors: Bool) -> [Field] {
         var id = 0
         func field(_ name: String, _ type: ColumnType, isRequired: Bool = false) -> Field {
             id += 1
@@ -19,11 +26,18 @@ struct DeltaCheckpoint: ~Copyable {
             let key = field("key", .string, isRequired: true)
             return field(name, .map(key: key, value: field("value", .string)))
         }
-        let add: [Field] = [
+        var add: [Field] = [
             field("path", .string), map("partitionValues"), field("size", .long),
             field("modificationTime", .long), field("dataChange", .boolean),
             field("stats", .string),
         ]
+        if hasVectors {
+            let parts: [Field] = [
+                field("storageType", .string), field("pathOrInlineDv", .string),
+                field("offset", .int), field("sizeInBytes", .int), field("cardinality", .long),
+            ]
+            add.append(field("deletionVector", .struct(parts)))
+        }
         let remove: [Field] = [
             field("path", .string), field("deletionTimestamp", .long),
             field("dataChange", .boolean),
@@ -43,11 +57,11 @@ struct DeltaCheckpoint: ~Copyable {
             field("add", .struct(add)), field("remove", .struct(remove)),
             field("metaData", .struct(metadata)), field("protocol", .struct(versions)),
         ]
-    }()
+    }
 
-    /// Appends an action as the log has it, whose maps are empty.
+    /// Appends an action as the log has it.
     mutating func append(_ action: JSON) {
-        append(action, as: .struct(Self.fields), leaf: 0, repetition: 0, definition: 0)
+        append(action, as: .struct(fields), leaf: 0, repetition: 0, definition: 0)
         rows.endRow()
         if rows.byteCount >= 1 << 20 { endRowGroup() }
     }
@@ -84,6 +98,14 @@ struct DeltaCheckpoint: ~Copyable {
                 append(
                     item, as: element.type, leaf: leaf, repetition: min(index, 1),
                     definition: definition + 2)
+            }
+        case (.object(let members)?, .map) where !members.isEmpty:
+            for (index, member) in members.enumerated() {
+                for (part, text) in [JSON.string(member.0), member.1].enumerated() {
+                    append(
+                        text, as: .string, leaf: leaf + part, repetition: min(index, 1),
+                        definition: definition + 1 + part)
+                }
             }
         case (.string(let text)?, _):
             let bytes = Array(text.utf8)

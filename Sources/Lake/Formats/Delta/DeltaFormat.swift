@@ -40,8 +40,14 @@ package struct DeltaFormat: TableFormat {
 
     private func log(_ entry: LogEntry, of commit: FormatCommit) throws(TableError) -> String {
         let (table, changesData) = (commit.table, !entry.isMerge(commit))
-        let removed = entry.removed(in: commit)
-        let operation: JSON = !changesData ? "OPTIMIZE" : removed.isEmpty ? "WRITE" : "DELETE"
+        let deletes = try commit.folder.deleteFiles(of: table)
+        // A file with a new vector is removed with its old one, and added again.
+        let changed = entry.isFresh ? [] : try filesWithNewDeletes(in: commit)
+        let removed = entry.removed(in: commit) + changed
+        let removal: JSON = commit.change.replacesRows ? "MERGE" : "DELETE"
+        let operation: JSON = !changesData ? "OPTIMIZE" : removed.isEmpty ? "WRITE" : removal
+        var earlier: [String: DeleteFile] = [:]
+        for file in commit.change.removedDeletes { earlier[file.target] = file }
         let time = JSON.int(table.updated.rawValue)
         let information: [(String, JSON)] = [
             ("timestamp", time), ("operation", operation), ("engineInfo", "Strom"),
@@ -51,27 +57,43 @@ package struct DeltaFormat: TableFormat {
         append(Self.action("commitInfo", information + table.position))
         if entry.hasNewColumns { Self.definition(of: table).forEach(append) }
         for file in removed {
-            let members: [(String, JSON)] = [
+            var members: [(String, JSON)] = [
                 ("path", .string(file.name)), ("deletionTimestamp", time),
                 ("dataChange", .bool(changesData)), ("extendedFileMetadata", .bool(true)),
                 ("partitionValues", .object([])), ("size", .int(file.byteCount)),
             ]
+            if let old = earlier[table.url(of: file.name)] { members.append(old.descriptor) }
             append(Self.action("remove", members))
         }
         let statistics = DeltaStatistics(of: table.fields)
-        try entry.forEachAdded(in: commit) { file in
-            append(Self.add(file, with: statistics, at: time, changesData: changesData))
+        func add(_ file: DataFile) {
+            let own = deletes[table.url(of: file.name)]
+            append(Self.add(file, own, with: statistics, at: time, changesData: changesData))
         }
+        changed.forEach(add)
+        try entry.forEachAdded(in: commit, add)
         return text
+    }
+
+    private func filesWithNewDeletes(in commit: FormatCommit) throws(TableError) -> [DataFile] {
+        let targets = Set(commit.change.addedDeletes.map { $0.target })
+        guard !targets.isEmpty else { return [] }
+        var files: [DataFile] = []
+        try commit.folder.forEachFile(of: commit.table) { file in
+            if targets.contains(commit.table.url(of: file.name)) { files.append(file) }
+        }
+        return files
     }
 
     private func checkpoint(of commit: FormatCommit) throws(TableError) -> ([UInt8], Int) {
         let (table, statistics) = (commit.table, DeltaStatistics(of: commit.table.fields))
-        var checkpoint = DeltaCheckpoint()
+        let deletes = try commit.folder.deleteFiles(of: table)
+        var checkpoint = DeltaCheckpoint(hasVectors: table.isUpsert)
         for action in Self.definition(of: table) { checkpoint.append(action) }
         try commit.folder.forEachFile(of: table) { file in
             let time = JSON.int(table.updated.rawValue)
-            checkpoint.append(Self.add(file, with: statistics, at: time, changesData: false))
+            let own = deletes[table.url(of: file.name)]
+            checkpoint.append(Self.add(file, own, with: statistics, at: time, changesData: false))
         }
         return checkpoint.finish()
     }
@@ -82,6 +104,9 @@ package struct DeltaFormat: TableFormat {
         var features: [JSON] = []
         if types.contains(.timestamp) { features.append("timestampNtz") }
         if types.contains(.variant) { features.append("variantType") }
+        if table.isUpsert { features.append("deletionVectors") }
+        let settings: [(String, JSON)] =
+            table.isUpsert ? [("delta.enableDeletionVectors", "true")] : []
         var versions: [(String, JSON)] = [
             ("minReaderVersion", .int(features.isEmpty ? 1 : 3)),
             ("minWriterVersion", .int(features.isEmpty ? 2 : 7)),
@@ -95,20 +120,22 @@ package struct DeltaFormat: TableFormat {
             ("id", .string(table.uuid)),
             ("format", .object([("provider", "parquet"), ("options", .object([]))])),
             ("schemaString", .string(json(of: .struct(table.fields)).text)),
-            ("partitionColumns", .array([])), ("configuration", .object([])),
+            ("partitionColumns", .array([])), ("configuration", .object(settings)),
         ]
         return [action("protocol", versions), action("metaData", metadata)]
     }
 
     private static func add(
-        _ file: DataFile, with statistics: DeltaStatistics, at time: JSON, changesData: Bool
+        _ file: DataFile, _ deletes: DeleteFile?, with statistics: DeltaStatistics, at time: JSON,
+        changesData: Bool
     ) -> JSON {
         let members: [(String, JSON)] = [
             ("path", .string(file.name)), ("partitionValues", .object([])),
             ("size", .int(file.byteCount)), ("modificationTime", time),
-            ("dataChange", .bool(changesData)), ("stats", .string(statistics.json(of: file).text)),
+            ("dataChange", .bool(changesData)),
+            ("stats", .string(statistics.json(of: file, hasDeletes: deletes != nil).text)),
         ]
-        return action("add", members)
+        return action("add", deletes.map { members + [$0.descriptor] } ?? members)
     }
 
     private static func action(_ name: String, _ members: [(String, JSON)]) -> JSON {

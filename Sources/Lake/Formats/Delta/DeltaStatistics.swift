@@ -20,7 +20,8 @@ struct DeltaStatistics {
         (self.fields, ids) = (fields, Set((leaves.prefix(32) + own).map(\.id)))
     }
 
-    func json(of file: DataFile) -> JSON {
+    /// They include the deleted rows.
+    func json(of file: DataFile, hasDeletes: Bool) -> JSON {
         var columns: [Int: DataFile.Column] = [:]
         for column in file.columns where ids.contains(column.id) { columns[column.id] = column }
         func tree(of fields: [Field], _ value: (DataFile.Column, ColumnType) -> JSON?) -> JSON {
@@ -35,12 +36,13 @@ struct DeltaStatistics {
             }
             return .object(members)
         }
-        return .object([
+        let members: [(String, JSON)] = [
             ("numRecords", .int(file.rowCount)),
             ("minValues", tree(of: fields) { Self.bounds(of: $0, as: $1)?.lower }),
             ("maxValues", tree(of: fields) { Self.bounds(of: $0, as: $1)?.upper }),
             ("nullCount", tree(of: fields) { column, _ in column.nullCount.map(JSON.int) }),
-        ])
+        ]
+        return .object(hasDeletes ? members + [("tightBounds", .bool(false))] : members)
     }
 
     private static func bounds(of column: DataFile.Column, as type: ColumnType)

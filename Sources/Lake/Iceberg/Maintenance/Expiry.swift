@@ -136,10 +136,10 @@ extension TableFolder {
             let kept = Set(after.map(\.path))
             urls += [snapshot.manifestList] + before.map(\.path).filter { !kept.contains($0) }
             for manifest in after where manifest.snapshotId == next.id {
-                guard manifest.hasData, manifest.hasDeletedFiles else { continue }
+                guard manifest.hasData || table.isUpsert, manifest.hasDeletedFiles else { continue }
                 var reader = try open(manifest, in: table)
                 while let entry = try reader.next() {
-                    if entry.status == .deleted { urls.append(entry.file.name) }
+                    if entry.status == .deleted { urls += entry.file.objectNames }
                 }
             }
             before = after

@@ -9,8 +9,10 @@ package struct FileMerge: Equatable, Sendable {
     /// A partition value is quiet when so many commits have passed without a row for it.
     static let quietCommitCount: Int64 = 64
 
-    /// At least two, the oldest first.
+    /// The oldest first; at least two, unless one only loses its deleted rows.
     package let files: [DataFile]
+    /// Those that the files have.
+    package var deletes: [DeleteFile] = []
 
     /// The file that has all their rows: a change adds it, and removes ``files``.
     package func result(named name: String, summary: FileSummary) -> DataFile {
@@ -54,7 +56,7 @@ package struct FileMerge: Equatable, Sendable {
             runs[runs.count - 1].append(file)
             if runs[runs.count - 1].count == count { runs.append([]) }
         }
-        return runs.dropLast(takesRest ? 0 : 1).filter { $0.count > 1 }.map(FileMerge.init)
+        return runs.dropLast(takesRest ? 0 : 1).filter { $0.count > 1 }.map { FileMerge(files: $0) }
     }
 }
 

@@ -1,13 +1,13 @@
 extension TableFolder {
     /// Those of the keys that are no orphans, for `OrphanSweep`.
     ///
-    /// Only Parquet files in the folder itself and objects in `metadata/` can be orphans: the other formats delete
+    /// Only data and delete files in the folder itself and objects in `metadata/` can be orphans: the other formats delete
     /// their own. It reads the newest snapshot first, and ends when all keys are found.
     package func references(among keys: [String], in table: TableMetadata) throws(TableError)
         -> Set<String>
     {
         var unseen = Set(
-            keys.compactMap(name(of:)).filter { $0.hasPrefix("metadata/") || isData($0) })
+            keys.compactMap(name(of:)).filter { $0.hasPrefix("metadata/") || isOfRows($0) })
         let lists = table.expiredLists.map(\.name)
         unseen.subtract(table.historyNames + lists)
         unseen.subtract([table.fileName, table.publicationName].compactMap { $0 })
@@ -17,15 +17,22 @@ extension TableFolder {
             for manifest in try manifests(of: snapshot, in: table)
             where known.insert(manifest.path).inserted {
                 unseen.remove(table.name(at: manifest.path))
-                guard manifest.hasData, unseen.contains(where: isData) else { continue }
+                guard manifest.hasData || table.isUpsert, unseen.contains(where: isOfRows) else {
+                    continue
+                }
                 var reader = try open(manifest, in: table)
                 while let entry = try reader.next() {
-                    if entry.status != .deleted { unseen.remove(entry.file.name) }
+                    if entry.status != .deleted { unseen.subtract(entry.file.objectNames) }
                 }
             }
         }
         for list in lists where !unseen.isEmpty { unseen.subtract(try names(in: list)) }
         return Set(keys).subtracting(unseen.map { prefix + $0 })
+    }
+
+    private func isOfRows(_ name: String) -> Bool {
+        let isVector: Bool = name.hasPrefix("deletion_vector_") || name.hasSuffix("_deletes.puffin")
+        return isData(name) || isVector && !name.utf8.contains(UInt8(ascii: "/"))
     }
 
     /// Whether a name is that of a Parquet file in the folder itself.

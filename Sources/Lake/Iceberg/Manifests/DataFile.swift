@@ -129,7 +129,8 @@ extension DataFile {
     init?(_ record: AvroValue, _ spec: PartitionSpec) {
         let values = record["partition"].members.map(\.1)
         guard let path = record["file_path"].string, values.count == spec.parts.count,
-            record["file_format"].string?.uppercased() == "PARQUET",
+            record["file_format"].string?.uppercased() == "PARQUET"
+                || path.hasSuffix("_deletes.puffin"),
             let rowCount = record["record_count"].quantity,
             let byteCount = record["file_size_in_bytes"].quantity
         else { return nil }
@@ -158,13 +159,21 @@ extension DataFile {
         let values: [(String, AvroValue)] = zip(spec.parts, partition).map { part, value in
             (ManifestSchema.name(of: part), value?.avroValue(as: part.type) ?? .null)
         }
+        let deletes = DeleteFile(self)
         var fields: [(String, AvroValue)] = [
-            ("content", .long(0)), ("file_path", .string(path)),
-            ("file_format", .string("PARQUET")), ("partition", .record(values)),
+            ("content", .long(deletes == nil ? 0 : 1)), ("file_path", .string(path)),
+            ("file_format", .string(deletes?.isPuffin == true ? "PUFFIN" : "PARQUET")),
+            ("partition", .record(values)),
             ("record_count", .long(rowCount)), ("file_size_in_bytes", .long(byteCount)),
             ("split_offsets", .array(rowGroupOffsets.map(AvroValue.long))),
             ("first_row_id", AvroValue(firstRowId)),
         ]
+        if let deletes, deletes.isPuffin {
+            fields += [
+                ("referenced_data_file", .string(deletes.target)), ("content_offset", .long(4)),
+                ("content_size_in_bytes", .long(Int64(deletes.bitmapByteCount + 8))),
+            ]
+        }
         func add(_ name: String, value: (Column) -> AvroValue?) {
             let entries: [AvroValue] = columns.compactMap { column in
                 value(column).map { .record([("key", .long(Int64(column.id))), ("value", $0)]) }

@@ -22,7 +22,7 @@ struct Manifest {
     var path: String
     var byteCount: Int64
     var specId: Int
-    /// False for a manifest of delete files, which only other writers make.
+    /// False for a manifest of delete files.
     var hasData: Bool = true
     /// The snapshot that added it, and that snapshot's number.
     var snapshotId: Int64

@@ -3,17 +3,18 @@ import Parquet
 
 /// The Avro schemas of manifests and manifest lists, with the field ids of Iceberg's specification.
 enum ManifestSchema {
-    static func entry(_ spec: PartitionSpec, formatVersion: Int) -> JSON {
+    static func entry(_ spec: PartitionSpec, formatVersion: Int, hasData: Bool = true) -> JSON {
         record(
             "manifest_entry",
             [
                 required(0, "status", "int"), optional(1, "snapshot_id", "long"),
                 optional(3, "sequence_number", "long"), optional(4, "file_sequence_number", "long"),
-                required(2, "data_file", dataFile(spec, formatVersion: formatVersion)),
+                required(
+                    2, "data_file", dataFile(spec, formatVersion: formatVersion, hasData: hasData)),
             ])
     }
 
-    static func dataFile(_ spec: PartitionSpec, formatVersion: Int) -> JSON {
+    static func dataFile(_ spec: PartitionSpec, formatVersion: Int, hasData: Bool = true) -> JSON {
         let partition: [JSON] = spec.parts.map { optional($0.id, name(of: $0), type(of: $0)) }
         var fields: [JSON] = [
             required(134, "content", "int"), required(100, "file_path", "string"),
@@ -31,6 +32,13 @@ enum ManifestSchema {
             optional(135, "equality_ids", list(136, "int")), optional(140, "sort_order_id", "int"),
         ]
         if formatVersion >= 3 { fields.append(optional(142, "first_row_id", "long")) }
+        if formatVersion >= 3, !hasData {
+            fields += [
+                optional(143, "referenced_data_file", "string"),
+                optional(144, "content_offset", "long"),
+                optional(145, "content_size_in_bytes", "long"),
+            ]
+        }
         return record("r2", fields)
     }
 

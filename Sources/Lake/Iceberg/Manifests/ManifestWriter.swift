@@ -19,19 +19,24 @@ struct ManifestWriter {
         manifest.byteCount < largest.bytes / 2 && manifest.liveFileCount < largest.entries / 2
     }
 
-    init(of spec: PartitionSpec, in table: TableMetadata, for snapshot: Snapshot, marker: Uuid) {
+    init(
+        of spec: PartitionSpec, in table: TableMetadata, for snapshot: Snapshot, hasData: Bool,
+        marker: Uuid
+    ) {
         (self.spec, self.table) = (spec, table)
         let metadata: [(String, String)] = [
             ("schema", table.schema.text), ("schema-id", String(table.schemaId)),
             ("partition-spec", spec.json["fields"]?.text ?? "[]"),
             ("partition-spec-id", String(spec.id)),
-            ("format-version", String(table.formatVersion)), ("content", "data"),
+            ("format-version", String(table.formatVersion)),
+            ("content", hasData ? "data" : "deletes"),
         ]
         file = AvroFileWriter(
-            schema: ManifestSchema.entry(spec, formatVersion: table.formatVersion),
+            schema: ManifestSchema.entry(
+                spec, formatVersion: table.formatVersion, hasData: hasData),
             metadata: metadata, marker: marker)
         manifest = Manifest(
-            path: "", byteCount: 0, specId: spec.id, snapshotId: snapshot.id,
+            path: "", byteCount: 0, specId: spec.id, hasData: hasData, snapshotId: snapshot.id,
             sequenceNumber: snapshot.sequenceNumber, leastSequenceNumber: snapshot.sequenceNumber)
         ranges = spec.parts.map { _ in (false, nil) }
     }

@@ -11,6 +11,7 @@ struct SnapshotWriter {
     private let table: TableMetadata
     private let id: Uuid
     private var snapshot: Snapshot
+    /// By the ids of specs; -1 has the delete files, whose tables have one spec.
     private var writers: [Int: ManifestWriter] = [:]
     private var manifests: [Manifest] = []
 
@@ -25,13 +26,16 @@ struct SnapshotWriter {
     }
 
     mutating func write(_ change: TableChange) throws(TableError) -> Snapshot {
-        if change.operation == .replace, change.added.rowCount != change.removed.rowCount {
+        if change.operation == .replace,
+            change.added.rowCount != change.removed.rowCount
+                - change.removedDeletes.entries.rowCount
+        {
             throw .conflict("a merge has other rows than the files that it replaces")
         }
-        for file in change.added {
+        for file in change.added + change.addedDeletes.entries {
             try append(Manifest.Entry(status: .added, snapshotId: snapshot.id, file: file))
         }
-        try carryOver(without: change.removed)
+        try carryOver(without: change.removed + change.removedDeletes.entries)
         for specId in writers.keys.sorted() { try endManifest(of: specId) }
         manifests.sort { $0.leastSequenceNumber > $1.leastSequenceNumber }
         if table.formatVersion >= 3 { assignRowIds() }
@@ -44,13 +48,15 @@ struct SnapshotWriter {
     private mutating func carryOver(without removed: [DataFile]) throws(TableError) {
         let old = try folder.manifests(of: table.currentSnapshot, in: table)
             .filter { $0.liveFileCount > 0 }
-        let small = old.filter { $0.hasData && ManifestWriter.isSmall($0) }
+        let isUpsert = table.isUpsert
+        let small = old.filter { ($0.hasData || isUpsert) && ManifestWriter.isSmall($0) }
         let merges = small.count - Set(small.map(\.specId)).count + 1 >= Self.mostSmallManifests
         let numbers = Set(removed.map(\.sequenceNumber))
         var missing = Set(removed.map(\.name))
         for manifest in old {
-            let isMerged: Bool = merges && manifest.hasData && ManifestWriter.isSmall(manifest)
-            let mayLose: Bool = manifest.hasData && !missing.isEmpty && manifest.spans(numbers)
+            let isOwn: Bool = manifest.hasData || isUpsert
+            let isMerged: Bool = merges && isOwn && ManifestWriter.isSmall(manifest)
+            let mayLose: Bool = isOwn && !missing.isEmpty && manifest.spans(numbers)
             let reader = isMerged || mayLose ? try folder.openIfKnown(manifest, in: table) : nil
             var isRewritten = isMerged
             if !isMerged, let reader { isRewritten = try reader.hasFile(among: missing) }
@@ -71,10 +77,12 @@ struct SnapshotWriter {
     }
 
     private mutating func append(_ entry: Manifest.Entry) throws(TableError) {
-        let specId = entry.file.specId
+        let hasData: Bool = DeleteFile(entry.file) == nil
+        let specId = hasData ? entry.file.specId : -1
         if writers[specId] == nil {
-            let spec = try table.spec(id: specId)
-            writers[specId] = ManifestWriter(of: spec, in: table, for: snapshot, marker: id)
+            let spec = try table.spec(id: entry.file.specId)
+            writers[specId] = ManifestWriter(
+                of: spec, in: table, for: snapshot, hasData: hasData, marker: id)
         }
         writers[specId]?.append(entry)
         if writers[specId]?.isFull == true { try endManifest(of: specId) }
@@ -118,13 +126,17 @@ struct SnapshotWriter {
         let (added, removed) = (change.added, change.removed)
         let data = manifests.filter(\.hasData)
         let before: Int64 = table.currentSnapshot?.byteCount ?? 0
+        let (new, old) = (change.addedDeletes.entries, change.removedDeletes.entries)
+        let (gained, lost) = (added.byteCount &+ new.byteCount, removed.byteCount &+ old.byteCount)
         let counts: [(String, Int64)] = [
             ("added-data-files", Int64(added.count)), ("added-records", added.rowCount),
-            ("added-files-size", added.byteCount), ("deleted-data-files", Int64(removed.count)),
-            ("deleted-records", removed.rowCount), ("removed-files-size", removed.byteCount),
+            ("added-files-size", gained), ("deleted-data-files", Int64(removed.count)),
+            ("deleted-records", removed.rowCount), ("removed-files-size", lost),
             ("total-data-files", data.reduce(0) { $0 + $1.liveFileCount }),
             ("total-records", data.reduce(0) { $0 &+ $1.liveRowCount }),
-            ("total-files-size", before &+ added.byteCount &- removed.byteCount),
+            ("total-files-size", before &+ gained &- lost),
+            ("added-delete-files", Int64(new.count)), ("added-position-deletes", new.rowCount),
+            ("removed-delete-files", Int64(old.count)), ("removed-position-deletes", old.rowCount),
         ]
         var summary = change.summary
         for (name, count) in counts where count != 0 || name.hasPrefix("total") {
@@ -132,6 +144,11 @@ struct SnapshotWriter {
         }
         for name in ["total-delete-files", "total-position-deletes", "total-equality-deletes"] {
             summary[name] = table.currentSnapshot?.summary[name] ?? "0"
+        }
+        if table.isUpsert {
+            let deletes = manifests.filter { !$0.hasData }
+            summary["total-delete-files"] = String(deletes.reduce(0) { $0 + $1.liveFileCount })
+            summary["total-position-deletes"] = String(deletes.reduce(0) { $0 &+ $1.liveRowCount })
         }
         for name in [TableMetadata.topicIdName, TableMetadata.offsetsName] {
             summary[name] = table.properties[name]

@@ -17,6 +17,8 @@ package struct Snapshot: Equatable, Sendable {
 
     /// How many rows the table has.
     package var rowCount: Int64 { total("records") }
+    /// How many of those its delete files name.
+    package var deletedRowCount: Int64 { total("position-deletes") }
     /// How many data files the table has.
     package var fileCount: Int64 { total("data-files") }
     /// The size of those files.

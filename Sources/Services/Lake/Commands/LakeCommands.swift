@@ -1,3 +1,4 @@
+import Configuration
 import ClusterBroker
 import ClusterController
 import ClusterMetadata
@@ -24,7 +25,15 @@ struct LakeCommands: Sendable {
         let table = image.lakeTables.named(request.table)
         let topic = table.map { image.topics[$0.topicID] } ?? image.topics[request.table]
         switch (question, table) {
-        case (.verify, let table?): Verification(of: table, in: lake, during: time, done).begin()
+        case (.verify, let table?) where table.pointer.shape.isUpsert && table.history == nil:
+            KeyVerification(Inspection(of: table, in: lake, during: time, done)).begin()
+        case (.drop, let table?) where table.history != nil:
+            done(
+                AskLakeResponse(
+                    LakeFault(
+                        .invalidRequest, "a history goes only with its table, \(table.baseName)")))
+        case (.verify, let table?):
+            Verification(Inspection(of: table, in: lake, during: time, done)).begin()
         case (.drop, let table?): work.run { drop(table, during: time, done) }
         case (.status, _) where table != nil || topic.flatMap(image.tableSettings) != nil:
             status(of: table, topic, request, done)

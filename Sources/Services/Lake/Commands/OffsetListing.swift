@@ -12,6 +12,8 @@ final class OffsetListing: @unchecked Sendable {
     private let start: Instant
     private var records: CommittedRecords?
     private var runs: [RowRun] = []
+    /// For the question `keys`.
+    private var keyed: [Int64] = []
 
     /// An answer ends behind the page that exceeds one of these.
     private static let mostRuns = 20_000
@@ -26,6 +28,20 @@ final class OffsetListing: @unchecked Sendable {
 
     func begin() { lake.work.run { [self] in step() } }
 
+    /// False if the answer is full.
+    private func take(_ record: borrowing Record, _ id: RowID, of partition: Int32) -> Bool {
+        let isTombstone = record.deletesKey
+        switch LakeQuestion(rawValue: request.question) {
+        case .keys:
+            guard keyed.count < KeyedRecord.width * Self.mostRuns else { return false }
+            guard let key = record.key else { break }
+            keyed += KeyedRecord(key: KeyHash(of: key), id: id, isTombstone: isTombstone).numbers
+        case .values where isTombstone: break
+        default: runs.append(row: id.offset, of: partition, in: Int32(id.epoch))
+        }
+        return true
+    }
+
     private func step() {
         var response = AskLakeResponse()
         guard let order = request.partitions.first else { return done(response) }
@@ -37,18 +53,19 @@ final class OffsetListing: @unchecked Sendable {
             let held = HeldMemory(in: lake.work.memory)
             let outcome = try records.read(holding: { held.byteCount = $0 }) { record, batch in
                 let offset = batch.baseOffset.advanced(by: record.offsetDelta).rawValue
-                runs.append(row: offset, of: order.index, in: batch.leaderEpoch.rawValue)
-                return true
+                return take(
+                    record, RowID(epoch: Int64(batch.leaderEpoch.rawValue), offset: offset),
+                    of: order.index)
             }
             self.records = records
             let isOver = lake.work.now.milliseconds(since: start) > Self.longestMs
-            if outcome != .end, runs.count < Self.mostRuns, !isOver {
+            if outcome != .end, outcome != .stopped, runs.count < Self.mostRuns, !isOver {
                 return outcome == .loading
                     ? lake.work.retry(since: start) { [self] in step() } : begin()
             }
             var report = records.report
             report.isAtEnd = outcome == .end
-            report.runs = runs.flatMap { [Int64($0.epoch), $0.start, $0.end] }
+            report.runs = keyed + runs.flatMap { [Int64($0.epoch), $0.start, $0.end] }
             response.partitions = [report]
         } catch {
             response.partitions = [PartitionReport(of: order, error)]

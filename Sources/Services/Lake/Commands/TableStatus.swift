@@ -30,6 +30,8 @@ extension TableStatus {
             }
         (name, topic, location) = (table.name, table.topicName, table.pointer.location)
         (version, outsideName) = (table.pointer.version, table.outsideName)
+        mode = table.history?.rawValue ?? table.pointer.shape.mode
+        if table.history != nil { location += "/" + mode }
         if outsideName != nil, isFilled { formats = ["iceberg"] }
         nextOffsets = table.pointer.positions.map(\.nextOffset.rawValue)
     }
@@ -79,6 +81,7 @@ extension TableStatus {
             let metadata = try lake.store.load(table).metadata
             let snapshot = metadata.currentSnapshot
             (status.rows, status.files) = (snapshot?.rowCount ?? 0, snapshot?.fileCount ?? 0)
+            if metadata.isUpsert { status.rows -= snapshot?.deletedRowCount ?? 0 }
             status.bytes = snapshot?.byteCount ?? 0
             status.snapshots = Int32(clamping: metadata.snapshots.count)
             status.commitTimeMs = (snapshot?.time ?? metadata.updated).rawValue
@@ -101,7 +104,7 @@ extension AskLakeResponse {
             image.lakeTables[topic: $0.id] == nil && image.tableSettings(of: $0) != nil
         }
         tables =
-            image.lakeTables.all.map { TableStatus($0, in: image) }
+            image.lakeTables.all.flatMap { $0.views }.map { TableStatus($0, in: image) }
             + new.map { TableStatus(new: $0, in: image) }
         tables.sort { $0.name < $1.name }
         for index in tables.indices { tables[index].nextOffsets = [] }

@@ -13,6 +13,8 @@ struct LedTable: Sendable {
     let epoch: LeaderEpoch
     /// Nil before the first commit.
     let table: LakeTable?
+    /// That of the table, or the one that it gets.
+    let shape: TableShape
 
     /// - Throws: if the topic is gone, has no `strom.lake`, or another leader of partition 0.
     init(_ topicID: Uuid, on broker: BrokerCore) throws(LakeFault) {
@@ -23,6 +25,21 @@ struct LedTable: Sendable {
         self.topic = topic
         self.settings = settings
         (epoch, table) = (first.leaderEpoch, image.lakeTables[topic: topicID])
+        let isCompacted = broker.configuration(of: topic).cleanupPolicy.contains(.compact)
+        shape =
+            table?.pointer.shape
+            ?? (image.hasUpserts ? settings.shape(isCompacted: isCompacted) : .append)
+    }
+
+    /// Refuses what the controller could not know, because it has other settings than this broker.
+    func checkShape(in store: LakeStore) throws(LakeFault) {
+        guard shape.isUpsert else { return }
+        if let format = settings.appendingFormats.first {
+            throw .lasting("Strom cannot delete rows in \(format); remove it from strom.lake")
+        }
+        guard table == nil, store.catalog != nil else { return }
+        throw .lasting(
+            "an upsert table cannot be in strom.lake.catalog; set strom.lake.mode=append")
     }
 }
 

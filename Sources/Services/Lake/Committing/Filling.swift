@@ -1,3 +1,4 @@
+import Parquet
 import Bytes
 import ClusterBroker
 import ClusterMetadata
@@ -104,6 +105,13 @@ final class Filling: @unchecked Sendable {
             return commit(change, to: draft, at: starts, LakeCounts())
         }
         var request = AskLakeRequest(.write, table: draft.led.topic.name, timeoutMs: Lake.orderMs)
+        if pointer.shape.isUpsert {
+            (request.question, request.order.shape) = (
+                LakeQuestion.upsert.rawValue, pointer.shape.bits
+            )
+            (request.order.tableId, request.order.version) = (draft.id, pointer.version)
+            request.order.metadataKey = pointer.metadataKey
+        }
         (request.order.location, request.order.instantMs) = (
             draft.dataLocation, draft.instant.rawValue
         )
@@ -154,7 +162,8 @@ final class Filling: @unchecked Sendable {
             switch fetched {
             case .failure(let fault): result.fault = result.fault ?? fault
             case .success(let schemas):
-                let taken = draft.metadata.partitionNames
+                let ofHistories = draft.histories.isEmpty ? [] : TableHistory.ownFields
+                let taken = draft.metadata.partitionNames + ofHistories.map { $0.name }
                 draft.evolve { columns in
                     for use in round.neededSchemas {
                         guard
@@ -177,7 +186,7 @@ final class Filling: @unchecked Sendable {
             }
             return endRound(stuck, goesOn: false)
         }
-        if !round.change.added.isEmpty { noteScattering(round, draft) }
+        if !round.change.added.isEmpty, !draft.led.shape.isUpsert { noteScattering(round, draft) }
         var draft = draft
         draft.metadata[.badRecords] &+= round.counts.badRecords
         draft.metadata[.lostOffsets] &+= round.counts.lostOffsets

@@ -10,6 +10,7 @@ struct RoundResult: Sendable {
     /// The entry of a snapshot's summary with the offsets that it lacks, such as `{"0":[10,25]}`; the end is exclusive.
     static let gapsName = "strom.gaps"
 
+    /// It also adds the files of the histories, whose names begin with their subfolders.
     private(set) var change = TableChange()
     /// One for each partition of the topic.
     private(set) var positions: [LakeTable.Position]
@@ -41,7 +42,21 @@ struct RoundResult: Sendable {
         if !gaps.isEmpty { change.summary[Self.gapsName] = JSON.object(gaps).text }
         for response in responses {
             do throws(TableError) {
-                change.added += try DataFile.files(in: response.files, spec: draft.metadata.spec)
+                for file in try DataFile.files(in: response.files, spec: draft.metadata.spec) {
+                    if let deletes = DeleteFile(file) {
+                        change.addedDeletes.append(deletes)
+                    } else {
+                        change.added.append(file)
+                    }
+                }
+                for file in try DataFile.files(in: response.removedFiles, spec: draft.metadata.spec)
+                {
+                    if let deletes = DeleteFile(file) {
+                        change.removedDeletes.append(deletes)
+                    } else {
+                        change.removed.append(file)
+                    }
+                }
             } catch {
                 throw LakeFault(error)
             }
@@ -50,6 +65,7 @@ struct RoundResult: Sendable {
                 JSON(reading: Array($0.utf8)).flatMap { SchemaUse($0) }
             }
         }
+        change.replacesRows = !change.addedDeletes.isEmpty || !change.removed.isEmpty
         counts.rows = change.added.reduce(0) { $0 &+ $1.rowCount }
         counts.bytes = change.added.reduce(0) { $0 &+ $1.byteCount }
     }

@@ -17,11 +17,12 @@ struct TableDraft: Sendable {
     let modes: ColumnModes
     var metadata: TableMetadata
     private(set) var columns: TableColumns
+    var histories: [HistoryDraft] = []
     /// Names the round; its files have it in their names.
     let instant: Timestamp
     /// Nil unless an outside catalog takes the commits.
     let outside: OutsideTable?
-    private let id: Uuid
+    let id: Uuid
     private let loaded: TableMetadata
     /// Nil for an outside table, whose catalog knows every commit.
     private let receipts: Receipts?
@@ -42,6 +43,7 @@ struct TableDraft: Sendable {
                 "tables lie in the data directory, which the other brokers do not share; "
                     + "set strom.lake.store or strom.tier on every node")
         }
+        try led.checkShape(in: lake.store)
         modes = try ColumnModes(key: led.settings.key, value: led.settings.value)
         let known = notes.withLock { $0 }
         id = led.table?.id ?? known.newID ?? lake.work.newID()
@@ -73,12 +75,23 @@ struct TableDraft: Sendable {
                 try receipts?.add(pointer)
                 if known.version != pointer.version { try folder.publish(metadata) }
             }
+            for history in led.shape.histories {
+                let draft = try HistoryDraft(
+                    history, of: metadata, in: folder, topic: topic, newID: lake.work.newID())
+                if known.version != led.table?.pointer.version {
+                    try draft.folder.publish(draft.metadata)
+                }
+                histories.append(draft)
+            }
         } catch {
             throw LakeFault(error)
         }
         loaded = metadata
+        if led.shape.isUpsert { metadata.properties[TableMetadata.modeName] = led.shape.mode }
         memory = HeldMemory(in: lake.work.memory)
-        memory.byteCount = metadata.roundByteCount
+        memory.byteCount = histories.reduce(metadata.roundByteCount) {
+            $0 + $1.metadata.roundByteCount
+        }
         let text = metadata.properties[Self.columnsName]
         let stored = text.map { JSON(reading: Array($0.utf8)).flatMap { TableColumns($0) } }
         guard let columns = stored ?? TableColumns() else {
@@ -97,7 +110,7 @@ struct TableDraft: Sendable {
         instant = max(lake.broker.wallTime, Timestamp(rawValue: last.rawValue + 1))
         notes.withLock { [self] in
             ($0.newID, $0.instant) = (led.table == nil ? id : nil, instant)
-            $0.expiry = loaded.nextExpiry(keepingMs: led.settings.snapshotRetentionMs)
+            $0.expiry = nextExpiry
         }
         evolve { [modes] in $0.evolve(for: modes) }
     }
@@ -108,7 +121,8 @@ struct TableDraft: Sendable {
         metadata.properties[Self.columnsName] = columns.json.text
         let problems = metadata.evolve(
             fields: columns.fields, lastFieldId: columns.lastFieldID,
-            partitionBy: led.settings.partitioning)
+            partitionBy: led.shape.isUpsert ? [] : led.settings.partitioning)
+        for index in histories.indices { histories[index].follow(columns) }
         let pinning = metadata.isPinned && led.settings.isMaintained ? TableNotes.pinning : nil
         notes.withLock {
             $0.warning =
@@ -142,7 +156,7 @@ struct TableDraft: Sendable {
     }
 
     /// Notes that the version which was loaded needs no commit.
-    func keep() { note(loaded, as: led.table?.pointer.version ?? 0) }
+    func keep() { note(as: led.table?.pointer.version ?? 0) }
 
     // MARK: Committing
 
@@ -154,26 +168,28 @@ struct TableDraft: Sendable {
         _ done: @escaping @Sendable (_ counts: Bool, LakeFault?) -> Void
     ) {
         let positions = positions ?? outside?.positions ?? led.table?.pointer.positions ?? []
+        var next = self
         let commit: TableCommit
         do throws(LakeFault) {
-            commit = try store(change, at: positions)
+            commit = try next.store(change, at: positions)
         } catch {
-            if !error.mayHaveCommitted { discard(change.added) }
+            if !error.mayHaveCommitted { discard(change.added + change.addedDeletes.entries) }
             return done(false, error)
         }
         let pointer = LakeTable.Pointer(
             location: metadata.location, version: (led.table?.pointer.version ?? 0) + 1,
-            metadataKey: commit.key, positions: positions)
-        replacePointer(with: pointer) { fault in
+            metadataKey: commit.key, positions: positions, shape: led.shape)
+        replacePointer(with: pointer) { [next] fault in
             guard fault == nil else { return done(false, fault) }
             notes.withLock { $0.newID = nil }
             do throws(TableError) {
                 try receipts?.add(pointer)
                 try folder.publish(commit.metadata)
+                for history in next.histories { try history.folder.publish(history.metadata) }
             } catch {
                 return done(true, LakeFault(error))
             }
-            note(commit.metadata, as: pointer.version)
+            next.note(as: pointer.version)
             // The sweep or the next commit takes what stays.
             let obsolete = commit.obsolete + (receipts?.keys ?? [])
             if !obsolete.isEmpty { try? folder.store.delete(obsolete) }
@@ -185,22 +201,39 @@ struct TableDraft: Sendable {
     func discard(_ files: [DataFile]) { lake.store.discard(files, at: dataLocation) }
 
     /// Step 3; for an outside table also the commit itself.
-    private func store(_ change: TableChange, at positions: [LakeTable.Position]) throws(LakeFault)
-        -> TableCommit
+    ///
+    /// The draft then has the new metadata.
+    private mutating func store(_ change: TableChange, at positions: [LakeTable.Position])
+        throws(LakeFault) -> TableCommit
     {
-        var metadata = metadata
-        let (now, id) = (metadata.date(instant, by: lake.broker.wallTime), lake.work.newID())
-        if change.offsets != nil || !change.removed.isEmpty {
-            metadata.note(committer: notes.withLock { $0.mark })
-        }
+        let (clock, id, mark) = (
+            lake.broker.wallTime, lake.work.newID(), notes.withLock { $0.mark }
+        )
+        let now = metadata.date(instant, by: clock)
+        metadata.note(committer: mark, of: change)
         if let outside {
-            let next = try outside.commit(
+            metadata = try outside.commit(
                 change, at: positions, to: metadata, behind: led.table?.pointer.version ?? 0,
                 in: folder, at: now, id: id)
-            return TableCommit(metadata: next, key: outside.pointerKey)
+            return TableCommit(metadata: metadata, key: outside.pointerKey)
         }
+        var (change, obsolete): (TableChange, [String]) = (change, [])
         do throws(TableError) {
-            return try folder.commit(change, to: metadata, formats: formats, at: now, id: id)
+            for (index, var draft) in histories.enumerated() {
+                draft.takeShare(of: &change)
+                guard draft.hasChanged(formats: formats.map { $0.name }) else { continue }
+                let now = draft.metadata.date(instant, by: clock)
+                draft.metadata.note(committer: mark, of: draft.change)
+                let commit = try draft.folder.commit(
+                    draft.change, to: draft.metadata, formats: formats, at: now, id: id)
+                metadata.properties[draft.history.propertyName] = draft.folder.name(of: commit.key)
+                histories[index].metadata = commit.metadata
+                obsolete += commit.obsolete
+            }
+            let commit = try folder.commit(change, to: metadata, formats: formats, at: now, id: id)
+            metadata = commit.metadata
+            return TableCommit(
+                metadata: metadata, key: commit.key, obsolete: obsolete + commit.obsolete)
         } catch {
             throw LakeFault(error)
         }
@@ -233,8 +266,14 @@ struct TableDraft: Sendable {
             })
     }
 
-    private func note(_ metadata: TableMetadata, as version: Int64) {
-        let expiry = metadata.nextExpiry(keepingMs: led.settings.snapshotRetentionMs)
+    private var nextExpiry: Timestamp? {
+        ([metadata] + histories.map { $0.metadata }).compactMap {
+            $0.nextExpiry(keepingMs: led.settings.snapshotRetentionMs)
+        }.min()
+    }
+
+    private func note(as version: Int64) {
+        let expiry = nextExpiry
         notes.withLock { [led] in
             ($0.version, $0.settings, $0.expiry) = (version, led.settings, expiry)
         }

@@ -1,6 +1,8 @@
 import Iceberg
 
 extension TableMetadata {
+    private static let committersName: String = "strom.committers"
+
     /// Counts that a table keeps in its properties.
     enum Count: String {
         /// Rows whose key or value could not be decoded.
@@ -32,8 +34,9 @@ extension TableMetadata {
     ///
     /// A table from a backup gives its sequence numbers, epochs and offsets again, but with another mark. So a reader can
     /// tell that its position is of another history, also after its snapshot has expired.
-    mutating func note(committer mark: UInt64) {
-        let (name, ending) = ("strom.committers", ":" + String(mark, radix: 36))
+    mutating func note(committer mark: UInt64, of change: TableChange) {
+        guard change.offsets != nil || !change.removed.isEmpty else { return }
+        let (name, ending) = (Self.committersName, ":" + String(mark, radix: 36))
         let text = properties[name] ?? ""
         guard !text.hasSuffix(ending) else { return }
         let entries: [String] =
@@ -41,5 +44,13 @@ extension TableMetadata {
                 "\(lastSequenceNumber + 1)\(ending)"
             ]
         properties[name] = entries.joined(separator: ",")
+    }
+
+    /// The entry for the committer of the snapshot with this number; nil if that is forgotten or still to come.
+    func committer(of sequenceNumber: Int64) -> Substring? {
+        guard sequenceNumber <= lastSequenceNumber else { return nil }
+        return properties[Self.committersName]?.split(separator: ",").last { entry in
+            Int64(entry.prefix { $0 != ":" }) ?? .max <= sequenceNumber
+        }
     }
 }

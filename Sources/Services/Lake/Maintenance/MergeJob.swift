@@ -1,21 +1,25 @@
+import Configuration
 import LakeColumns
 import Iceberg
 import Parquet
 import Syscalls
 
-/// Copies the rows of small files into larger ones, and commits that as one change.
+/// Copies the rows of small files into larger ones, without the deleted rows, and commits that as one change.
 ///
 /// Each step copies one row group. They follow each other, so only one thread uses the job at a time.
 final class MergeJob: @unchecked Sendable {
-    private let draft: TableDraft
+    /// A merge in the table, or in the draft's history with this index.
+    typealias Piece = (merge: FileMerge, history: Int?)
+
+    private var draft: TableDraft
     private let lake: Lake
     private let mustYield: @Sendable () -> Bool
     private let done: Upkeep.Done
-    private var merges: ArraySlice<FileMerge>
+    private var merges: ArraySlice<Piece>
     /// The file that the first merge writes, and where its next rows are.
     private var output: (destination: NewFiles, file: FileWriter)?
-    private var input: StoredFile?
-    private var next = (file: 0, rowGroup: 0)
+    private var input: LiveRows?
+    private var nextFile: Int = 0
     private var change = TableChange()
     /// It does not yield before that time, which counts from its first merge.
     private var shareEnd: Instant?
@@ -29,7 +33,7 @@ final class MergeJob: @unchecked Sendable {
     ///
     /// So merging keeps up with commits that follow each other without a pause.
     static func begin(
-        _ merges: [FileMerge], of draft: TableDraft, in lake: Lake,
+        _ merges: [Piece], of draft: TableDraft, in lake: Lake,
         until mustYield: @escaping @Sendable () -> Bool, _ done: @escaping Upkeep.Done
     ) {
         let job = MergeJob(merges, of: draft, in: lake, until: mustYield, done)
@@ -37,7 +41,7 @@ final class MergeJob: @unchecked Sendable {
     }
 
     private init(
-        _ merges: [FileMerge], of draft: TableDraft, in lake: Lake,
+        _ merges: [Piece], of draft: TableDraft, in lake: Lake,
         until mustYield: @escaping @Sendable () -> Bool, _ done: @escaping Upkeep.Done
     ) {
         (self.draft, self.lake, self.mustYield, self.done) = (draft, lake, mustYield, done)
@@ -60,40 +64,56 @@ final class MergeJob: @unchecked Sendable {
     }
 
     /// Returns true when no rows are left.
-    private func copyRows(of merge: FileMerge) throws(LakeFault) -> Bool {
-        guard next.file < merge.files.count else { return true }
-        let (destination, file) = try open()
-        let input =
-            if let input { input } else { try StoredFile(merge.files[next.file], in: draft.folder) }
-        (output, self.input) = ((destination, file), input)
-        if next.rowGroup < input.rowGroups.count {
-            if file.rows.byteCount + input.rowGroups[next.rowGroup].byteCount > lake.rowBytes {
+    private func copyRows(of piece: Piece) throws(LakeFault) -> Bool {
+        guard nextFile < piece.merge.files.count else { return true }
+        let ((destination, file), source) = (try open(piece), piece.merge.files[nextFile])
+        let deletes = piece.merge.deletes.first { $0.target == draft.metadata.url(of: source.name) }
+        let folder = draft.folder.folder(of: history(of: piece))
+        var input =
+            if let input { input } else { try LiveRows(source, without: deletes, in: folder) }
+        output = (destination, file)
+        if !input.isAtEnd {
+            if file.rows.byteCount + input.byteCount > lake.rowBytes {
                 try file.endRowGroup(keepingMemory: true)
             }
             // The new rows, their stored chunk, and a page of that.
-            destination.memory.byteCount +=
-                3 * input.rowGroups[next.rowGroup].byteCount
-            try input.read(rowGroup: next.rowGroup, into: &file.rows)
+            destination.memory.byteCount += 3 * input.byteCount
+            try input.copy(input.numbers, fields(of: piece), into: &file.rows)
             destination.memory.byteCount = file.rows.memoryByteCount
-            next.rowGroup += 1
+            input.advance()
         }
-        if next.rowGroup == input.rowGroups.count { (next, self.input) = ((next.file + 1, 0), nil) }
+        (nextFile, self.input) = input.isAtEnd ? (nextFile + 1, nil) : (nextFile, input)
         return false
     }
 
-    private func open() throws(LakeFault) -> (destination: NewFiles, file: FileWriter) {
+    private func history(of piece: Piece) -> TableHistory? {
+        piece.history.map { draft.histories[$0].history }
+    }
+
+    private func fields(of piece: Piece) -> [Field] {
+        history(of: piece)?.fields(for: draft.columns.fields) ?? draft.columns.fields
+    }
+
+    private func open(_ piece: Piece) throws(LakeFault) -> (destination: NewFiles, file: FileWriter)
+    {
         if let output { return output }
         let destination = try NewFiles(
             at: draft.dataLocation, instant: draft.instant, in: lake)
-        return (destination, destination.newFile(draft.columns.fields))
+        return (destination, destination.newFile(fields(of: piece)))
     }
 
-    private func finish(_ merge: FileMerge) throws(LakeFault) {
-        let (destination, file) = try open()
-        let (name, summary) = try destination.upload(file)
+    private func finish(_ piece: Piece) throws(LakeFault) {
+        let ((destination, file), merge) = (try open(piece), piece.merge)
+        let (name, summary) = try destination.upload(
+            file, into: history(of: piece)?.subfolder ?? "")
         change.added.append(merge.result(named: name, summary: summary))
-        change.removed += merge.files
-        (output, next) = (nil, (0, 0))
+        if let index = piece.history {
+            draft.histories[index].change.removed += merge.files
+        } else {
+            change.removed += merge.files
+            change.removedDeletes += merge.deletes
+        }
+        (output, nextFile) = (nil, 0)
         let isEnough = change.added.reduce(0) { $0 + $1.byteCount } >= Self.mostBytes
         let end = shareEnd ?? lake.work.next(Self.shareMs).upperBound
         (shareEnd, merges) = (end, merges.dropFirst())

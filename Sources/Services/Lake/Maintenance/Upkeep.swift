@@ -26,6 +26,8 @@ final class Upkeep: @unchecked Sendable {
     private var failed: [Chore: (time: Instant, fault: LakeFault)] = [:]
     /// Commits of rows since no merge was due; a new committer does not know.
     private var commits = Upkeep.commitsPerPlan
+    /// When the oldest deleted row of an upsert table was deleted, as of the last plan.
+    private var oldestDelete: Timestamp?
     private var sweep: OrphanSweep?
     /// The version that the sweep has seen last, and in how many passes.
     private var swept: (version: Int64, passes: Int) = (0, 0)
@@ -68,6 +70,9 @@ final class Upkeep: @unchecked Sendable {
         case .retention:
             return settings.retentionMs >= 0
                 && age >= min(settings.retentionMs / 8, OrphanSweep.intervalMs)
+        case .merges where led.shape.isUpsert:
+            return commits > 0
+                || oldestDelete.map { $0 <= time(before: settings.deleteLagMs) } ?? false
         case .merges: return commits >= Self.commitsPerPlan
         case .sweep:
             let isSwept = swept.version == led.table?.pointer.version && swept.passes >= 2
@@ -77,6 +82,10 @@ final class Upkeep: @unchecked Sendable {
     }
 
     private var trustedTime: Timestamp { lake.trustedTime.withLock { $0 } }
+
+    private func time(before milliseconds: Int64) -> Timestamp {
+        Timestamp(rawValue: trustedTime.rawValue - milliseconds)
+    }
 
     private func proceed(
         with chores: ArraySlice<Chore>, until mustYield: @escaping @Sendable () -> Bool,
@@ -118,19 +127,30 @@ final class Upkeep: @unchecked Sendable {
         let (folder, settings) = (draft.folder, draft.led.settings)
         switch chore {
         case .expiry:
-            let hasChanged = try folder.expire(
+            var hasChanged = try folder.expire(
                 &draft.metadata, keepingMs: settings.snapshotRetentionMs, at: trustedTime,
                 id: lake.work.newID())
+            for (index, history) in draft.histories.enumerated() {
+                let hasExpired = try history.folder.expire(
+                    &draft.histories[index].metadata, keepingMs: settings.snapshotRetentionMs,
+                    at: trustedTime, id: lake.work.newID())
+                hasChanged = hasChanged || hasExpired
+            }
             if hasChanged { return draft.commit(TableChange(), done) }
             draft.keep()
         case .retention where settings.retentionMs >= 0:
-            let limit = Timestamp(rawValue: trustedTime.rawValue - settings.retentionMs)
-            let old = try folder.files(of: draft.metadata, before: limit, by: "__timestamp")
-            draft.metadata[.expiredRows] &+= old.reduce(0) { $0 &+ $1.rowCount }
-            if !old.isEmpty { return draft.commit(TableChange(removed: old), done) }
+            let old = try takeOld(of: &draft.metadata, in: folder, ageMs: settings.retentionMs)
+            for (index, var history) in draft.histories.enumerated() {
+                history.change.removed = try takeOld(
+                    of: &history.metadata, in: history.folder, ageMs: settings.retentionMs)
+                draft.histories[index] = history
+            }
+            if !old.isEmpty || draft.histories.contains(where: { !$0.change.removed.isEmpty }) {
+                return draft.commit(TableChange(removed: old), done)
+            }
         case .retention: break
         case .merges:
-            let merges = try folder.dueMerges(in: draft.metadata)
+            let merges = try dueMerges(in: draft)
             let hasDeleteFiles = try folder.hasDeleteFiles(in: draft.metadata)
             notes.withLock { $0.hasDeleteFiles = hasDeleteFiles }
             if !merges.isEmpty {
@@ -139,6 +159,35 @@ final class Upkeep: @unchecked Sendable {
         case .sweep: try sweep(draft)
         }
         done(false, nil)
+    }
+
+    /// The files that retention removes; it counts their rows.
+    private func takeOld(of table: inout TableMetadata, in folder: TableFolder, ageMs: Int64)
+        throws(TableError) -> [DataFile]
+    {
+        guard !table.isUpsert else { return [] }
+        let old = try folder.files(of: table, before: time(before: ageMs), by: "__timestamp")
+        table[.expiredRows] &+= old.reduce(0) { $0 &+ $1.rowCount }
+        return old
+    }
+
+    /// Those of the histories come first: they are few, and a job may not get to the last ones.
+    private func dueMerges(in draft: TableDraft) throws(TableError) -> [MergeJob.Piece] {
+        guard draft.led.shape.isUpsert else {
+            return try draft.folder.dueMerges(in: draft.metadata).map { ($0, nil) }
+        }
+        var pieces: [MergeJob.Piece] = []
+        for (index, history) in draft.histories.enumerated() {
+            for merge in try history.folder.dueMerges(in: history.metadata) {
+                pieces.append((merge, index))
+            }
+        }
+        let rewrites = Rewrites(
+            of: try draft.folder.upsertFiles(of: draft.metadata), in: draft.metadata,
+            deletedUpTo: time(before: draft.led.settings.deleteLagMs))
+        oldestDelete = rewrites.oldestDelete
+        for merge in rewrites.merges { pieces.append((merge, nil)) }
+        return pieces
     }
 
     /// Deletes the orphans that are a day older than the table's last commit.
@@ -152,7 +201,13 @@ final class Upkeep: @unchecked Sendable {
             let result = try sweep.pass(at: min(trustedTime, draft.metadata.updated)) {
                 keys throws(ObjectStoreError) in
                 do throws(TableError) {
-                    return try folder.references(among: keys, in: draft.metadata)
+                    // Each takes all keys outside its own folder as used.
+                    var used = try folder.references(among: keys, in: draft.metadata)
+                    for history in draft.histories {
+                        used = try history.folder.references(
+                            among: Array(used), in: history.metadata)
+                    }
+                    return used
                 } catch {
                     throw .unavailable(error.reason)
                 }

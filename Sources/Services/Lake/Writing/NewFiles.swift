@@ -9,7 +9,7 @@ import Syscalls
 struct NewFiles {
     /// What the job holds.
     let memory: HeldMemory
-    private let lake: Lake
+    let lake: Lake
     private let prefix: String
     private let instant: Timestamp
     private let spool: Spool
@@ -38,15 +38,21 @@ struct NewFiles {
         FileWriter(fields: fields, spool, HeldMemory(in: lake.work.memory))
     }
 
-    /// Completes a file, and stores it under a new name.
-    func upload(_ file: FileWriter) throws(LakeFault) -> (name: String, summary: FileSummary) {
+    /// Completes a file, and stores it under a new name, which begins with `subfolder`.
+    func upload(_ file: FileWriter, into subfolder: String = "") throws(LakeFault) -> (
+        name: String, summary: FileSummary
+    ) {
         let (summary, body) = try file.finish()
-        let name = DataFile.name(id: lake.work.newID(), instant: instant)
+        let name = subfolder + DataFile.name(id: lake.work.newID(), instant: instant)
+        try put(name, body)
+        return (name, summary)
+    }
+
+    func put(_ name: String, _ body: any ObjectBody) throws(LakeFault) {
         do throws(ObjectStoreError) {
             try lake.store.objects.putAndCheck(prefix + name, body)
         } catch {
             throw LakeFault(error, at: prefix + name)
         }
-        return (name, summary)
     }
 }

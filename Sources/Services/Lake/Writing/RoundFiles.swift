@@ -6,7 +6,7 @@ import Parquet
 /// The files that a leader writes in a round, one for each partition value.
 ///
 /// Their rows share the job's memory: when it is used up, the file with the most writes a row group.
-final class RoundFiles {
+final class RoundFiles: RoundOutput {
     private let fields: [Field]
     private let spec: PartitionSpec
     private let destination: NewFiles
@@ -20,7 +20,6 @@ final class RoundFiles {
     private var rowBytes = 0
     private var chunkCount = 0
     private let leafCount: Int
-    /// Why all of them are lost.
     private(set) var fault: LakeFault?
 
     /// No more partition values fit into a round: 16, or more where their buffers are few.
@@ -36,14 +35,10 @@ final class RoundFiles {
         leafCount = ColumnType.struct(fields).leafCount
     }
 
-    /// Whether they are as large as those of one round should be.
     var isFull: Bool {
         chunkCount >= Self.mostChunks || open.reduce(0) { $0 + $1.file.byteCount } >= Self.mostBytes
     }
 
-    /// Adds the row of a record for which the writer is prepared.
-    ///
-    /// - Returns: whether it could be decoded; nil if it must wait for another round.
     func append(_ record: borrowing Record, at place: RowPlace, with writer: inout RowWriter)
         -> Bool?
     {
@@ -82,12 +77,10 @@ final class RoundFiles {
         }
     }
 
-    /// Enters what the buffers take in the ledger.
     func noteMemory() {
         destination.memory.byteCount = open.reduce(0) { $0 + $1.file.rows.memoryByteCount }
     }
 
-    /// Completes and stores a file; false if none is left.
     func uploadNext() throws(LakeFault) -> Bool {
         guard !open.isEmpty else { return false }
         let (value, file) = open.removeFirst()
@@ -98,6 +91,9 @@ final class RoundFiles {
         return true
     }
 
-    /// The uploaded files, for the committer.
-    var descriptions: [UInt8] { DataFile.bytes(of: uploaded, spec: spec) }
+    func prepare(_ partition: Int32) -> Bool { false }
+
+    func settle() -> Bool { false }
+
+    var removed: [DataFile] { [] }
 }

@@ -19,7 +19,8 @@ final class WriteJob: @unchecked Sendable {
     private let done: Reply
     private let topic: String
     private let modes: ColumnModes
-    private let files: RoundFiles
+    private let spec: PartitionSpec
+    private let files: any RoundOutput
     private let page: HeldMemory
     private var writer: RowWriter
     /// Nil until a record has named a schema.
@@ -27,7 +28,7 @@ final class WriteJob: @unchecked Sendable {
     /// The partition behind those that the response has.
     private var records: CommittedRecords?
     private var response = AskLakeResponse()
-    /// Why the last record was not taken; nil if its partition value had no room.
+    /// Why the last record was not taken; nil if the round had no room.
     private var obstacle: Obstacle?
 
     /// A job that others wait for ends after this time.
@@ -67,10 +68,14 @@ final class WriteJob: @unchecked Sendable {
             try lake.store.checkShared(order.location, by: lake.broker.nodeID)
         }
         modes = try ColumnModes(key: order.keyMode, value: order.valueMode)
-        files = RoundFiles(
-            columns.fields, spec,
-            try NewFiles(
-                at: order.location, instant: Timestamp(rawValue: order.instantMs), in: lake))
+        let destination = try NewFiles(
+            at: order.location, instant: Timestamp(rawValue: order.instantMs), in: lake)
+        if request.question == LakeQuestion.upsert.rawValue {
+            files = try UpsertFiles(order, columns, destination)
+        } else {
+            files = RoundFiles(columns.fields, spec, destination)
+        }
+        self.spec = spec
         writer = RowWriter(columns, modes: modes)
         page = HeldMemory(in: lake.work.memory)
         (self.request, self.lake, self.done) = (request, lake, done)
@@ -83,6 +88,12 @@ final class WriteJob: @unchecked Sendable {
         var outcome = CommittedRecords.Outcome.end
         var fault: LakeFault?
         do throws(LakeFault) {
+            if records == nil, try files.prepare(order.index) {
+                guard lake.work.now < time.upperBound else {
+                    throw .passing("the index of its keys is being built")
+                }
+                return lake.work.run { [self] in step() }
+            }
             outcome = try read(order)
         } catch {
             fault = error
@@ -107,6 +118,15 @@ final class WriteJob: @unchecked Sendable {
         (report.isAtEnd, report.fault) = (outcome == .end && fault == nil, fault)
         response.partitions.append(report)
         records = nil
+        settle()
+    }
+
+    private func settle() {
+        do throws(LakeFault) {
+            if try files.settle() { return lake.work.run { [self] in settle() } }
+        } catch {
+            return fail(error)
+        }
         if isOver { finish() } else { lake.work.run { [self] in step() } }
     }
 
@@ -158,13 +178,18 @@ final class WriteJob: @unchecked Sendable {
         do throws(LakeFault) {
             if try files.uploadNext() { return lake.work.run { [self] in finish() } }
         } catch {
-            lake.store.discard(files.uploaded, at: request.order.location)
-            return done(AskLakeResponse(error))
+            return fail(error)
         }
         response.partitions += request.partitions[response.partitions.count...].map {
             PartitionReport(of: $0)
         }
-        response.files = files.descriptions
+        response.files = DataFile.bytes(of: files.uploaded, spec: spec)
+        response.removedFiles = DataFile.bytes(of: files.removed, spec: spec)
         done(response)
+    }
+
+    private func fail(_ fault: LakeFault) {
+        lake.store.discard(files.uploaded, at: request.order.location)
+        done(AskLakeResponse(fault))
     }
 }

@@ -89,7 +89,9 @@ package struct ClusterRestorer {
                 .init(name: SupportedFeature.tierVersion, level: broker.image.firstTierVersion)),
             .producerIDs(producers),
         ]
-        records += stored.usedFeatures.map { .featureLevel(.init(name: $0, level: 1)) }
+        records += stored.usedFeatures(with: broker.configuration.layers).map {
+            .featureLevel(.init(name: $0.name, level: $0.level))
+        }
         stored.image.forEachRecord { record in
             switch record {
             case .lakeTable, .partition, .producerIDs: return
@@ -175,14 +177,19 @@ package struct ClusterRestorer {
 
 extension StoredCluster {
     /// The features that its topics and tables need; the catalog itself has none.
-    fileprivate var usedFeatures: [String] {
+    fileprivate func usedFeatures(with layers: BrokerLayers) -> [(name: String, level: Int16)] {
         let settings = image.topics.all.map { image.overrides(of: .topic($0.name)) }
             .filter { !$0.isEmpty }
         let validates = settings.contains { TopicConfiguration(overrides: $0).validation.isOn }
         let hasLake =
             !image.lakeTables.isEmpty
             || settings.contains { $0.keys.contains { $0.hasPrefix(TopicSettings.lakeName) } }
-        return (validates ? [SupportedFeature.validationVersion] : [])
-            + (hasLake ? [SupportedFeature.lakeVersion] : [])
+        let hasUpserts: Bool =
+            image.lakeTables.all.contains { $0.pointer.shape.isUpsert }
+            || settings.contains {
+                TopicConfiguration(overrides: $0, broker: layers).tableShape?.isUpsert == true
+            }
+        return (validates ? [(SupportedFeature.validationVersion, 1)] : [])
+            + (hasLake ? [(SupportedFeature.lakeVersion, hasUpserts ? 2 : 1)] : [])
     }
 }

@@ -14,6 +14,7 @@ struct LakeDrop: ParsableCommand {
             This cannot be undone, and a table may have rows that its topic no longer has.
             The topic must be gone, or be without strom.lake; its records stay. A table
             of a restore or an outside catalog is only forgotten, and its files stay.
+            A changelog and a binlog go with their table.
 
             EXAMPLES
               strom config delete --topic orders strom.lake
@@ -58,8 +59,9 @@ struct LakeDrop: ParsableCommand {
         if let error = report.lastError, report.state != "inherited" {
             return "\(start)dropped, but its files may stay in \(report.location): \(error)"
         }
+        let histories = report.mode == "upsert" ? ", any history," : ""
         return report.state == "inherited"
             ? "\(start)forgotten; its files stay in \(report.location)"
-            : "\(start)dropped, with \(report.contents) and all else in \(report.location)"
+            : "\(start)dropped, with \(report.contents)\(histories) and all else in \(report.location)"
     }
 }

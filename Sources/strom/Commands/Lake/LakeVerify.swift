@@ -15,7 +15,8 @@ struct LakeVerify: ParsableCommand {
             counts the rows whose records it has found in the log or the tier. It compares
             no values, and changes nothing. The command ends with 1 if a file cannot be
             read, or if a row is missing, repeated or without a record. A table may take an
-            hour, or as long as --timeout says.
+            hour, or as long as --timeout says. An upsert table must have the last record
+            of each key, and no other.
 
             EXAMPLES
               strom lake verify

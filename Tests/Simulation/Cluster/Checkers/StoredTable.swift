@@ -33,7 +33,8 @@ package struct StoredTable {
         rows.sort { ($0.partition, $0.epoch, $0.offset) < ($1.partition, $1.epoch, $1.offset) }
     }
 
-    private static func rows(in bytes: [UInt8], _ fields: [Field]) throws -> [Row] {
+    /// All rows of a file.
+    static func group(in bytes: [UInt8], _ fields: [Field]) throws -> RowGroup {
         let source: ParquetReader.Source = { range, buffer in
             buffer.append(unsafe bytes.span.bytes.extracting(range))
         }
@@ -42,6 +43,11 @@ package struct StoredTable {
         for index in reader.rowGroups.indices {
             try reader.read(rowGroup: index, into: &group, source: source)
         }
+        return group
+    }
+
+    private static func rows(in bytes: [UInt8], _ fields: [Field]) throws -> [Row] {
+        let group = try group(in: bytes, fields)
         return zip(group.integers(of: 0), zip(group.integers(of: 1), group.integers(of: 2))).map {
             Row(partition: Int32($0), epoch: $1.0, offset: $1.1)
         }

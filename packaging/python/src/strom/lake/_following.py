@@ -6,6 +6,7 @@ partition and epoch. So "the rows behind a position" has the same meaning in eve
 
 from __future__ import annotations
 
+import itertools
 import time
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set, Tuple
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
     import pyarrow  # type: ignore[import-not-found, import-untyped, unused-ignore]
 
 PLACE = PARTITION, EPOCH, OFFSET = "__partition", "__leader_epoch", "__offset"
+COMMIT, CHANGE = "__commit", "__change"
 # pyiceberg evaluates a filter with a term for each stretch; larger ones cost more than they save.
 MOST_STRETCHES = 64
 
@@ -38,6 +40,11 @@ class Stretch:
     last: int
     count: int = 0
     paths: Set[str] = field(default_factory=set)
+
+
+def history_order(table: Any) -> List[str]:
+    """A history is replayed by commit: when an election brings a log back, its older epoch comes later."""
+    return [COMMIT] if table.properties.get("strom.mode") in ("changelog", "binlog") else []
 
 
 def committer_of(sequence: int, table: Any) -> str:
@@ -65,17 +72,22 @@ class Follower:
         if table.metadata.current_snapshot_id == self._snapshot:
             return
         files = {task.file.file_path: task for task in table.scan().plan_files()}
+        commit = history_order(table)
+        # "-U" comes before "+U".
+        order = [(name, "ascending") for name in (PARTITION, *commit, EPOCH, OFFSET)] + [(CHANGE, "descending")] * len(commit)
         for group in self._groups(self._stretches(table, files, position)):
             paths = sorted({path for stretch in group for path in stretch.paths})
             rows = self._source.rows(table, [files[path] for path in paths], self._filter(group))
             position = position.behind((each.partition, each.epoch, each.last) for each in group)
             self._position = position = position._replace(sequence=sequence, committer=committer_of(sequence, table))
-            yield Batch(rows.sort_by([(name, "ascending") for name in PLACE]), position)
+            yield Batch(rows.sort_by(order), position)
         self._snapshot, self._finished = table.metadata.current_snapshot_id, set(files)
 
     def _check(self, position: Position, table: Any) -> None:
         """A table from a backup gives places again, so rows before the position could be new ones."""
         topic = self._source.topic
+        if table.properties.get("strom.mode") == "upsert":
+            raise LakeError(f"{topic} is an upsert table, whose rows change. Follow {topic}__changelog, which strom.lake.history=changelog makes.")
         if position.table_id != str(table.metadata.table_uuid):
             raise LakeError(f"{topic} is another table than the one that was read so far. Begin anew.")
         # A broker that has just started may be behind for a moment.
@@ -85,18 +97,33 @@ class Follower:
 
     def _stretches(self, table: Any, files: Mapping[str, Any], position: Position) -> List[Stretch]:
         """The rows behind the position, in order. A stretch spans no more offsets than a batch has rows."""
-        found: Dict[Tuple[int, int, int], Stretch] = {}
+        found: Dict[Tuple[int, ...], Stretch] = {}
+        commit = history_order(table)
+        names = [PARTITION, *commit, EPOCH, "stretch"]
+        # An update has two rows in a changelog.
+        span = max(1, self._batch_rows // (1 + len(commit)))
         for path in files.keys() - self._finished:
-            places = self._behind(position, self._source.rows(table, [files[path]], self._terms.AlwaysTrue(), PLACE))
-            places = places.append_column("stretch", self._compute.divide(places[OFFSET], self._batch_rows))
-            sums = places.group_by([PARTITION, EPOCH, "stretch"]).aggregate([(OFFSET, how) for how in ("min", "max", "count")])
+            places = self._behind(position, self._source.rows(table, [files[path]], self._terms.AlwaysTrue(), (*PLACE, *commit)))
+            places = places.append_column("stretch", self._compute.divide(places[OFFSET], span))
+            sums = places.group_by(names).aggregate([(OFFSET, how) for how in ("min", "max", "count")])
             for row in sums.to_pylist():
                 partition, epoch, first, last = row[PARTITION], row[EPOCH], row[f"{OFFSET}_min"], row[f"{OFFSET}_max"]
-                stretch = found.setdefault((partition, epoch, row["stretch"]), Stretch(partition, epoch, first, last))
+                stretch = found.setdefault(tuple(row[name] for name in names), Stretch(partition, epoch, first, last))
                 stretch.first, stretch.last = min(stretch.first, first), max(stretch.last, last)
                 stretch.count += row[f"{OFFSET}_count"]
                 stretch.paths.add(path)
-        return [found[key] for key in sorted(found)]
+        return self._joined([found[key] for key in sorted(found)], span)
+
+    def _joined(self, stretches: Sequence[Stretch], span: int) -> List[Stretch]:
+        """Joins the stretches of a history that only their commits have kept apart."""
+        joined: List[Stretch] = []
+        for _, run in itertools.groupby(stretches, lambda each: (each.partition, each.epoch, each.first // span)):
+            whole, *rest = run
+            for stretch in rest:
+                whole.last, whole.count = stretch.last, whole.count + stretch.count
+                whole.paths |= stretch.paths
+            joined.append(whole)
+        return joined
 
     def _behind(self, position: Position, places: Any) -> Any:
         arrow, compute = self._source.arrow, self._compute

@@ -1,0 +1,77 @@
+import ClusterMetadata
+import Configuration
+
+/// A table keeps its shape, and only a cluster whose nodes all know upserts has such tables.
+extension Draft {
+    /// Refuses settings with `strom.lake` that ask for a shape which the topic's table cannot have.
+    func checkShape(
+        of values: [String: String], replacing present: [String: String], of topic: String
+    ) throws(SettingError) {
+        guard let wanted = shape(for: values) else { return }
+        let names = ["strom.lake.mode", "strom.lake.history"]
+        if let fixed = fixedShape(of: topic) {
+            guard wanted != fixed, wanted != shape(for: present) else { return }
+            let histories: String = fixed.histories.map { $0.rawValue }.joined(separator: ",")
+            let history: String = histories.isEmpty ? "no \(names[1])" : "\(names[1])=\(histories)"
+            throw .conflict(
+                names,
+                "the table of \(topic) was made with \(names[0])=\(fixed.mode) and \(history): set that; "
+                    + "or remove strom.lake, run `strom lake drop \(topic)`, and begin another table"
+            )
+        }
+        if let name = takenName(for: wanted, of: topic) {
+            throw .conflict(
+                [names[1]], "\(name) would name both a history and the table of a topic")
+        }
+        guard wanted.isUpsert else { return }
+        guard configuration.lake.catalog == nil else {
+            throw .conflict(
+                [names[0]],
+                "an upsert table cannot be in strom.lake.catalog, where others may rewrite its files: "
+                    + "set \(names[0])=append for a row for each record")
+        }
+        if !image.hasUpserts,
+            let reason = unsupported(FeatureUpdate(SupportedFeature.lakeVersion, to: 2, .upgrade))
+        {
+            throw .conflict(
+                [names[0]], "an upsert table needs a newer version of Strom on all nodes. \(reason)"
+            )
+        }
+    }
+
+    /// Raises the feature before checked settings that ask for the first upsert table.
+    mutating func prepareUpserts(for values: [String: String], of topic: String) {
+        guard !image.hasUpserts, shape(for: values)?.isUpsert == true, fixedShape(of: topic) == nil
+        else { return }
+        setLevel(of: SupportedFeature.lakeVersion, to: 2)
+    }
+
+    /// Whether a commit may have this shape: the settings can change while the first one is on its way.
+    func allows(_ given: TableShape, for topic: TopicImage) -> Bool {
+        if let fixed = fixedShape(of: topic.name) { return given == fixed }
+        guard image.hasUpserts else { return given == .append }
+        let values = image.overrides(of: .topic(topic.name))
+        guard values["cleanup.policy"] == nil else { return given == shape(for: values) }
+        // The committer may have another default for that than the controller.
+        return given == TableConfiguration(overrides: values)?.shape(isCompacted: given.isUpsert)
+    }
+
+    private func shape(for values: [String: String]) -> TableShape? {
+        guard values[TopicSettings.lakeName] != nil else { return nil }
+        return TopicConfiguration(overrides: values, broker: brokerLayers).tableShape
+    }
+
+    private func fixedShape(of topic: String) -> TableShape? {
+        image.topics[topic].flatMap { image.lakeTables[topic: $0.id]?.pointer.shape }
+    }
+
+    /// A name that a new table needs, and that the table of another topic has or will get.
+    private func takenName(for shape: TableShape, of topic: String) -> String? {
+        guard image.lakeTables.named(topic)?.history == nil, image.topic(withHistory: topic) == nil
+        else { return topic }
+        return shape.histories.map { topic + $0.suffix }.first { name in
+            image.lakeTables.named(name)?.baseName == name
+                || TableConfiguration(overrides: image.overrides(of: .topic(name))) != nil
+        }
+    }
+}

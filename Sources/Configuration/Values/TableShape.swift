@@ -1,0 +1,37 @@
+/// A table with the changes of an upsert table, by its word in `strom.lake.history`.
+package enum TableHistory: String, CaseIterable, Sendable {
+    /// Has a row for each row that came or went.
+    case changelog
+    /// Has a row for each change, with the rows before and after it.
+    case binlog
+
+    /// What its name has behind that of the upsert table.
+    package var suffix: String { "__" + rawValue }
+
+    fileprivate var bit: Int8 { self == .changelog ? 2 : 4 }
+}
+
+/// What is fixed when a table is made: whether it has a row for each record or for each key, and its histories.
+package struct TableShape: Equatable, Sendable {
+    /// As records and requests have it; 0 for a table that appends.
+    package let bits: Int8
+
+    /// A row for each record.
+    package static var append: TableShape { TableShape(bits: 0) }
+
+    package init(bits: Int8) { self.bits = bits }
+
+    /// A row for each partition and key.
+    package init(upsertWith histories: [TableHistory]) {
+        bits = histories.reduce(1) { $0 | $1.bit }
+    }
+
+    /// Whether a record replaces the row of its key.
+    package var isUpsert: Bool { bits != 0 }
+
+    /// Its word in `strom.lake.mode`.
+    package var mode: String { isUpsert ? "upsert" : "append" }
+
+    /// The tables that are committed with it.
+    package var histories: [TableHistory] { TableHistory.allCases.filter { bits & $0.bit != 0 } }
+}

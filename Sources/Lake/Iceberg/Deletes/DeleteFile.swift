@@ -1,0 +1,87 @@
+package import Bytes
+import Encoding
+package import Parquet
+package import Syscalls
+
+/// The deleted rows of one data file; another delete file replaces it when there are more.
+///
+/// It is two objects with the same positions. Iceberg's is Parquet in version 2, and Puffin in version 3. Its name
+/// `ID_SIZE_TIME_deletes` has what manifests have no field for. Delta's `deletion_vector_ID.bin` is what Strom reads.
+package struct DeleteFile: Equatable, Sendable {
+    /// The columns of position deletes.
+    package static let fields: [Field] = [
+        Field(id: 2_147_483_546, name: "file_path", type: .string, isRequired: true),
+        Field(id: 2_147_483_545, name: "pos", type: .long, isRequired: true),
+    ]
+
+    /// Iceberg's object, as a manifest describes it.
+    package var entry: DataFile
+    /// A UUID with hyphens.
+    package let id: String
+    /// The size of the bitmap in the blob.
+    package let bitmapByteCount: Int
+    /// When the first of its rows was deleted.
+    package let since: Timestamp
+    /// The URL of the data file.
+    package let target: String
+
+    /// The name of Delta's object.
+    package var vectorName: String { "deletion_vector_\(id).bin" }
+
+    /// Whether Iceberg's object is a deletion vector too.
+    package var isPuffin: Bool { entry.name.hasSuffix(".puffin") }
+
+    /// Nil for a data file.
+    package init?(_ entry: DataFile) {
+        guard let column = entry.columns.last, column.id == Self.fields[0].id,
+            let path = column.lowerBound,
+            case let parts = entry.name.split(separator: "_"), parts.count == 4,
+            let size = Int32(parts[1]), let time = Int64(parts[2]).flatMap(Int64.init(quantity:))
+        else { return nil }
+        (self.entry, id, bitmapByteCount) = (entry, String(parts[0]), Int(size))
+        (since, target) = (Timestamp(rawValue: time), String(decoding: path, as: UTF8.self))
+    }
+
+    /// Describes one for `count` rows, whose vector has these bytes; its entry still lacks its size.
+    package init(
+        id: Uuid, of file: DataFile, in table: TableMetadata, count: Int, deltaFile: [UInt8],
+        since: Timestamp
+    ) {
+        (self.id, bitmapByteCount, self.since) = (id.hyphenated, deltaFile.count - 9, since)
+        target = table.url(of: file.name)
+        let (ending, path) = (table.formatVersion >= 3 ? "puffin" : "parquet", Array(target.utf8))
+        // Equal bounds tell readers that it has the rows of one file only.
+        entry = DataFile(
+            name: "\(self.id)_\(bitmapByteCount)_\(since.rawValue)_deletes.\(ending)",
+            specId: file.specId, partition: [], rowCount: Int64(count), byteCount: 0,
+            columns: [DataFile.Column(id: Self.fields[0].id, lowerBound: path, upperBound: path)])
+    }
+
+    /// The Puffin file with the blob of Delta's.
+    package func puffin(of deltaFile: [UInt8]) -> [UInt8] {
+        let properties = ["referenced-data-file": target, "cardinality": String(entry.rowCount)]
+        let blob: [(String, JSON)] = [
+            ("type", "deletion-vector-v1"), ("fields", .array([.int(2_147_483_645)])),
+            ("snapshot-id", .int(-1)), ("sequence-number", .int(-1)),
+            ("offset", .int(4)), ("length", JSON(bitmapByteCount + 8)),
+            ("properties", JSON(texts: properties)),
+        ]
+        let footer = Array(JSON.object([("blobs", .array([.object(blob)]))]).text.utf8)
+        let magic = Array("PFA1".utf8)
+        var bytes: [UInt8] = magic + deltaFile.dropFirst()
+        bytes += magic + footer
+        // Four bytes of the size, and four of flags.
+        bytes.append(littleEndian: footer.count, size: 8)
+        return bytes + magic
+    }
+}
+
+extension DataFile {
+    /// Its name, and that of the vector if it is the entry of a ``DeleteFile``.
+    package var objectNames: [String] { DeleteFile(self).map { [name, $0.vectorName] } ?? [name] }
+}
+
+extension [DeleteFile] {
+    /// As manifests describe them.
+    package var entries: [DataFile] { map { $0.entry } }
+}

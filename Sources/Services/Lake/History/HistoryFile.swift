@@ -1,0 +1,78 @@
+import Configuration
+import Parquet
+
+/// Rows that a history copies one by one; none may be added after the first copy.
+final class HeldRows {
+    var rows: RowGroup
+    fileprivate lazy var starts: RowStarts = RowStarts(of: rows)
+
+    init(fields: [Field]) { rows = RowGroup(fields: fields) }
+}
+
+/// The rows that a leader adds to a history in one round, in no order.
+final class HistoryFile {
+    typealias Row = (held: HeldRows, number: Int)
+
+    let history: TableHistory
+    let file: FileWriter
+    private(set) var isEmpty: Bool = true
+    private let commit: Int64
+    private let mostBytes: Int
+    /// All leaves of the table, and those from `__partition` to `__key`.
+    private let all: Range<Int>
+    private let place: Range<Int>
+    /// The leaf of the open row that is filled next.
+    private var next: Int = 0
+
+    /// `fields` are the table's, and `commit` is the version that the round gives it.
+    init(_ history: TableHistory, of fields: [Field], commit: Int64, _ destination: NewFiles) {
+        (self.history, self.commit, mostBytes) = (history, commit, destination.rowBytes / 4)
+        file = destination.newFile(history.fields(for: fields))
+        all = 0..<ColumnType.struct(fields).leafCount
+        let columns = TableHistory.placeColumns(in: fields)
+        let first = ColumnType.struct(Array(fields[..<columns.startIndex])).leafCount
+        place = first..<first + columns.count
+    }
+
+    /// Notes what a record does to the row that its key had; a tombstone without such a row changes nothing.
+    func add(_ record: Row, isTombstone: Bool, replacing old: Row?) throws(LakeFault) {
+        guard old != nil || !isTombstone else { return }
+        if history == .binlog {
+            begin(isTombstone ? "delete" : old == nil ? "insert" : "update")
+            copy(place, of: record)
+            copy(all, of: old)
+            copy(all, of: isTombstone ? nil : record)
+            return try end()
+        }
+        if let old {
+            begin(isTombstone ? "-D" : "-U")
+            copy(0..<place.lowerBound, of: old)
+            copy(place, of: record)
+            copy(place.upperBound..<all.upperBound, of: old)
+            try end()
+        }
+        guard !isTombstone else { return }
+        begin(old == nil ? "+I" : "+U")
+        copy(all, of: record)
+        try end()
+    }
+
+    private func begin(_ change: String) {
+        let text = Array(change.utf8)
+        unsafe file.rows.append(text.span.bytes, to: 0)
+        file.rows.append(commit, to: 1)
+        (next, isEmpty) = (2, false)
+    }
+
+    private func copy(_ leaves: Range<Int>, of row: Row?) {
+        defer { next += leaves.count }
+        guard let row else { return file.rows.appendNull(to: next..<next + leaves.count) }
+        let starts = row.held.starts
+        file.rows.append(leaves: leaves, ofRow: row.number, in: row.held.rows, starts, to: next)
+    }
+
+    private func end() throws(LakeFault) {
+        file.rows.endRow()
+        if file.rows.byteCount >= mostBytes { try file.endRowGroup(keepingMemory: true) }
+    }
+}

@@ -1,0 +1,97 @@
+import Bytes
+import Iceberg
+import KafkaProtocol
+import LakeColumns
+import Parquet
+import Security
+
+/// What names a row in its partition, through all merges; offsets alone repeat after an unclean election.
+struct RowID: Hashable {
+    let epoch: Int64
+    let offset: Int64
+}
+
+/// Stands for a key: the first 128 bits of its SHA-256, so that no producer can make two keys one.
+struct KeyHash: Hashable {
+    let high: Int64
+    let low: Int64
+}
+
+extension KeyHash {
+    init(of key: RawSpan) {
+        let digest = HashFunction.sha256.hash(key.array)
+        var reader = ByteReader(unsafe digest.span.bytes)
+        high = reader.read(Int64.self)
+        low = reader.read(Int64.self)
+    }
+}
+
+/// Goes through the row groups of a data file, and knows which of their rows are deleted.
+struct LiveRows {
+    private let stored: StoredFile
+    private(set) var deleted: DeletionVector
+    /// The present row group, and the position of its first row.
+    private(set) var rowGroup: Int = 0
+    private var start: Int = 0
+
+    private static let fields: [Field] = TableColumns().fields.filter {
+        ["__leader_epoch", "__offset", "__key"].contains($0.name)
+    }
+
+    init(_ file: DataFile, without deletes: DeleteFile?, in folder: TableFolder) throws(LakeFault) {
+        stored = try StoredFile(file, in: folder)
+        do throws(TableError) {
+            deleted = try folder.positions(in: deletes, of: file)
+        } catch {
+            throw LakeFault(error)
+        }
+    }
+
+    var isAtEnd: Bool { rowGroup == stored.rowGroups.count }
+
+    /// About what the rows of the present group take in memory.
+    var byteCount: Int { stored.rowGroups[rowGroup].byteCount }
+
+    /// The numbers of its rows that are not deleted.
+    var numbers: [Int] {
+        (0..<stored.rowGroups[rowGroup].rowCount).filter { !deleted.contains(start + $0) }
+    }
+
+    mutating func advance() {
+        start += stored.rowGroups[rowGroup].rowCount
+        rowGroup += 1
+    }
+
+    mutating func delete(_ row: Int) { deleted.insert(start + row) }
+
+    /// Appends the rows with these ascending numbers to rows with these fields.
+    func copy(_ chosen: [Int], _ fields: [Field], into rows: inout RowGroup) throws(LakeFault) {
+        guard chosen.count < stored.rowGroups[rowGroup].rowCount else {
+            return try stored.read(rowGroup: rowGroup, into: &rows)
+        }
+        var all = RowGroup(fields: fields)
+        try stored.read(rowGroup: rowGroup, into: &all)
+        rows.append(rows: chosen, of: all)
+    }
+
+    /// Shows the rows that are not deleted, with their numbers.
+    func forEachID(_ body: (Int, RowID) -> Void) throws(LakeFault) {
+        var rows = RowGroup(fields: Self.fields.dropLast())
+        try stored.read(rowGroup: rowGroup, into: &rows)
+        let (epochs, offsets) = (rows.integers(of: 0), rows.integers(of: 1))
+        for row in numbers { body(row, RowID(epoch: epochs[row], offset: offsets[row])) }
+    }
+
+    /// Those of them that have a key.
+    func keys() throws(LakeFault) -> [(key: KeyHash, row: RowID)] {
+        var rows = RowGroup(fields: Self.fields)
+        try stored.read(rowGroup: rowGroup, into: &rows)
+        let (epochs, offsets) = (rows.integers(of: 0), rows.integers(of: 1))
+        var keys: [(key: KeyHash, row: RowID)] = []
+        rows.forEachValue(of: 2) { row, key in
+            guard !deleted.contains(start + row) else { return }
+            keys.append((KeyHash(of: key), RowID(epoch: epochs[row], offset: offsets[row])))
+        }
+        return keys
+    }
+}

@@ -1,0 +1,42 @@
+import ClusterBroker
+import ObjectStorage
+import Iceberg
+import Parquet
+import Syscalls
+
+extension NewFiles {
+    /// Stores both objects of the delete file that replaces a data file's present one.
+    func upload(_ deleted: DeletionVector, of file: UpsertFile, in table: TableMetadata)
+        throws(LakeFault) -> DeleteFile
+    {
+        let vector = deleted.deltaFile
+        var deletes = DeleteFile(
+            id: lake.work.newID(), of: file.data, in: table, count: deleted.count,
+            deltaFile: vector,
+            since: file.deletes?.since ?? lake.broker.wallTime)
+        let body: any ObjectBody
+        if deletes.isPuffin {
+            body = deletes.puffin(of: vector)
+        } else {
+            body = try parquet(of: deleted, path: Array(deletes.target.utf8))
+        }
+        deletes.entry.byteCount = Int64(body.count)
+        try put(deletes.entry.name, body)
+        try put(deletes.vectorName, vector)
+        return deletes
+    }
+
+    private func parquet(of deleted: DeletionVector, path: [UInt8]) throws(LakeFault) -> SpooledFile
+    {
+        let file = newFile(DeleteFile.fields)
+        var next = 0
+        while let position = deleted.first(from: next) {
+            unsafe file.rows.append(path.span.bytes, to: 0)
+            file.rows.append(Int64(position), to: 1)
+            file.rows.endRow()
+            if file.rows.byteCount >= rowBytes / 2 { try file.endRowGroup(keepingMemory: true) }
+            next = position + 1
+        }
+        return try file.finish().body
+    }
+}

@@ -1,0 +1,56 @@
+import Iceberg
+import LogEngine
+import Parquet
+
+/// Finds the rows of the table that a batch replaces, one row group at a time.
+///
+/// The index may name a row that is deleted or gone; its key then has no row.
+struct ReplacedRows {
+    /// The records of the batch whose rows were found.
+    private(set) var found: Set<Int> = []
+    private let wanted: [RowID: Int]
+    private let folder: TableFolder
+    private var files: ArraySlice<UpsertFile>
+    private var open: LiveRows?
+
+    /// `wanted` has the record for each row that the index names.
+    init(_ wanted: [RowID: Int], among files: [UpsertFile], in folder: TableFolder) {
+        let offsets: [Int64] = wanted.keys.map { $0.offset }.sorted(by: <)
+        (self.wanted, self.folder) = (wanted, folder)
+        self.files =
+            files.filter { file in
+                let index = offsets.partitioningIndex { $0 < file.offsets.lowerBound }
+                return index < offsets.count && file.offsets.contains(offsets[index])
+            }[...]
+    }
+
+    var isAtEnd: Bool { files.isEmpty }
+
+    /// Searches the next row group; `take` gets the numbers of the rows that it has, and of their records.
+    ///
+    /// - Returns: a file that has ended with more deleted rows than it had, and all of them.
+    mutating func proceed(
+        _ take: (LiveRows, _ rows: [Int], _ records: [Int]) throws(LakeFault) -> Void
+    ) throws(LakeFault) -> (file: UpsertFile, deleted: DeletionVector)? {
+        guard let file = files.first else { return nil }
+        var live =
+            if let open { open } else { try LiveRows(file.data, without: file.deletes, in: folder) }
+        guard !live.isAtEnd, found.count < wanted.count else {
+            (open, files) = (nil, found.count < wanted.count ? files.dropFirst() : [])
+            return live.deleted.count > file.deletes?.entry.rowCount ?? 0
+                ? (file, live.deleted) : nil
+        }
+        var (rows, records): ([Int], [Int]) = ([], [])
+        try live.forEachID { row, id in
+            guard let record = wanted[id] else { return }
+            rows.append(row)
+            records.append(record)
+        }
+        if !rows.isEmpty { try take(live, rows, records) }
+        for row in rows { live.delete(row) }
+        found.formUnion(records)
+        live.advance()
+        open = live
+        return nil
+    }
+}

@@ -1,0 +1,30 @@
+import Iceberg
+import KafkaProtocol
+import LakeColumns
+
+/// What a ``WriteJob`` makes of records: ``RoundFiles`` appends them, and ``UpsertFiles`` replaces rows.
+///
+/// A method that returns whether it has done a step is called until it has done none.
+protocol RoundOutput: AnyObject {
+    /// Does a step that must come before the first record of a partition.
+    func prepare(_ partition: Int32) throws(LakeFault) -> Bool
+    /// Adds a record for which the writer is prepared.
+    ///
+    /// - Returns: whether it could be decoded; nil if it must wait for another round.
+    func append(_ record: borrowing Record, at place: RowPlace, with writer: inout RowWriter)
+        -> Bool?
+    /// Does a step that must come behind the last record of a partition.
+    func settle() throws(LakeFault) -> Bool
+    /// Completes and stores a file, behind the last partition.
+    func uploadNext() throws(LakeFault) -> Bool
+    /// Enters what the buffers take in the ledger.
+    func noteMemory()
+
+    /// Whether the files are as large as those of one round should be.
+    var isFull: Bool { get }
+    /// Why all of them are lost.
+    var fault: LakeFault? { get }
+    var uploaded: [DataFile] { get }
+    /// The files that leave the table.
+    var removed: [DataFile] { get }
+}
