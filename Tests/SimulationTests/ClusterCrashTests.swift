@@ -44,6 +44,14 @@ struct ClusterCrashTests {
         }
     }
 
+    @Test(arguments: 0..<2 as Range<UInt64>)
+    func `The balancer loses no record, replaces a dead node, and comes to rest`(first: UInt64) {
+        Seeds.run(every: Seeds.areChosen ? 2 : 512, from: first, steps: 40, of: "ClusterCrashTests")
+        { seed in
+            try ClusterWorld(seed: seed, hasBalancer: true)
+        }
+    }
+
     @Test(arguments: 0..<8 as Range<UInt64>)
     func `Keyed topics give their newest records to look-ups, tables and histories`(first: UInt64) {
         Seeds.run(every: Seeds.areChosen ? 8 : 128, from: first, steps: 20, of: "Keyed.topics") {

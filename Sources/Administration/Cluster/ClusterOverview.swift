@@ -30,12 +30,16 @@ package struct ClusterOverview {
     let writes: WriteAvailability
     /// What the nodes have said of themselves, by ascending id.
     let alerts: [DescribeNodeResponse]
+    /// Nil if the balancer is off, or does not tell.
+    package internal(set) var balance: BalanceReport?
     /// The features that `strom cluster upgrade` would raise.
     var upgradableFeatures: [String] = []
     /// The brokers that clients can use.
     let usableBrokers: Int
     /// Whether `controller.quorum.voters` names the voters, so that no command changes them.
     package internal(set) var hasNamedVoters = false
+    /// Whether the cluster can still go back to Apache Kafka.
+    var isMigrating: Bool = false
 
     /// A node that has asked for no metadata for this long is down; the leader resigns after the same time.
     package static let longestSilenceMs: Int64 = 3000

@@ -48,6 +48,7 @@ package struct ClusterSurvey {
             moves: quorum == nil ? [] : moves() ?? [], minimums: minimums,
             alerts: visits.alerts, versions: visits.versions)
         if quorum != nil { try addFeatures(to: &overview) }
+        if quorum != nil { overview.balance = balance() }
         return overview
     }
 
@@ -104,11 +105,18 @@ package struct ClusterSurvey {
         }
     }
 
+    private func balance() -> BalanceReport? {
+        try? leader.retrying(atMostMs: Self.longestElectionMs) { () throws(ClientError) in
+            try BalanceReport(by: leader)
+        }
+    }
+
     private func addFeatures(to overview: inout ClusterOverview) throws {
         let features = try client.features()
         overview.hasNamedVoters = features.contains {
             $0.name == ClusterFeature.kraftVersion && $0.finalized == 0
         }
+        overview.isMigrating = features.showOpenMigration
         overview.upgradableFeatures = features.filter(\.followsUpgrades)
             .filter { $0.finalized < $0.highest }.map(\.name)
     }

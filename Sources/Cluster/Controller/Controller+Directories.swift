@@ -112,6 +112,10 @@ extension Draft {
             old = wanted
         } else if !image.hasDirectory(of: wanted, on: broker) {
             wanted = wanted.withoutInSync(broker)
+        } else if !image.hasDirectory(of: before, on: broker), image.isMigrating {
+            // Kafka reports no loss, and either side may return with the directory that it has left.
+            wanted = wanted.withoutRecords(of: broker)
+            old = wanted
         } else if before.missingDirectories.contains(directory) {
             wanted = wanted.afterReturn(of: directory, on: broker)
             old = wanted

@@ -28,9 +28,7 @@ struct ClusterStatus: ParsableCommand {
 
     func run() throws {
         let overview = try ClusterSurvey(options).overview()
-        let given =
-            (options.bootstrap.map { " -b \($0)" } ?? "")
-            + (options.propertiesFile.map { " --command-config \($0.text)" } ?? "")
+        let given = options.repeated
         let problems = overview.problems(options: given)
         let suggestions = overview.suggestions(options: given)
         if options.json {
@@ -53,11 +51,12 @@ struct ClusterStatus: ParsableCommand {
         }
         let leader = overview.leader.map { "\($0) in epoch \(overview.epoch ?? 0)" }
         let votes = "\(voters.count { $0.canVote }) up, \(overview.majority) needed"
+        let balance: [String] = overview.balance.map { ["balance  \($0.sentence)"] } ?? []
         return [
             "cluster  \(overview.id)", "leader   \(leader ?? "none")",
             "voters   \(voters.isEmpty ? "unknown" : "\(voters.count): \(votes)")",
             "version  \(overview.versions)",
-        ] + table.lines + problems.flatMap { [""] + $0.lines }
+        ] + balance + table.lines + problems.flatMap { [""] + $0.lines }
     }
 
 }
