@@ -189,7 +189,9 @@ extension StoredCluster {
             || settings.contains {
                 TopicConfiguration(overrides: $0, broker: layers).tableShape?.isUpsert == true
             }
-        return (validates ? [(SupportedFeature.validationVersion, 1)] : [])
-            + (hasLake ? [(SupportedFeature.lakeVersion, hasUpserts ? 2 : 1)] : [])
+        var features: [(name: String, level: Int16)] = []
+        if validates { features.append((SupportedFeature.validationVersion, 1)) }
+        if hasLake { features.append((SupportedFeature.lakeVersion, hasUpserts ? 2 : 1)) }
+        return features
     }
 }
