@@ -200,9 +200,10 @@ extension StoredCluster {
             || settings.contains {
                 TopicConfiguration(overrides: $0, broker: layers).tableShape?.isUpsert == true
             }
-        let features: [(name: String, level: Int16)] =
-            (validates ? [(SupportedFeature.validationVersion, 1)] : [])
-            + (hasLake ? [(SupportedFeature.lakeVersion, hasUpserts ? 2 : 1)] : [])
-        return shareStarts.isEmpty ? features : features + [(SupportedFeature.shareVersion, 1)]
+        var features: [(name: String, level: Int16)] = []
+        if validates { features.append((SupportedFeature.validationVersion, 1)) }
+        if hasLake { features.append((SupportedFeature.lakeVersion, hasUpserts ? 2 : 1)) }
+        if !shareStarts.isEmpty { features.append((SupportedFeature.shareVersion, 1)) }
+        return features
     }
 }
