@@ -117,13 +117,13 @@ extension ApiTable {
         Row(DescribeNode.self, needs: [.describe(.cluster)]),
         Row(ReportLoad.self, needs: [.clusterAction]),
         Row(DescribeBalance.self, needs: [.describe(.cluster)]),
+        Row(LookUpKeys.self, needs: [.read(.topic)]),
         Row(AskRegistry.self, needs: [.clusterAction]),
         Row(AlterLakeTable.self, needs: [.clusterAction]),
         Row(
             AskLake.self,
             needs: [.describe(.topic), .read(.topic), .delete(.topic), .clusterAction]),
         Row(ActForClient.self, needs: [.clusterAction]),
-        Row(LookUpKeys.self, needs: [.read(.topic)]),
         Row(DescribeHistory.self, needs: [.describe(.cluster)]),
     ])
 
