@@ -104,7 +104,8 @@ package final class ClusterWorld: SeededWorld {
         hasKeys = workload.happens(0.3)
         refusals = workload.happens(0.3) ? workload : nil
         var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)
-        if isSmall || !plan.isEmpty && random.happens(0.8) { settings.shortenTimeouts() }
+        if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
+        if isSmall { settings.shortenTimeouts() }
         if hasLake, store == nil { settings.nameLake() }
         if hasQueues { settings.shortenLocks() }
         if hasBalancer {
