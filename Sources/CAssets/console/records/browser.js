@@ -154,9 +154,7 @@ export function browse(view, topic, mayWrite) {
                 mayWrite() && action("Produce", () => produce(written, topic)),
             ]),
         );
-        const list = records.length
-            ? recordsGrid(view, records, detail)
-            : nothing(view, topic, scan);
+        const list = records.length ? recordsGrid(view, records, detail) : nothing(view, topic, scan);
         return [
             searchForm(view, submit, button("Live", toggleLive, "", { "aria-pressed": `${!!view.query.live}` })),
             h("div.stack", { hidden: !problems.some(Boolean) }, problems),

@@ -65,7 +65,8 @@ export function lookUp(view, topic, setting) {
             records.length ? recordsGrid(view, records, detail) : empty("Not found", "It may have been deleted."),
         );
         return [
-            spread > 0 && notice("info", `${plural(spread, "key")} in several partitions`, "The newest timestamp wins."),
+            spread > 0 &&
+            notice("info", `${plural(spread, "key")} in several partitions`, "The newest timestamp wins."),
             h("div.split", {}, list, detail.render()),
         ];
     }
