@@ -54,7 +54,7 @@ struct ClusterCrashTests {
 
     @Test(arguments: 0..<8 as Range<UInt64>)
     func `Keyed topics give their newest records to look-ups, tables and histories`(first: UInt64) {
-        Seeds.run(every: Seeds.areChosen ? 8 : 128, from: first, steps: 20, of: "Keyed.topics") {
+        Seeds.run(every: Seeds.areChosen ? 8 : 512, from: first, steps: 20, of: "Keyed.topics") {
             seed in
             try KeyedWorld(seed: seed)
         }

@@ -127,7 +127,8 @@ final class ClusterNode {
             equip(&environment, on: stage)
             if let journal = world.journal { environment.journalLimits = journal }
             environment.services = Services.all(
-                store: world.store, lake: world.lake, keys: SimulatedKeyStore.self, segmentsInPage: 3)
+                store: world.store, lake: world.lake, keys: SimulatedKeyStore.self,
+                segmentsInPage: 3)
         }
         life = try SimulatedProcess(
             node: process.node, number: process.number, broker: node.broker, disks: disks,
