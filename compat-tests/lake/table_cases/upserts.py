@@ -41,7 +41,9 @@ def all_read(broker, pairs):
 
 
 def refusal(broker, words):
-    return " ".join(strom(broker, *words.split(), code=1).split())
+    done = subprocess.run([binary(), *words.split(), "-b", broker.bootstrap], capture_output=True, text=True)
+    assert done.returncode == 1, done
+    return " ".join(done.stderr.split())
 
 
 def upserts_survive_kills_and_lost_indexes(given):
@@ -221,6 +223,32 @@ def upserts_of_the_example_show_the_current_rows(_):
         text = (EXAMPLES / "customers.sql").read_text().replace("localhost:9644", broker.admin)
         assert duck().execute(text).fetchall() == [(1, "Ann", "Oslo"), (3, "Cem", "Ulm")]
         assert status(broker, "customers")["rows"] == 2
+
+
+def upserts_of_many_keys_fit_little_memory(given):
+    """The backlog takes many rounds, merged files have many row groups, and in the end the index is mostly deleted keys."""
+    def change(keys, value):
+        write(broker, " ".join(f"{key}:{value}" for key in keys))
+        last.update(dict.fromkeys(keys, value))
+
+    def check():
+        pairs = [f"{key}:{value}" for key, value in last.items() if value]
+        all_read(broker, " ".join(pairs))
+        assert strom(broker, "lake", "verify", "t")[0]["comparedRows"] == len(pairs)
+        net = "SELECT __key, value FROM lake.strom.t__changelog GROUP BY ALL HAVING sum(if(__change LIKE '+%', 1, -1)) <> 0"
+        assert pairs_in(attached(broker).execute(net).to_arrow_table()) == sorted(pairs)
+
+    chance, last = random.Random(given.seed), {}
+    with Broker([*http(), "strom.memory.bytes=67108864"], seconds=60) as broker:
+        create(broker, "t", *TEXTS, "strom.lake.history=changelog", partitions=1)
+        change(range(110_000), "first")
+        until(lambda: status(broker, "t")["files"] < 8, "merges", 300, pause=1)
+        for value in ("second", "", "third"):
+            change(chance.sample(range(110_000), 3000), value)
+        check()
+        change(range(100, 110_000), "")
+        change(range(50, 150), "last")
+        check()
 
 
 def upserts_are_read_by_polars(given):
