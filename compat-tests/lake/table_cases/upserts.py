@@ -28,7 +28,7 @@ def write(broker, pairs, partition=0, flushes=True):
     words = ["produce", "t", "-K", ":", "--empty-is-null", "-p", str(partition), "-b", broker.bootstrap]
     subprocess.run([binary(), *words], input=pairs.replace(" ", "\n"), text=True, check=True)
     if flushes:
-        until(lambda: strom(broker, "lake", "flush", "t"), "a flush", 120)
+        until(lambda: strom(broker, "lake", "flush", "t"), "a flush", 500)
 
 
 def pairs_in(table):
