@@ -5,7 +5,7 @@ set -euo pipefail
 strom=${STROM:-strom}
 export STROM_REGISTRY=${STROM_REGISTRY:-http://localhost:9644}
 
-"$strom" topic create customers --config cleanup.policy=compact \
+"$strom" topic create customers --config cleanup.policy=compact --config strom.index=key \
     --config strom.lake=iceberg --config strom.lake.history=changelog,binlog
 "$strom" schema add customers-value "$(dirname "$0")/customer-change.avsc"
 "$strom" produce customers --schema --key-separator '|' --empty-is-null <<'CHANGES'

@@ -1,5 +1,6 @@
 """Upsert tables and their histories."""
 
+import json
 import os
 import pathlib
 import random
@@ -223,6 +224,11 @@ def upserts_of_the_example_show_the_current_rows(_):
         text = (EXAMPLES / "customers.sql").read_text().replace("localhost:9644", broker.admin)
         assert duck().execute(text).fetchall() == [(1, "Ann", "Oslo"), (3, "Cem", "Ulm")]
         assert status(broker, "customers")["rows"] == 2
+        get = [binary(), "get", "customers", "--decode", "--registry", f"http://{broker.admin}", "-b", broker.bootstrap]
+        ann = until(lambda: subprocess.check_output([*get, '{"id":1}']), "the index is built", 60)
+        assert json.loads(ann)["after"] == {"id": 1, "name": "Ann", "city": "Oslo"}, ann
+        bob = subprocess.run([*get, '{"id":2}'], capture_output=True)
+        assert (bob.returncode, bob.stdout) == (1, b""), bob
 
 
 def upserts_of_many_keys_fit_little_memory(given):
