@@ -45,9 +45,7 @@ package final class KeyedWorld: SeededWorld {
         let own: [(name: String, value: String?)] = [
             ("strom.index", "key,headers.tag"), ("unclean.leader.election.enable", "\(isUnclean)"),
         ]
-        // If an unclean election loses the marker of a tiered record, a replica and the tier can disagree on whether
-        // it was aborted. No log is the model then.
-        let tier = isUnclean ? [] : world.tierConfigs.filter { $0.name != "segment.ms" }
+        let tier = world.tierConfigs.filter { $0.name != "segment.ms" }
         let new = NewTopic(
             name: Self.name, partitionCount: 2, replicationFactor: isUnclean ? 2 : 3,
             configs: own + ClusterWorld.compactionConfigs + tier + world.upsertConfigs)
