@@ -3,6 +3,7 @@
 import signal
 import time
 
+from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 from lib.cluster import Cluster, Node, until
 from lib.strom import NotReady
@@ -11,9 +12,9 @@ from records import SETTINGS, read, status, strom, write
 COUNT = 1000
 
 
-def create(cluster, brokers):
+def create(cluster, brokers, local_bytes=1):
     strom(cluster, "topic", "create", "t", "--partitions", "2", "--config", "remote.storage.enable=true",
-          "--config", "segment.bytes=1048576", "--config", "local.retention.bytes=1")
+          "--config", "segment.bytes=1048576", "--config", f"local.retention.bytes={local_bytes}")
     strom(cluster, "topic", "reassign", "t", "--to", ",".join(map(str, brokers)), "--wait")
     elect(cluster, brokers[0])
 
@@ -83,3 +84,50 @@ def behind(server):
         assert all(row["startOffset"] == 0 and row["endOffset"] == row["pendingOffset"] >= 390 for row in rows), rows
         write(first, 2)
         read(first, sum(row["endOffset"] for row in rows) + 2)
+
+
+def committed_values(node):
+    """The first bytes of the committed values of partition 0, up to `last`."""
+    consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": "g", "enable.auto.commit": False,
+                         "isolation.level": "read_committed", "log_level": 0})
+    consumer.assign([TopicPartition("t", 0, 0)])
+    values = []
+
+    def has_all():
+        values.extend(each.value()[:4] for each in consumer.consume(10, 0.2) if not each.error())
+        return b"last" in values
+
+    until(has_all, "the last record", 60)
+    consumer.close()
+    return values
+
+
+def lost_marker(server):
+    """An aborted record in the store stays hidden on all replicas when an unclean election loses its marker."""
+    own = ["strom.quorum.growth.enable=false", "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
+           "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1"]
+    with Cluster.joined(1, settings := [*server.settings(), *SETTINGS, *own]) as cluster:
+        first = cluster.nodes[0]
+        producer = Producer({"bootstrap.servers": first.bootstrap, "transactional.id": "p", "log_level": 0})
+        producer.init_transactions(60)
+        second, third = cluster.join(settings), cluster.join(settings)
+        create(cluster, [2, 3], local_bytes=1 << 30)
+        third.end()
+        producer.begin_transaction()
+        for _ in range(2):
+            producer.produce("t", b"gone" * 150_000, partition=0)
+            assert producer.flush(60) == 0
+        producer.abort_transaction(60)
+        until(lambda: status(first)[0]["pendingOffset"] == 1, "the upload", 60, pause=0.2)
+        second.end(signal.SIGKILL)
+        third.start()
+        elect(cluster, 3, "--unclean")
+        producer = Producer({"bootstrap.servers": first.bootstrap, "transactional.id": "p", "log_level": 0})
+        producer.init_transactions(60)
+        producer.begin_transaction()
+        producer.produce("t", b"last", partition=0)
+        producer.commit_transaction(60)
+        assert committed_values(first) == [b"last"]
+        second.start()
+        elect(cluster, 2)
+        assert (values := committed_values(first)) == [b"last"], values

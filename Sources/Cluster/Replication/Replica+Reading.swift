@@ -91,12 +91,20 @@ extension Replica {
                         for: tierReader)
                     return result
                 }
+                var deciding = readSnapshot.deciding
                 do throws(LogError) {
                     try result.take(from: readSnapshot, at: offset, request)
+                    if deciding != nil, try !result.hasTransactions() { deciding = nil }
                 } catch {
                     if isOutdated(readSnapshot.view, after: error) { continue }
                     note(readingFailed: error)
                     throw .log(error)
+                }
+                if let deciding {
+                    result = ReadResult(readSnapshot)
+                    try result.take(
+                        from: deciding, at: offset, upTo: request.end(readSnapshot), request,
+                        for: tierReader)
                 }
             } catch {
                 result.error = error
@@ -144,6 +152,8 @@ extension Replica {
         var view: LogView?
         /// Where the offset is to be read, if it lies before the log.
         var tiered: TieredRange?
+        /// See ``Replica/State/tierDeciding(at:)``.
+        var deciding: TieredRange?
         var standing = FollowerStanding.member
     }
 }
@@ -229,7 +239,8 @@ extension Replica.State {
             progress: progress.total,
             divergingEpoch: try divergence(of: request, at: offset),
             purge: log?.purge ?? .none, tail: tail, view: needsView ? log?.view() : nil,
-            tiered: tier?.range(holding: offset, before: localStart(for: request)))
+            tiered: tier?.range(holding: offset, before: localStart(for: request)),
+            deciding: request.seesCommittedOnly ? tierDeciding(at: offset) : nil)
     }
 
     private func localStart(for request: ReadRequest) -> Offset? {

@@ -83,6 +83,19 @@ extension Replica.State {
         return .tiered(end: pointer.endOffset, nil)
     }
 
+    /// The object store, if only it knows for sure how a transaction at an offset of the log has ended.
+    ///
+    /// A marker can lie behind the store's end, where an unclean election loses it. The log then takes the producer's
+    /// next marker for it.
+    func tierDeciding(at offset: Offset) -> TieredRange? {
+        guard let tier, let pointer = tier.pointer, offset >= pointer.startOffset,
+            offset < pointer.endOffset, let source = tier.log, let log,
+            let epoch = log.epochs.epoch(at: offset), epoch < uncleanEpoch,
+            log.endOffset < pointer.endOffset || log.agrees(with: pointer)
+        else { return nil }
+        return TieredRange(source: source, pointer: pointer)
+    }
+
     /// Whether the log cannot tell where an epoch ends, because its last records are only in the object store.
     ///
     /// A follower whose last record has that epoch may have other records than the object store before the start of

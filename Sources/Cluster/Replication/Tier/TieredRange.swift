@@ -1,5 +1,6 @@
 import KafkaProtocol
 import LogEngine
+import Syscalls
 
 /// Records that the object store has, and the log of this broker has no more.
 ///
@@ -17,6 +18,21 @@ struct TieredRange: Sendable {
 }
 
 extension ReadResult {
+    /// Whether one of its batches belongs to a transaction.
+    func hasTransactions() throws(LogError) -> Bool {
+        guard let slice else { return false }
+        var isFound = false
+        do throws(Errno) {
+            try slice.forEachHeader { header, _ in
+                isFound = header.isTransactional
+                return !isFound
+            }
+        } catch {
+            throw .disk(error)
+        }
+        return isFound
+    }
+
     /// Takes the batches from `offset` on out of the object store, or notes that they are being loaded.
     mutating func take(
         from tiered: TieredRange, at offset: Offset, upTo end: Offset, _ request: ReadRequest,
