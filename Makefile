@@ -18,7 +18,7 @@ help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
 
 run: dependencies release ## Installs dependencies, builds, and starts a broker on 127.0.0.1:9092, with HTTP on port 9644 (ARGS="--port 9093").
-	scripts/install-dependencies libmicrohttpd12
+	scripts/install-dependencies libmicrohttpd12 librocksdb7.8
 	.build/release/strom serve --http auto $(ARGS)
 
 build: ## Makes a debug build.

@@ -173,7 +173,8 @@ def kept(_):
         first = cluster.nodes[0]
         healthy(first, [1, 2, 3])
         for line in ("cluster decommission 3", "cluster maintenance 3", "config set --broker all strom.nodes.leaving=3",
-                     "topic create a --config strom.lake=iceberg", "topic create b --config confluent.value.schema.validation=true"):
+                     "topic create a --config strom.lake=iceberg", "topic create b --config confluent.value.schema.validation=true",
+                     "topic create c --config strom.index=key"):
             assert "strom cluster upgrade" in refusal(first, line)
         strom(first, "cluster", "upgrade")
         until(lambda: "controller.quorum.voters names node 3" in refusal(first, "cluster decommission 3"), "the refusal")

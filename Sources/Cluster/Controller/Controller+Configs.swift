@@ -146,6 +146,7 @@ extension Draft {
         if resource.kind == .topic {
             let values = try TopicSettings.apply(changes, to: present, broker: brokerLayers)
             try checkValidation(values)
+            try checkIndex(values)
             try checkTiering(values, of: resource.name)
             if resource.name == TopicName.shareGroupState {
                 try checkShareState(values, replacing: present)
@@ -200,6 +201,7 @@ extension Draft {
                 Dictionary(configs.map { ($0.name, $0.value) }) { _, later in later },
                 broker: brokerLayers)
             try checkValidation(values)
+            try checkIndex(values)
             try checkTiering(values, of: topic)
             try checkLake(values, of: topic)
             try checkMemory(for: values, "max.message.bytes", present: largestMessage())

@@ -36,6 +36,12 @@ extension Draft {
         )
     }
 
+    /// Refuses an index while a broker of the previous version, which answers no look-up, may come to lead.
+    func checkIndex(_ values: [String: String]) throws(SettingError) {
+        guard IndexedField.list(values[IndexedField.setting] ?? "") != nil else { return }
+        try checkUpgraded(for: IndexedField.setting)
+    }
+
     /// Refuses new replicas on a broker that is leaving.
     func checkStaying(_ brokers: [Int32]) throws(ClusterError) {
         guard let leaving = brokers.first(where: { image.mode(of: $0) == .leaving }) else { return }

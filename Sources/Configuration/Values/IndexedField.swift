@@ -34,6 +34,9 @@ package struct IndexedField: Sendable, Equatable {
         guard mask.path[0] == path[0] else { return false }
         let (own, hidden) = (names(path), names(mask.path).filter { $0 != "*" })
         guard let last = hidden.last else { return true }
+        // A mask also hides the headers, the strings with JSON and the unknown fields of Protobuf that lie on its way.
+        let isOnWay = zip(own, names(mask.path)).allSatisfy { $1 == "*" || $0 == $1 }
+        guard !isOnWay, !own.contains("@unknown") else { return true }
         return own.contains(last) || hidden.contains(own[own.count - 1])
     }
 }

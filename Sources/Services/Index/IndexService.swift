@@ -17,9 +17,14 @@ package final class IndexService: Service {
     private let context: ServiceContext
     private let kind: any KeyStore.Type
     private let running: Lock<RunningIndex?> = Lock(nil)
+    /// Until then no look-up runs on an event loop, because one has waited for the disk there.
+    private let slowUntil: Lock<Instant?> = Lock(nil)
 
     /// So many keys are looked up on the asker's thread.
     private static let fewKeys: Int = 16
+    /// After a look-up of at least `slowMs`, event loops are spared for so many times as long.
+    private static let restFactor: Int64 = 20
+    private static let slowMs: Int64 = 5
 
     /// The service of every broker.
     package static func factory(_ kind: any KeyStore.Type) -> ServiceFactory {
@@ -47,10 +52,19 @@ package final class IndexService: Service {
         _ request: LookUpKeysRequest, on broker: BrokerCore, mayBlock: Bool = false
     ) -> LookUpKeysResponse? {
         let work = running.withLock { $0?.work }
-        guard mayBlock || work == nil || request.keys.count <= Self.fewKeys && request.limit == 0
-        else { return nil }
         var lookup = Lookup(request)
-        return lookup.attempt(work, on: broker, mayBlock: mayBlock)
+        if mayBlock || work == nil { return lookup.attempt(work, on: broker, mayBlock: mayBlock) }
+        let begun = broker.clock()
+        let restEnd = slowUntil.withLock { $0 }
+        guard request.keys.count <= Self.fewKeys, request.limit == 0, restEnd ?? begun <= begun
+        else { return nil }
+        let response = lookup.attempt(work, on: broker, mayBlock: false)
+        let spentMs = broker.clock().milliseconds(since: begun)
+        if spentMs >= Self.slowMs {
+            let end = begun.advanced(byMilliseconds: Self.restFactor * spentMs)
+            slowUntil.withLock { $0 = end }
+        }
+        return response
     }
 
     /// Answers any such request; `done` is called at most once, on any thread.

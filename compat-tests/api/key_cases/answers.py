@@ -1,6 +1,7 @@
 """What one broker answers."""
 
 import json
+import pathlib
 import random
 
 from confluent_kafka import Producer
@@ -12,8 +13,8 @@ from . import command, index_of, indexed, put, table
 
 
 def world():
-    return served("strom.api.masked.fields=cards:value.card.number,secrets:key", "log.retention.ms=-1",
-                  "transaction.state.log.num.partitions=1")
+    return served("strom.api.masked.fields=cards:value.card.number,secrets:key,wide:headers.*.pin,wide:value.*.pin",
+                  "log.retention.ms=-1", "transaction.state.log.num.partitions=1")
 
 
 def test_all_ways_to_ask_agree_with_the_last_value_of_each_key(api):
@@ -58,6 +59,20 @@ def test_the_newest_timestamp_wins_among_partitions(api):
     assert not table(index.scan())
     status, answer = api.send("GET", "/topics/spread/keys/k")
     assert (status, answer["readUpTo"], column(answer["alsoIn"], "partition")) == (404, [1, 1, 1], [0, 1])
+
+
+def test_only_the_winner_of_many_large_records_is_read(api):
+    def peak_kib():
+        return int(pathlib.Path(f"/proc/{api.broker.process.pid}/status").read_text().split("VmHWM:")[1].split()[0])
+
+    indexed(api, "large", 120)
+    records = [{"key": "k", "value": f"{n:03}" * 330_000, "partition": n, "timestamp": 1000 - abs(n - 7)} for n in range(120)]
+    write(api, "large", records, compression_type="zstd")
+    until(lambda: sum(api.get("/topics/large/keys", prefix="z")["readUpTo"]) == 120, "the index")
+    before = peak_kib()
+    found = json.loads(command(api, "get", "large", "k", "--json"))
+    assert (found["value"], column(found["alsoIn"], "deleted")) == ("007" * 330_000, [False] * 119)
+    assert peak_kib() - before < 64 << 10
 
 
 def test_open_and_aborted_records_are_never_seen(api):
@@ -122,6 +137,7 @@ def test_mistakes_are_named(api):
     api.get("/topics/strict/keys", field="value.x", value="1", status=409)
     for query in {"field": "value.x"}, {"cursor": "!"}, {"prefix": "!", "keyFormat": "base64"}, {"keyFormat": "schema"}:
         api.get("/topics/strict/keys", status=400, **query)
+    api.get("/topics/strict/keys/%FF", status=400)
     for body in {}, {"keys": [1]}, {"keys": ["k"] * 1001}, {"keys": ["k" * 4097]}, {"keys": [], "more": 1}:
         api.post("/topics/strict/keys", body, status=400)
     for wrong in "value.a", "key,value", "key,key", "key,value.*", "true":
@@ -137,6 +153,14 @@ def test_a_masked_field_is_neither_shown_nor_searched(api):
     create(api, "secrets", 1, "strom.index=key")
     for path in "/topics/secrets/keys/k", "/topics/secrets/keys":
         api.get(path, status=403)
+
+
+def test_a_field_on_the_way_of_a_mask_is_not_searched(api):
+    index = indexed(api, "wide", 1, "key,headers.login,value.text")
+    put(api, "wide", {"k": {"text": '{"pin":1}'}}, headers={"login": '{"pin":1}'})
+    assert "pin" not in json.dumps(index.get("k"))
+    for field in "headers.login", "value.text":
+        api.get("/topics/wide/keys", field=field, value='{"pin":1}', status=403)
 
 
 def test_the_quota_for_fetches_applies(api):

@@ -83,7 +83,7 @@ final class KeyCalls {
     private func one() throws -> HttpAnswer {
         var known: FoundKey?
         text += "{\"record\":".utf8
-        try reader.find([try key(call.parameters[1])]) { found in
+        try reader.find([try key(inAddress: call.parameters[1])]) { found in
             known = found
             try write(found)
         }
@@ -132,10 +132,21 @@ final class KeyCalls {
         }
         text += "{\"records\":[".utf8
         let next = try reader.page(
-            field: field, term: try key(value ?? prefix ?? ""), from: start, limit: query.limit,
+            field: field, term: try key(inAddress: value ?? prefix ?? ""), from: start,
+            limit: query.limit,
             list)
         text += "],\"cursor\":\(JSON(next.map(Base64.address)).text)".utf8
         return answer()
+    }
+
+    /// Decoding has replaced the bytes that are no UTF-8, which would name another key.
+    private func key(inAddress given: String) throws -> [UInt8] {
+        guard !given.unicodeScalars.contains(where: { $0.value == 0xFFFD }) else {
+            throw ApiError(
+                400, "the address has bytes that are no text",
+                advice: "Send them with keyFormat=base64.")
+        }
+        return try key(given)
     }
 
     private func key(_ given: String) throws -> [UInt8] {

@@ -3,7 +3,7 @@ package import KafkaMessages
 /// What the leaders of all partitions have of a key.
 package struct FoundKey: Sendable {
     package let key: [UInt8]
-    /// The newest record of each partition that has the key; a tombstone has no body.
+    /// The newest record of each partition that has the key; a tombstone has no body, and only the winner's can be read.
     ///
     /// The winner comes first: it has the newest timestamp, and among equal ones the highest partition.
     package private(set) var hits: [LookUpKeysResponse.Hits] = []

@@ -187,7 +187,10 @@ struct Lookup {
             do throws(KeyStoreError) { value = try store.get(keys.entries(of: asked.key)) } catch {
                 throw .store(error)
             }
-            for entry in IndexEntry.all(in: value ?? []) {
+            var entries = IndexEntry.all(in: value ?? [])
+            entries.sort { ($0.timestamp, $0.partition) > ($1.timestamp, $1.partition) }
+            let winner = response.hits.count
+            for entry in entries {
                 guard let place = request.partitions.firstIndex(of: entry.partition),
                     sources[place].mark.counts(entry)
                 else { continue }
@@ -197,7 +200,10 @@ struct Lookup {
                 (hit.hasTerm, hit.body) = (
                     term.map { entry.terms.contains($0) } ?? true, Array(entry.body)
                 )
-                if hit.body.isEmpty, !entry.isTombstone {
+                if response.hits.count > winner, !entry.isTombstone {
+                    // It cannot win, and a key may have a large value in each of many partitions.
+                    hit.body = [0]
+                } else if hit.body.isEmpty, !entry.isTombstone {
                     guard mayBlock else { throw .later }
                     hit.body = try Self.body(at: entry.offset, in: sources[place])
                 }
