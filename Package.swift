@@ -69,6 +69,7 @@ let layers = [
     Row("LogEngine", without: "Tier Dump", [unchecked], imports: "Encoding Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol"),
     Row("LogTier", in: "LogEngine/Tier", [unchecked, small], imports: "Bytes Syscalls Scheduling Configuration KafkaProtocol ObjectStorage LogEngine"),
     Row("SegmentDump", in: "LogEngine/Dump", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol LogEngine"),
+    Row("KeyStores", [unchecked], imports: "LogEngine CRocks"),
     Row("KafkaClient", [small], imports: "Bytes Syscalls Scheduling Security Kerberos TLS KafkaProtocol KafkaMessages"),
     Row("ClusterAlerts", in: "Cluster/Alerts", [unchecked, small], imports: "Syscalls Telemetry"),
     Row("ClusterMetadata", in: "Cluster/Metadata", [unchecked, small], imports: "Encoding Bytes Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine CRE2"),
@@ -88,18 +89,19 @@ let layers = [
     Row("OtlpService", in: "Services/Otlp", [unchecked, small], imports: "Bytes Syscalls Scheduling Telemetry Configuration TLS Web SchemaCore Protobuf KafkaProtocol ClusterBroker"),
     Row("Queues", in: "Services/Queues", [unchecked, small], imports: "Bytes Syscalls Scheduling Telemetry Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterReplication ClusterCoordination ClusterGroups ClusterShares ClusterBroker"),
     Row("SchemaService", in: "Services/Registry", [small], imports: "Encoding Bytes Syscalls Scheduling Telemetry Security Configuration SchemaCore SchemaFormats SchemaClient SchemaRegistry KafkaProtocol KafkaMessages LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterReplication ClusterGroups ClusterBroker"),
-    Row("LakeService", in: "Services/Lake", [unchecked, small], imports: "Encoding Bytes Text Security Web Syscalls Scheduling Telemetry Configuration SchemaCore SchemaFormats SchemaRegistry KafkaProtocol KafkaMessages ObjectStorage Lake/* LogEngine ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterBroker SchemaService"),
+    Row("LakeService", in: "Services/Lake", [unchecked, small], imports: "Encoding Bytes Text Security Web Syscalls Scheduling Telemetry Configuration SchemaCore SchemaFormats SchemaRegistry KafkaProtocol KafkaMessages ObjectStorage Lake/* LogEngine KeyStores ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterReplication ClusterBroker SchemaService"),
     Row("Administration", [small], imports: "Encoding Bytes Text Syscalls Telemetry Security Configuration KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata Balancing LakeService"),
     Row("Filtering", in: "Records/Filtering", [unchecked], imports: "Encoding Bytes Security"),
     Row("RecordText", in: "Records/Text", [unchecked, small], imports: "Encoding Bytes Text SchemaCore SchemaFormats SchemaClient KafkaProtocol KafkaClient Administration Filtering"),
-    Row("RecordScanning", in: "Records/Scanning", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol KafkaClient Administration RecordText"),
+    Row("KeyIndex", in: "Services/Index", [unchecked, small], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration Schemas/* KafkaProtocol KafkaMessages LogEngine KeyStores ClusterAlerts ClusterMetadata ClusterReplication ClusterBroker SchemaService Filtering"),
+    Row("RecordScanning", in: "Records/Scanning", [unchecked, small], imports: "Encoding Bytes Syscalls KafkaProtocol KafkaMessages KafkaClient Administration RecordText KeyIndex"),
     Row("Catalog", in: "Services/Catalog", [small], imports: "Text Encoding Bytes Syscalls Scheduling Telemetry Security Configuration KafkaProtocol ObjectStorage ClusterMetadata ClusterBroker LakeService"),
     Row("Authorization", [unchecked], imports: "Syscalls Telemetry Security Configuration ClusterMetadata"),
-    Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Kerberos Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring BalanceService OtlpService Queues SchemaService LakeService Authorization"),
+    Row("KafkaGateway", without: "Network", [unchecked], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Kerberos Configuration OAuth KafkaProtocol KafkaMessages EventLoop LogEngine Cluster/* Mirroring BalanceService OtlpService Queues SchemaService LakeService KeyIndex Authorization"),
     Row("GatewayNetwork", in: "KafkaGateway/Network", [unchecked], imports: "Bytes Syscalls Scheduling Telemetry Security Configuration TLS KafkaProtocol EventLoop LogEngine ClusterMetadata ClusterBroker KafkaGateway"),
     Row("Admin", [small], imports: "Text Syscalls Scheduling Telemetry Security Configuration KafkaProtocol KafkaMessages EventLoop LogEngine ClusterMetadata ClusterController ClusterReplication ClusterRaft ClusterBroker GatewayNetwork CHttp"),
-    Row("HttpApi", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS Schemas/* KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterBroker SchemaService LakeService Administration Records/* CAssets"),
-    Row("Server", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Kerberos Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin HttpApi"),
+    Row("HttpApi", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Configuration TLS Schemas/* KafkaProtocol KafkaMessages LogEngine KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterController ClusterBroker SchemaService LakeService KeyIndex Administration Records/* CAssets"),
+    Row("Server", [small], imports: "Encoding Bytes Text Syscalls Scheduling Telemetry Security Kerberos Configuration TLS OAuth KafkaProtocol KafkaMessages EventLoop ObjectStorage LogEngine LogTier KeyStores KafkaClient ClusterAlerts ClusterMetadata ClusterPeers ClusterRaft ClusterBroker Services/* Authorization KafkaGateway GatewayNetwork Admin HttpApi"),
 ]
 
 // Each test target, and what it imports beside Swift Testing and Foundation.
@@ -136,6 +138,7 @@ let testTargets = [
     Row("ServerTests", imports: "Server GatewayNetwork ClusterBroker ClusterMetadata LogEngine/* Configuration Security Telemetry Syscalls Text Bytes"),
     Row("LogEngineTests", imports: "LogEngine/* ObjectStorage Simulation Configuration KafkaProtocol Syscalls Bytes"),
     Row("EventLoopTests", imports: "EventLoop Syscalls"),
+    Row("KeyStoresTests", imports: "KeyStores LogEngine Syscalls"),
     Row("KafkaGatewayTests", imports: "Server GatewayNetwork KafkaGateway LakeService Cluster/* LogEngine/* Simulation Configuration EventLoop KafkaClient KafkaMessages KafkaProtocol Scheduling Security TLS Telemetry Syscalls Bytes Encoding"),
     Row("AdminTests", imports: "Admin Server GatewayNetwork KafkaGateway Cluster/* LogEngine/* Simulation Configuration KafkaMessages KafkaProtocol EventLoop Scheduling Security Telemetry Syscalls Bytes"),
     Row("HttpApiTests", imports: "HttpApi KafkaClient Security Telemetry Syscalls Encoding"),
@@ -206,11 +209,12 @@ let cLibraries: [Target] = [
     .target(name: "CShims"),
     // RE2 is C++: a shim of ours gives it a C face.
     .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
-    // libmicrohttpd, OpenSSL, libcurl and GSSAPI are loaded when a setting asks for them: nothing is linked.
+    // libmicrohttpd, OpenSSL, libcurl, GSSAPI and RocksDB are loaded when a setting asks for them: nothing is linked.
     .target(name: "CHttp"),
     .target(name: "COpenSSL"),
     .target(name: "CCurl"),
     .target(name: "CKerberos"),
+    .target(name: "CRocks"),
     .target(name: "CAssets", exclude: ["console", "openapi", "list.inc"]),
     // Counts what the microbenchmarks allocate: a program that links it has another malloc.
     .target(name: "CAllocations"),
@@ -298,7 +302,7 @@ let simulation = Target.target(
     dependencies: dependencies(
         """
         Server KafkaGateway Services/* Cluster/* LogEngine/* Lake/* ObjectStorage Raft Configuration
-        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Text Bytes
+        KafkaMessages KafkaProtocol EventLoop Telemetry Syscalls Encoding Text Bytes KeyStores
         """),
     path: "Tests/Simulation",
     swiftSettings: strict + (tests.contains { $0.name == "SimulationTests" } ? [optimized] : []))

@@ -117,6 +117,7 @@ extension ApiTable {
         Row(DescribeNode.self, needs: [.describe(.cluster)]),
         Row(ReportLoad.self, needs: [.clusterAction]),
         Row(DescribeBalance.self, needs: [.describe(.cluster)]),
+        Row(LookUpKeys.self, needs: [.read(.topic)]),
         Row(AskRegistry.self, needs: [.clusterAction]),
         Row(AlterLakeTable.self, needs: [.clusterAction]),
         Row(

@@ -56,6 +56,7 @@ extension ApiKey: CustomStringConvertible {
         (.askLake, "AskLake"), (.actForClient, "ActForClient"),
         (.describeHistory, "DescribeHistory"),
         (.reportLoad, "ReportLoad"), (.describeBalance, "DescribeBalance"),
+        (.lookUpKeys, "LookUpKeys"),
     ]
 
     /// The names, by number.
@@ -260,4 +261,5 @@ extension ApiKey {
     package static let askLake = ApiKey(rawValue: 10_067)
     package static let actForClient = ApiKey(rawValue: 10_068)
     package static let describeHistory = ApiKey(rawValue: 10_069)
+    package static let lookUpKeys = ApiKey(rawValue: 10_063)
 }

@@ -1,6 +1,8 @@
 import BalanceService
 import Catalog
 package import ClusterBroker
+import KeyIndex
+package import KeyStores
 import LakeService
 import LogTier
 import Mirroring
@@ -15,9 +17,10 @@ package enum Services {
     /// One line for each service.
     ///
     /// `store` is that of `strom.tier`, and `lake` that of `strom.lake.store`, if any. `segmentsInPage` is smaller in a
-    /// simulation.
+    /// simulation, which also has its own store of `keys`.
     package static func all(
         store: (any ObjectStore)?, lake: (any ObjectStore)? = nil,
+        keys: any KeyStore.Type = RocksStore.self,
         segmentsInPage: Int = ManifestPage.usualCount
     ) -> [ServiceFactory] {
         [
@@ -26,8 +29,9 @@ package enum Services {
             BalanceService.factory,
             QueueService.factory,
             RegistryService.factory,
-            LakeService.factory(own: lake, tier: store),
+            LakeService.factory(own: lake, tier: store, keys: keys),
             CatalogService.factory,
+            IndexService.factory(keys),
             OtlpService.factory,
         ]
     }

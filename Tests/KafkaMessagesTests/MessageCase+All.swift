@@ -191,6 +191,8 @@ extension MessageCase {
         MessageCase(ReportLoadResponse.self, "10061_ReportLoad.txt", "response"),
         MessageCase(DescribeBalanceRequest.self, "10062_DescribeBalance.txt", "request"),
         MessageCase(DescribeBalanceResponse.self, "10062_DescribeBalance.txt", "response"),
+        MessageCase(LookUpKeysRequest.self, "10063_LookUpKeys.txt", "request"),
+        MessageCase(LookUpKeysResponse.self, "10063_LookUpKeys.txt", "response"),
         MessageCase(AskRegistryRequest.self, "10065_AskRegistry.txt", "request"),
         MessageCase(AskRegistryResponse.self, "10065_AskRegistry.txt", "response"),
         MessageCase(AlterLakeTableRequest.self, "10066_AlterLakeTable.txt", "request"),

@@ -76,6 +76,9 @@ extension Draft {
     /// Adds a record for each value that is not what it was.
     fileprivate mutating func set(_ values: [(String, String?)], of resource: ConfigResource) {
         let present = image.overrides(of: resource)
+        if resource.kind == .topic {
+            prepareUpserts(for: values.reduce(into: present) { $0[$1.0] = $1.1 }, of: resource.name)
+        }
         for (name, value) in values.sorted(by: { $0.0 < $1.0 }) where present[name] != value {
             if resource.kind == .topic { finalizeValidation(before: name, is: value) }
             nameTier(before: name, is: value)
@@ -143,6 +146,7 @@ extension Draft {
         if resource.kind == .topic {
             let values = try TopicSettings.apply(changes, to: present, broker: brokerLayers)
             try checkValidation(values)
+            try checkIndex(values)
             try checkTiering(values, of: resource.name)
             if resource.name == TopicName.shareGroupState {
                 try checkShareState(values, replacing: present)
@@ -181,7 +185,7 @@ extension Draft {
     }
 
     /// What is set for this broker, on which the topics' defaults rest.
-    private var brokerLayers: BrokerLayers {
+    var brokerLayers: BrokerLayers {
         image.layers(ofBroker: configuration.nodeID, given: configuration.layers.given)
     }
 
@@ -197,6 +201,7 @@ extension Draft {
                 Dictionary(configs.map { ($0.name, $0.value) }) { _, later in later },
                 broker: brokerLayers)
             try checkValidation(values)
+            try checkIndex(values)
             try checkTiering(values, of: topic)
             try checkLake(values, of: topic)
             try checkMemory(for: values, "max.message.bytes", present: largestMessage())

@@ -78,18 +78,19 @@ package final class ClusterWorld: SeededWorld {
     ///
     /// With `hasLake` the topics of producers and of transactions are tables; with `hasQueues` a share group reads them.
     /// With `hasBalancer` the balancer takes the operator's place.
+    /// One that `isSmall` has three nodes, short time-outs and no operator.
     package init(
         seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false,
-        hasBalancer: Bool = false
+        hasBalancer: Bool = false, isSmall: Bool = false
     ) throws {
         self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
         random = SeededGenerator(seed: seed)
-        let count = hasBalancer ? 5 : random.pick([3, 3, 5])
-        plan = hasRegistry || hasBalancer ? [] : Operator.plan(of: seed)
+        let count = hasBalancer ? 5 : isSmall ? 3 : random.pick([3, 3, 5])
+        plan = hasRegistry || hasBalancer || isSmall ? [] : Operator.plan(of: seed)
         // A procedure may need another machine.
         stage = ClusterStage(nodes: count + plan.count, seed: random.next())
-        rates = FaultRates(&random, risksVoters: plan.isEmpty)
+        rates = FaultRates(&random, risksVoters: plan.isEmpty && !isSmall)
         minInsyncReplicas = random.pick([1, 2])
         var workload = SeededGenerator(seed: ~seed)
         hasTransactions = workload.happens(0.3) || hasLake || hasQueues
@@ -104,6 +105,7 @@ package final class ClusterWorld: SeededWorld {
         refusals = workload.happens(0.3) ? workload : nil
         var settings = ClusterSettings(founders: count, hasStore: store != nil, &random)
         if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
+        if isSmall { settings.shortenTimeouts() }
         if hasLake, store == nil { settings.nameLake() }
         if hasQueues { settings.shortenLocks() }
         if hasBalancer {
