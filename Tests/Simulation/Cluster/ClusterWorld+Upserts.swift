@@ -39,6 +39,7 @@ extension ClusterWorld {
             return try hold("LK2", false, "\(topic.name) has no table")
         }
         let stored = try StoredUpserts(table, in: lake, under: store == nil ? "" : "lake/")
+        note("\(stored.sizes), version \(table.pointer.version)")
         for (index, newest) in rows.enumerated() {
             let problem = stored.problem(in: Int32(index), against: newest) {
                 hadUncleanElection && isLost($0, of: topic)

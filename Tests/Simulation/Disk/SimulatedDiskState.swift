@@ -178,9 +178,9 @@ struct SimulatedDiskState: Sendable {
 
     private func node(at path: String) throws(Errno) -> (id: Int, node: Node) {
         var id = 0
-        for name in path.split(separator: "/") {
+        for name in path.utf8.split(separator: UInt8(ascii: "/")) {
             guard case .directory(let directory)? = nodes[id] else { throw .notDirectory }
-            guard let next = directory.entries[String(name)] else { throw .noSuchFile }
+            guard let next = directory.entries[String(Substring(name))] else { throw .noSuchFile }
             id = next
         }
         guard let node = nodes[id] else { throw .noSuchFile }
@@ -205,8 +205,10 @@ struct SimulatedDiskState: Sendable {
     /// The directory that holds a path's last name, and that name.
     func parent(of path: String) throws(Errno) -> (directory: SimulatedDirectoryNode, name: String)
     {
-        guard let slash = path.lastIndex(of: "/") else { return (try directory(at: ""), path) }
-        let name = String(path[path.index(after: slash)...])
+        guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else {
+            return (try directory(at: ""), path)
+        }
+        let name = String(path[path.utf8.index(after: slash)...])
         return (try directory(at: String(path[..<slash])), name)
     }
 

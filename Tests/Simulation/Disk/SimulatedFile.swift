@@ -67,7 +67,7 @@ final class SimulatedFile: DiskFile {
         let wanted = buffer.byteCount
         let bytes = try withFile { (state, file) throws(Errno) in
             try state.run(.read, path) { (_) in
-                Array(file.bytes.dropFirst(offset).prefix(wanted))
+                file.bytes[(offset..<offset + wanted).clamped(to: file.bytes.indices)]
             }
         }
         unsafe buffer.withUnsafeMutableBytes { unsafe $0.copyBytes(from: bytes) }

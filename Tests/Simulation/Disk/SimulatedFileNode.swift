@@ -6,6 +6,7 @@ internal import Syscalls
 final class SimulatedFileNode: @unchecked Sendable {
     static let pageSize = 4096
     static let sectorSize = 512
+    private static let emptyPage: [UInt8] = zeros(pageSize)
 
     /// What a reader sees: the page cache.
     private(set) var bytes: [UInt8] = []
@@ -35,10 +36,10 @@ final class SimulatedFileNode: @unchecked Sendable {
         modified = now
         let end = offset + new.count
         if end > bytes.count {
-            bytes.append(contentsOf: repeatElement(0, count: end - bytes.count))
+            bytes += Self.zeros(end - bytes.count)
             sizes.append(end)
         }
-        bytes.replaceSubrange(offset..<end, with: new)
+        bytes.overwrite(at: offset, with: new)
         dirty.formUnion(offset / Self.pageSize...(end - 1) / Self.pageSize)
     }
 
@@ -48,7 +49,7 @@ final class SimulatedFileNode: @unchecked Sendable {
             bytes.removeLast(bytes.count - size)
             reserved = min(reserved, size)
         } else {
-            bytes.append(contentsOf: repeatElement(0, count: size - bytes.count))
+            bytes += Self.zeros(size - bytes.count)
         }
         sizes.append(size)
         if size % Self.pageSize != 0 { dirty.insert(size / Self.pageSize) }
@@ -118,25 +119,39 @@ final class SimulatedFileNode: @unchecked Sendable {
         where isWritten(sector) {
             let end = sector + Self.sectorSize
             let written = bytes[min(sector, bytes.count)..<min(end, bytes.count)]
-            platter.replaceSubrange(sector..<sector + written.count, with: written)
+            platter.overwrite(at: sector, with: written)
             clear(sector + written.count..<end)
         }
     }
 
     private func settle(at size: Int) {
         grow(to: size)
-        clear(size..<max(size, platter.count))
+        platter.removeLast(platter.count - Self.roundedUp(size))
+        clear(size..<platter.count)
         durableSize = size
         sizes = []
     }
 
     private func clear(_ range: Range<Int>) {
-        platter.replaceSubrange(range, with: repeatElement(0, count: range.count))
+        platter.overwrite(at: range.lowerBound, with: Self.emptyPage[..<range.count])
     }
 
     private func grow(to size: Int) {
         let whole = Self.roundedUp(size)
         guard whole > platter.count else { return }
-        platter.append(contentsOf: repeatElement(0, count: whole - platter.count))
+        platter += Self.zeros(whole - platter.count)
+    }
+
+    private static func zeros(_ count: Int) -> [UInt8] { [UInt8](repeating: 0, count: count) }
+}
+
+extension [UInt8] {
+    /// One `memcpy` in any build; `replaceSubrange` goes byte by byte.
+    fileprivate mutating func overwrite(at offset: Int, with new: ArraySlice<UInt8>) {
+        precondition(offset + new.count <= count)
+        unsafe withUnsafeMutableBytes { all in
+            let place = unsafe UnsafeMutableRawBufferPointer(rebasing: all[offset...])
+            unsafe new.withUnsafeBytes { unsafe place.copyMemory(from: $0) }
+        }
     }
 }

@@ -29,7 +29,7 @@ package final class SimulatedKeyStore: KeyStore {
     package func scan(
         from start: [UInt8], below end: [UInt8], _ visit: ([UInt8], [UInt8]) -> Bool
     ) throws(KeyStoreError) {
-        for (key, value) in try sorted() where Self.lies(key, from: start, below: end) {
+        for (key, value) in try sorted(where: { Self.lies($0, from: start, below: end) }) {
             guard visit(key, value) else { return }
         }
     }
@@ -53,8 +53,9 @@ package final class SimulatedKeyStore: KeyStore {
 
     package func sync() throws(KeyStoreError) {
         var bytes: [UInt8] = []
-        for part in try sorted().flatMap({ [$0.key, $0.value] }) {
-            bytes += Self.word(part.count) + part
+        for part in try sorted(where: { _ in true }).flatMap({ [$0.key, $0.value] }) {
+            bytes += Self.word(part.count)
+            bytes += part
         }
         do throws(Errno) {
             try CheckpointFile.replace(path, with: Self.checksum(bytes[...]) + bytes, on: disk)
@@ -72,8 +73,12 @@ package final class SimulatedKeyStore: KeyStore {
         return all
     }
 
-    private func sorted() throws(KeyStoreError) -> [(key: [UInt8], value: [UInt8])] {
-        try current().sorted { $0.key.lexicographicallyPrecedes($1.key) }
+    private func sorted(where isWanted: ([UInt8]) -> Bool) throws(KeyStoreError) -> [(
+        key: [UInt8], value: [UInt8]
+    )] {
+        try Array(current()).filter { isWanted($0.key) }.sorted {
+            $0.key.lexicographicallyPrecedes($1.key)
+        }
     }
 
     private static func entries(in file: [UInt8]) throws(KeyStoreError) -> [[UInt8]: [UInt8]] {

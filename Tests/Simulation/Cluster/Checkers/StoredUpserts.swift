@@ -47,6 +47,9 @@ struct StoredUpserts {
         binlog = try history("binlog")
     }
 
+    /// A line for the trace.
+    var sizes: String { "\(table.count) rows after \(binlog.count) changes" }
+
     /// How the three tables contradict each other; it must be nil behind every pointer.
     var contradiction: String? {
         var state: [String: Record] = [:]

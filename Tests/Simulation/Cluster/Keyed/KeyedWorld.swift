@@ -154,7 +154,8 @@ package final class KeyedWorld: SeededWorld {
         try hold(
             "TX1", isUnclean || logs.allSatisfy { $0.aborted == nil },
             "an aborted record is served as committed")
-        world.note("\(lookups.keyCount) keys were looked up")
+        let ends = leaders.map(\.status.endOffset.rawValue)
+        world.note("\(lookups.keyCount) keys were looked up, and the logs end at \(ends)")
         let rows = logs.map { log in
             log.byKey.compactMapValues { newest in
                 newest.value.map { (offset: newest.offset, value: $0) }
