@@ -41,7 +41,8 @@ extension ClusterWorld {
         let stored = try StoredUpserts(table, in: lake, under: store == nil ? "" : "lake/")
         note("\(stored.sizes), version \(table.pointer.version)")
         for (index, newest) in rows.enumerated() {
-            let problem = stored.problem(in: Int32(index), against: newest) {
+            let markers = hadUncleanElection ? lostMarkers[index] : nil
+            let problem = stored.problem(in: Int32(index), against: newest, markers) {
                 hadUncleanElection && isLost($0, of: topic)
             }
             try hold("LK1", problem == nil, "the table of \(topic.name)-\(index): \(problem ?? "")")

@@ -61,6 +61,8 @@ package final class ClusterWorld: SeededWorld {
     let journal: Journal.Limits?
     let hasKeys: Bool
     var keys: (topic: SharedTopic, writer: SimulatedKeyWriter)?
+    /// By partition, if a keyed topic has unclean elections.
+    var lostMarkers: [LostMarkers] = []
     let hasGroups: Bool
     var groups: GroupClients?
     let hasQueues: Bool
@@ -206,6 +208,7 @@ package final class ClusterWorld: SeededWorld {
         life.planTurn()
         life.planMarkers()
         try checkers.check(life)
+        for markers in lostMarkers { markers.watch(life) }
         for topic in recordTopics { checkers.records.check(topic, at: life, store) }
         try checkers.records.throwBreach()
         life.planSync(within: 100 * node.slowdown..<3_000 * node.slowdown)

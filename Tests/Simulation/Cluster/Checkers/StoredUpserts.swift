@@ -75,10 +75,10 @@ struct StoredUpserts {
 
     /// That, or how a partition differs from the newest committed records of the keys that are not deleted.
     ///
-    /// A key may differ only if its last change `isLost` by an unclean election.
+    /// A key may differ only if its last change `isLost` by an unclean election, or the marker of its last record is.
     func problem(
         in partition: Int32, against newest: [String: (offset: Offset, value: String)],
-        isLost: (Record) -> Bool
+        _ markers: LostMarkers?, isLost: (Record) -> Bool
     ) -> String? {
         if let contradiction { return contradiction }
         let changes = binlog.map(\.record).filter { $0.partition == partition }
@@ -86,6 +86,8 @@ struct StoredUpserts {
         let byKey = Dictionary(grouping: changes) { String(decoding: $0.key, as: UTF8.self) }
         for key in Set(newest.keys).union(byKey.keys).sorted() {
             let own = byKey[key] ?? []
+            let kept = own.last { !isLost($0) }
+            if markers?.explain(key, inTable: kept, inLog: newest[key]) == true { continue }
             func fits(_ change: Record) -> Bool {
                 guard let wanted = newest[key] else { return change.value == nil }
                 return change.offset == wanted.offset.rawValue

@@ -71,6 +71,9 @@ package final class KeyedWorld: SeededWorld {
     /// The leader of partition 0 commits records alone, and is then replaced by its follower.
     private func electUncleanly(in topic: SharedTopic) throws {
         var state: PartitionImage? { world.newestImage?.topics[topic.id]?.partition(0) }
+        world.lostMarkers = zip(topic.partitions, writers).map {
+            LostMarkers(in: $0, of: topic.id, by: $1)
+        }
         try world.pass(world.random.number(in: 100..<1500))
         guard let first = state, let leader = world.node(withID: first.leader),
             let follower = world.nodes.first(where: {
