@@ -1,6 +1,5 @@
 internal import ClusterBroker
 internal import ClusterMetadata
-internal import ClusterReplication
 internal import KafkaMessages
 internal import KafkaProtocol
 internal import LakeService
@@ -21,8 +20,7 @@ extension ClusterWorld {
 
     /// Checks the three tables against each partition's newest committed records, once nothing more is written.
     func settleUpserts(
-        of topic: SharedTopic, rows: [[String: (offset: Offset, value: String)]],
-        hadUncleanElection: Bool
+        of topic: SharedTopic, rows: [[String: (offset: Offset, value: String)]]
     ) throws {
         guard let lake, let life = random.pick(nodes).life else { return }
         let flush = Lock<(isAsked: Bool, isDone: Bool)>((false, false))
@@ -41,24 +39,9 @@ extension ClusterWorld {
         let stored = try StoredUpserts(table, in: lake, under: store == nil ? "" : "lake/")
         note("\(stored.sizes), version \(table.pointer.version)")
         for (index, newest) in rows.enumerated() {
-            let markers = hadUncleanElection ? lostMarkers[index] : nil
-            let problem = stored.problem(in: Int32(index), against: newest, markers) {
-                hadUncleanElection && isLost($0, of: topic)
-            }
+            let losses = electionLosses.isEmpty ? nil : electionLosses[index]
+            let problem = stored.problem(in: Int32(index), against: newest, after: losses)
             try hold("LK1", problem == nil, "the table of \(topic.name)-\(index): \(problem ?? "")")
         }
-    }
-
-    /// Whether the leader's log lacks the record's epoch at its offset.
-    private func isLost(_ record: StoredUpserts.Record, of topic: SharedTopic) -> Bool {
-        let epoch = LeaderEpoch(rawValue: record.epoch)
-        let replicas = nodes.compactMap {
-            $0.life?.broker.core.replica(of: topic.id, record.partition)
-        }
-        guard let leader = replicas.first(where: { $0.status.isLeader }) else { return false }
-        guard let end = try? leader.endOffset(forEpoch: epoch, currentLeaderEpoch: .none) else {
-            return true
-        }
-        return end.epoch != epoch || end.endOffset.rawValue <= record.offset
     }
 }

@@ -62,7 +62,7 @@ package final class ClusterWorld: SeededWorld {
     let hasKeys: Bool
     var keys: (topic: SharedTopic, writer: SimulatedKeyWriter)?
     /// By partition, if a keyed topic has unclean elections.
-    var lostMarkers: [LostMarkers] = []
+    var electionLosses: [ElectionLosses] = []
     let hasGroups: Bool
     var groups: GroupClients?
     let hasQueues: Bool
@@ -208,7 +208,7 @@ package final class ClusterWorld: SeededWorld {
         life.planTurn()
         life.planMarkers()
         try checkers.check(life)
-        for markers in lostMarkers { markers.watch(life) }
+        for losses in electionLosses { losses.watch(life) }
         for topic in recordTopics { checkers.records.check(topic, at: life, store) }
         try checkers.records.throwBreach()
         life.planSync(within: 100 * node.slowdown..<3_000 * node.slowdown)

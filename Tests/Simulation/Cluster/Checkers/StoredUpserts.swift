@@ -75,10 +75,10 @@ struct StoredUpserts {
 
     /// That, or how a partition differs from the newest committed records of the keys that are not deleted.
     ///
-    /// A key may differ only if its last change `isLost` by an unclean election, or the marker of its last record is.
+    /// A key may differ only if an unclean election has lost its last change, or the marker of its last record.
     func problem(
         in partition: Int32, against newest: [String: (offset: Offset, value: String)],
-        _ markers: LostMarkers?, isLost: (Record) -> Bool
+        after losses: ElectionLosses?
     ) -> String? {
         if let contradiction { return contradiction }
         let changes = binlog.map(\.record).filter { $0.partition == partition }
@@ -86,15 +86,15 @@ struct StoredUpserts {
         let byKey = Dictionary(grouping: changes) { String(decoding: $0.key, as: UTF8.self) }
         for key in Set(newest.keys).union(byKey.keys).sorted() {
             let own = byKey[key] ?? []
-            let kept = own.last { !isLost($0) }
-            if markers?.explain(key, inTable: kept, inLog: newest[key]) == true { continue }
+            let kept = own.last { losses?.contain($0) != true }
+            if losses?.explain(key, inTable: kept, inLog: newest[key]) == true { continue }
             func fits(_ change: Record) -> Bool {
                 guard let wanted = newest[key] else { return change.value == nil }
                 return change.offset == wanted.offset.rawValue
                     && change.value == Array(wanted.value.utf8)
             }
             guard let last = own.last, newest[key] == nil || own.contains(where: fits),
-                fits(last) || isLost(last)
+                fits(last) || last != kept
             else {
                 return
                     "\(key) ends with \(own.suffix(3)), and in the log with \(newest[key] as Any)"

@@ -2,6 +2,7 @@ internal import Bytes
 internal import ClusterBroker
 internal import ClusterController
 internal import ClusterMetadata
+internal import ClusterRaft
 internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
@@ -71,10 +72,16 @@ package final class KeyedWorld: SeededWorld {
     /// The leader of partition 0 commits records alone, and is then replaced by its follower.
     private func electUncleanly(in topic: SharedTopic) throws {
         var state: PartitionImage? { world.newestImage?.topics[topic.id]?.partition(0) }
-        world.lostMarkers = zip(topic.partitions, writers).map {
-            LostMarkers(in: $0, of: topic.id, by: $1)
+        world.electionLosses = zip(topic.partitions, writers).map {
+            ElectionLosses(in: $0, of: topic.id, by: $1)
         }
         try world.pass(world.random.number(in: 100..<1500))
+        // A quorum of two would stop with the first kill.
+        try world.wait("a node does not become a voter") {
+            world.nodes.compactMap(\.life).allSatisfy {
+                $0.broker.quorum.describe(now: $0.wallTime).voters.count == 3
+            }
+        }
         guard let first = state, let leader = world.node(withID: first.leader),
             let follower = world.nodes.first(where: {
                 $0 !== leader && first.replicas.contains($0.id)
@@ -164,6 +171,6 @@ package final class KeyedWorld: SeededWorld {
                 newest.value.map { (offset: newest.offset, value: $0) }
             }
         }
-        try world.settleUpserts(of: topic, rows: rows, hadUncleanElection: isUnclean)
+        try world.settleUpserts(of: topic, rows: rows)
     }
 }

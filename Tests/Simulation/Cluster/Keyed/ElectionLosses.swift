@@ -5,11 +5,13 @@ internal import ClusterMetadata
 internal import ClusterReplication
 internal import KafkaProtocol
 internal import LogEngine
+internal import Syscalls
 
-/// The transactions of a partition that were open in the log of a leader after its unclean election.
-///
-/// Their markers may be lost. The log then takes the producer's next marker for theirs, while a table may have read the true one.
-final class LostMarkers {
+/// What unclean elections have taken from a partition: records, and markers of transactions.
+final class ElectionLosses {
+    /// One that was open in the log of such a leader.
+    ///
+    /// If its marker is lost, the log takes the producer's next one, while a table may have read the true one.
     private struct Transaction {
         let key: String
         let value: String?
@@ -20,6 +22,8 @@ final class LostMarkers {
     private let topic: Uuid
     private let partition: Int32
     private let writer: SimulatedKeyWriter
+    /// Those of the newest leader's log; the leader itself forgets the ones that are only in the tier.
+    private var epochs: EpochHistory = EpochHistory()
     private var lastElection: LeaderEpoch = .none
     private var transactions: [Transaction] = []
 
@@ -29,12 +33,18 @@ final class LostMarkers {
 
     /// Looks at a node after any event there.
     func watch(_ life: SimulatedProcess) {
-        guard let election = life.broker.image.topics[topic]?.partition(partition)?.uncleanEpoch,
-            election > lastElection, let replica = life.broker.replica(of: topic, partition),
-            replica.status.isLeader, replica.status.leaderEpoch >= election,
+        guard let image = life.broker.image.topics[topic]?.partition(partition),
+            image.leaderEpoch > epochs.latest?.epoch ?? .none,
+            let replica = life.broker.replica(of: topic, partition),
+            replica.status.isLeader, replica.status.leaderEpoch == image.leaderEpoch,
             let producers = try? replica.producers()
         else { return }
-        lastElection = election
+        let local: [EpochHistory.Entry] = replica.state.withLock { $0.log?.epochs.entries ?? [] }
+        epochs.truncateFromEnd(to: local.first?.startOffset ?? replica.status.endOffset)
+        for entry in local { epochs.assign(entry.epoch, at: entry.startOffset) }
+        epochs.assign(image.leaderEpoch, at: replica.status.endOffset)
+        guard image.uncleanEpoch > lastElection else { return }
+        lastElection = image.uncleanEpoch
         for producer in producers {
             guard let start = producer.transactionStart,
                 let (key, value) = writer.transactions[
@@ -47,7 +57,13 @@ final class LostMarkers {
         }
     }
 
-    /// Whether a key ends with the record of such a transaction in the table or in the log, and with no later one in the other.
+    /// Whether the newest leader's log lacks the record's epoch at its offset.
+    func contain(_ record: StoredUpserts.Record) -> Bool {
+        epochs.epoch(at: Offset(rawValue: record.offset)).map { $0.rawValue != record.epoch }
+            ?? false
+    }
+
+    /// Whether a key ends with the record of an open transaction in the table or in the log, and with no later one in the other.
     func explain(
         _ key: String, inTable last: StoredUpserts.Record?,
         inLog newest: (offset: Offset, value: String)?
