@@ -14,7 +14,7 @@ extension Replica {
     package func holdForTable(among tables: LakeTables, unlessOnDisk: Bool) {
         let position = position(among: tables)
         state.withLock { state in
-            state.tablePosition = unlessOnDisk && !state.configuration.copiesToTier ? nil : position
+            (state.tablePosition, state.isShortOfRoom) = (position, unlessOnDisk)
         }
     }
 
@@ -40,8 +40,20 @@ extension Replica {
 extension Replica.State {
     /// Retention and compaction leave the records from here on alone, because the topic's table lacks them.
     var heldStart: Offset {
-        guard configuration.table != nil, let tablePosition else { return Offset(rawValue: .max) }
+        guard configuration.table != nil, !isShortOfRoom || configuration.copiesToTier else {
+            return Offset(rawValue: .max)
+        }
         return resumption(of: tablePosition).position.nextOffset
+    }
+
+    /// The tier may copy the records before it.
+    ///
+    /// Only the epochs on the disks show where a table must go on after an unclean election. So the new leader's records
+    /// stay out of the tier, and thus on all disks, until the table has found them.
+    var tierLimit: Offset {
+        let known = max(tablePosition.lastEpoch, tier?.pointer?.lastEpoch ?? .none)
+        return known < uncleanEpoch && !isShortOfRoom
+            ? min(lastStableOffset, heldStart) : lastStableOffset
     }
 
     fileprivate func resumption(of position: LakeTable.Position) -> TableResumption {

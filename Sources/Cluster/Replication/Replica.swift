@@ -52,8 +52,8 @@ package final class Replica: Sendable {
         var tier: ReplicaTier? { didSet { if tier?.log == nil { usage.begin() } } }
         /// Records before it were deleted, as the checkpoint says or clients have asked for since.
         var recordedStart = Offset.zero
-        /// How far the topic's table is known to have come; nil if nothing waits for it.
-        var tablePosition: LakeTable.Position? = LakeTable.Position()
+        /// How far the topic's table is known to have come.
+        var tablePosition: LakeTable.Position = LakeTable.Position()
         /// The index of keys still needs the tombstones from here on.
         var indexedEnd: Offset = Offset(rawValue: .max)
         package var service = Service.online { didSet { usage.noteFault() } }
@@ -75,6 +75,8 @@ package final class Replica: Sendable {
         var hasSuccessor = false
         /// Whether other brokers have copies, so that what is not committed may be truncated.
         var isShared = false
+        /// Its disk is too full to keep records for the table.
+        var isShortOfRoom: Bool = false
         /// What consumers see ends here; it never goes back in an epoch.
         var highWatermark: Offset
         /// All before it is on this broker's disk.

@@ -204,7 +204,7 @@ private final class Work: TierObserver {
         }
         let round = TierRound(
             log, view: local.view(), epochs: local.epochs, pointer: view.pointer,
-            stableOffset: view.lastStableOffset, startOffset: view.startOffset,
+            stableOffset: view.copyLimit, startOffset: view.startOffset,
             configuration: configuration, compacted: copying.takeCompacted(at: now),
             keepingFrom: view.heldStart)
         return .round(round, view.leaderEpoch)

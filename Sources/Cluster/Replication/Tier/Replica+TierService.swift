@@ -18,7 +18,8 @@ package struct TierView {
     /// Nil where it failed to open.
     package let log: PartitionLog?
     package let startOffset: Offset
-    package let lastStableOffset: Offset
+    /// The records before it are stable, and may be copied.
+    package let copyLimit: Offset
     /// The topic's table lacks the records from here on.
     package let heldStart: Offset
     package let pointer: TierPointer?
@@ -50,7 +51,7 @@ extension Replica {
             var view = TierView(
                 isOnline: state.isOnline, isLeading: state.isLeading,
                 leaderEpoch: state.leaderEpoch, configuration: state.configuration, log: state.log,
-                startOffset: state.startOffset, lastStableOffset: state.lastStableOffset,
+                startOffset: state.startOffset, copyLimit: state.tierLimit,
                 heldStart: state.heldStart, pointer: tier.pointer, confirmedEnd: tier.confirmedEnd,
                 unreadable: state.unreadable)
             let result = body(observer, &view)
