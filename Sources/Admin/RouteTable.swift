@@ -60,7 +60,7 @@ package struct RouteTable: Sendable {
         (request.address, request.hasLeft) = (client.address, client.hasLeft)
         request.query = query.map { ($0.name.percentDecoded, $0.value.percentDecoded) }
         request.headers = headers.map { ($0.name.lowercased(), $0.value) }
-        let asked = segments(of: path).map(\.percentDecoded)
+        let asked = segments(of: path).map { $0.percentDecoded }
         request.segments = asked.filter { !$0.isEmpty }
         if asksForConsole(request) { request.segments = ["console"] }
         let ofPath = pages.filter { parameters(of: $0, in: asked) != nil }

@@ -18,7 +18,13 @@ struct rocks_store {
     /// Calls hold it for reading, and closing for writing.
     pthread_rwlock_t use;
     void *database;
+    /// Writes take turns, and draw from `random`.
+    pthread_mutex_t turn;
+    unsigned random;
 };
+
+/// The kinds of changes.
+enum { PUT, REMOVE, REMOVE_RANGE, MERGE };
 
 /// Each release has another name, and distributions link the plain one only in their packages for developers.
 static void *find_library(void) {
@@ -60,7 +66,7 @@ static bool load(void) {
     "table_cache_numshardbits=0;memtable_whole_key_filtering=true;memtable_prefix_bloom_size_ratio=0.02;"              \
     "periodic_compaction_seconds=604800;avoid_flush_during_shutdown=true;allow_fallocate=false;"                       \
     "info_log_level=WARN_LEVEL;keep_log_file_num=1;max_log_file_size=1048576;max_manifest_file_size=8388608;"          \
-    "stats_dump_period_sec=0;stats_persist_period_sec=0;max_file_opening_threads=1;max_successive_merges=16;"          \
+    "stats_dump_period_sec=0;stats_persist_period_sec=0;max_file_opening_threads=1;"                                   \
     "block_based_table_factory={block_cache={capacity=%zu;num_shard_bits=2;high_pri_pool_ratio=0.8};"                  \
     "cache_index_and_filter_blocks=true;index_type=kTwoLevelIndexSearch;partition_filters=true;"                       \
     "filter_policy=bloomfilter:10:false;checksum=kXXH3}"
@@ -79,10 +85,11 @@ char *rocks_open(const char *folder, size_t memory, rocks_store **store) {
     lib.options_destroy(defaults);
     if (error)
         return error;
-    *store = malloc(sizeof **store);
+    *store = calloc(1, sizeof **store);
     if (!*store)
         abort();
     pthread_rwlock_init(&(*store)->use, NULL);
+    pthread_mutex_init(&(*store)->turn, NULL);
     (*store)->database = database;
     return NULL;
 }
@@ -130,12 +137,29 @@ char *rocks_scan(rocks_store *store, const uint8_t *start, size_t start_count, c
     return leave(store, error);
 }
 
-/// Has the files of removed ranges rewritten soon; no later write may come near them.
-static void free_ranges(void *database, const uint32_t *shapes, size_t changes, const uint8_t *bytes, char **error) {
+/// Replaces the merges of a key by their result, because a read visits each of them.
+///
+/// It follows one merge in 64. RocksDB's own `max_successive_merges` searches for the key at each merge, which makes
+/// writes a third slower.
+static void fold(void *database, const uint8_t *key, size_t key_count, char **error) {
+    void *found = lib.get_pinned(database, reading, key, key_count, error);
+    if (!found)
+        return;
+    size_t count;
+    const uint8_t *value = lib.pinnableslice_value(found, &count);
+    lib.put(database, writing, key, key_count, value, count, error);
+    lib.pinnableslice_destroy(found);
+}
+
+/// Follows a write, and changes no value.
+static void tidy(rocks_store *store, const uint32_t *shapes, size_t changes, const uint8_t *bytes, char **error) {
     for (; changes-- && !*error; bytes += shapes[1] + shapes[2], shapes += 3)
-        if (shapes[0] == 2) {
-            lib.flush(database, flushing, error);
-            lib.suggest_compact_range(database, bytes, shapes[1], bytes + shapes[1], shapes[2], error);
+        if (shapes[0] == MERGE && rand_r(&store->random) < RAND_MAX / 64)
+            fold(store->database, bytes, shapes[1], error);
+        else if (shapes[0] == REMOVE_RANGE) {
+            // No later write may come near the range, and have its files rewritten.
+            lib.flush(store->database, flushing, error);
+            lib.suggest_compact_range(store->database, bytes, shapes[1], bytes + shapes[1], shapes[2], error);
         }
 }
 
@@ -146,17 +170,19 @@ char *rocks_write(rocks_store *store, const uint32_t *shapes, size_t changes, co
     void *batch = lib.writebatch_create();
     const uint8_t *key = bytes;
     for (const uint32_t *shape = shapes; shape < shapes + 3 * changes; key += shape[1] + shape[2], shape += 3)
-        if (shape[0] == 0)
+        if (shape[0] == PUT)
             lib.writebatch_put(batch, key, shape[1], key + shape[1], shape[2]);
-        else if (shape[0] == 1)
+        else if (shape[0] == REMOVE)
             lib.writebatch_delete(batch, key, shape[1]);
-        else if (shape[0] == 3)
+        else if (shape[0] == MERGE)
             lib.writebatch_merge(batch, key, shape[1], key + shape[1], shape[2]);
         else
             lib.writebatch_delete_range(batch, key, shape[1], key + shape[1], shape[2]);
+    pthread_mutex_lock(&store->turn);
     lib.write(store->database, writing, batch, &error);
+    tidy(store, shapes, changes, bytes, &error);
+    pthread_mutex_unlock(&store->turn);
     lib.writebatch_destroy(batch);
-    free_ranges(store->database, shapes, changes, bytes, &error);
     return leave(store, error);
 }
 
@@ -187,6 +213,7 @@ void rocks_close(rocks_store *store) {
 void rocks_free(rocks_store *store) {
     rocks_close(store);
     pthread_rwlock_destroy(&store->use);
+    pthread_mutex_destroy(&store->turn);
     free(store);
 }
 

@@ -35,6 +35,7 @@
     F(void, writebatch_delete, void *, const uint8_t *, size_t)                                                        \
     F(void, writebatch_delete_range, void *, const uint8_t *, size_t, const uint8_t *, size_t)                         \
     F(void, writebatch_destroy, void *)                                                                                \
+    F(void, put, void *, const void *, const uint8_t *, size_t, const uint8_t *, size_t, char **)                      \
     F(void, write, void *, const void *, void *, char **)                                                              \
     F(void, suggest_compact_range, void *, const uint8_t *, size_t, const uint8_t *, size_t, char **)                  \
     F(int, property_int, void *, const char *, uint64_t *)

@@ -43,11 +43,11 @@ import Testing
         }
         let store = try open()
         try write(to: store) { $0.put([1], slot(1, 0) + slot(2, 0)) }
-        for byte: UInt8 in 1...50 {
-            if byte % 20 == 1 { try store.sync() }
+        for byte: UInt8 in 1...250 {
+            if byte % 100 == 1 { try store.sync() }
             try write(to: store) { $0.merge([1], slot: slot(2, byte)) }
         }
-        #expect(try store.get([1]) == slot(2, 50) + slot(1, 0))
+        #expect(try store.get([1]) == slot(2, 250) + slot(1, 0))
     }
 
     @Test func `what was synced is there after a close, and damage to it is an error`() throws {

@@ -37,6 +37,10 @@ package struct IndexedField: Sendable, Equatable {
         // A mask also hides the headers, the strings with JSON and the unknown fields of Protobuf that lie on its way.
         let isOnWay = zip(own, names(mask.path)).allSatisfy { $1 == "*" || $0 == $1 }
         guard !isOnWay, !own.contains("@unknown") else { return true }
+        // Avro's unions and Protobuf's `Any` wrap such a string in a member of their own.
+        let isWrapped = ["string", "bytes", "value"].contains(own[own.count - 1])
+        let wrapper = isWrapped ? IndexedField(path.dropLast().joined(separator: ".")) : nil
         return own.contains(last) || hidden.contains(own[own.count - 1])
+            || wrapper?.reveals(mask) == true
     }
 }

@@ -156,10 +156,10 @@ def test_a_masked_field_is_neither_shown_nor_searched(api):
 
 
 def test_a_field_on_the_way_of_a_mask_is_not_searched(api):
-    index = indexed(api, "wide", 1, "key,headers.login,value.text")
+    index = indexed(api, "wide", 1, "key,headers.login,value.text,value.text.string")
     put(api, "wide", {"k": {"text": '{"pin":1}'}}, headers={"login": '{"pin":1}'})
     assert "pin" not in json.dumps(index.get("k"))
-    for field in "headers.login", "value.text":
+    for field in "headers.login", "value.text", "value.text.string":
         api.get("/topics/wide/keys", field=field, value='{"pin":1}', status=403)
 
 

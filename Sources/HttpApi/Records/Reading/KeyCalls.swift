@@ -170,7 +170,8 @@ final class KeyCalls {
         try found.show { record, place, partition in
             let json = try query.writer.text(of: record, at: place, in: partition)
             try query.memory.need(2 * (text.count + json.count), for: .page)
-            text += json.dropLast()
+            text += json
+            text.removeLast()
         }
         writeOthers(of: found)
         text.append(UInt8(ascii: "}"))
