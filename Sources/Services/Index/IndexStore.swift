@@ -20,6 +20,7 @@ final class IndexStore: Sendable {
     }
 
     static let folder: String = "key-index"
+    private static let leastFreeBytes: Int64 = 1 << 30
 
     private let kind: any KeyStore.Type
     private let disk: any Disk
@@ -34,6 +35,12 @@ final class IndexStore: Sendable {
     }
 
     var view: View { state.withLock { $0 } }
+
+    /// Indexes leave the last room of the disk to the logs.
+    var mayGrow: Bool {
+        guard let space = try? disk.space() else { return true }
+        return space.available >= min(Self.leastFreeBytes, space.total / 20)
+    }
 
     /// The store; the first call opens it and reads the marks.
     func open() throws(KeyStoreError) -> any KeyStore {
@@ -75,15 +82,19 @@ final class IndexStore: Sendable {
         }
     }
 
-    func remove(_ topic: Uuid) throws(KeyStoreError) {
+    /// Takes one batch for all, because each costs a sync.
+    func remove(_ topics: [Uuid]) throws(KeyStoreError) {
+        guard !topics.isEmpty else { return }
         state.withLock { view in
-            view.topics[topic] = nil
+            for topic in topics { view.topics[topic] = nil }
             view.era += 1
         }
-        let keys = IndexKeys(topic)
         var batch = KeyBatch()
-        batch.remove(keys.marks)
-        batch.remove(from: keys.prefix, below: IndexKeys.end(of: keys.prefix))
+        for topic in topics {
+            let keys = IndexKeys(topic)
+            batch.remove(keys.marks)
+            batch.remove(from: keys.prefix, below: IndexKeys.end(of: keys.prefix))
+        }
         try open().write(batch)
     }
 

@@ -82,10 +82,8 @@ final class Indexer: @unchecked Sendable {
         for old in topics where !planned.contains(where: { $0 === old }) { old.end(on: broker) }
         if planned.isEmpty, plannedAt == nil || !topics.isEmpty { work.store.destroy() }
         (topics, plannedAt) = (planned, image.offset)
-        for stored in work.store.view.topics.keys
-        where !planned.contains(where: { $0.topic == stored }) {
-            try work.store.remove(stored)
-        }
+        let kept = Set(planned.map { $0.topic })
+        try work.store.remove(work.store.view.topics.keys.filter { !kept.contains($0) })
     }
 
     private func indexer(of topic: TopicImage, _ wanted: TopicMarks) throws(KeyStoreError)
@@ -99,7 +97,7 @@ final class Indexer: @unchecked Sendable {
         _ = try work.store.open()
         if let stored = work.store.view.topics[topic.id] {
             if stored.fields == wanted.fields { return TopicIndexer(topic, stored, work) }
-            try work.store.remove(topic.id)
+            try work.store.remove([topic.id])
         }
         return TopicIndexer(topic, wanted, work)
     }

@@ -135,6 +135,7 @@ final class TopicIndexer {
         _ replica: Replica, _ log: StableRecords, _ mark: inout PartitionMark,
         into changes: inout IndexChanges
     ) throws(LogSetback) -> Bool {
+        guard work.store.mayGrow else { throw .lasting("the disk of the index is nearly full") }
         let page = try StablePage(
             of: replica, log, at: mark.next, maxBytes: IndexChanges.usualBytes)
         var knowsSchemas = true

@@ -93,6 +93,7 @@ struct Get: ParsableCommand {
                 "\(subject): \(message ?? "")",
                 advice:
                     "`strom config set --topic \(topic) strom.index=key\(by.map { ",\($0.key)" } ?? "")` makes one."
+                    + (by == nil ? "" : " Also name the indexed fields that are to stay.")
             )
         } catch let error as RegistryError {
             throw Failure(error)
