@@ -205,7 +205,13 @@ struct Lookup {
                     hit.body = [0]
                 } else if hit.body.isEmpty, !entry.isTombstone {
                     guard mayBlock else { throw .later }
-                    hit.body = try Self.body(at: entry.offset, in: sources[place])
+                    do throws(Stop) {
+                        hit.body = try Self.body(at: entry.offset, in: sources[place])
+                    } catch {
+                        // The tier's cache may not hold all records at once, so the asker comes again for the rest.
+                        guard case .later = error, response.answeredKeys > 0 else { throw error }
+                        return
+                    }
                 }
                 byteCount += 32 + hit.body.count
                 response.hits.append(hit)
