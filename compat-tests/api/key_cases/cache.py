@@ -140,3 +140,14 @@ def test_records_in_the_tier_are_indexed_and_read(api):
     until(has_left_the_disk, "the upload", 60, pause=0.2)
     command(api, "config", "set", "--topic", "cold", "strom.index=key")
     assert index_of(api, "cold").get("k")["value"] == "x" * 5000
+
+
+def test_one_look_up_reads_from_many_objects_of_the_tier(api):
+    values = {f"k{n}": f"{n:04}" * 1000 for n in range(60)}
+    index = indexed(api, "far", 1, "key", "remote.storage.enable=true", "segment.ms=1")
+    for key, value in values.items():
+        put(api, "far", {key: value})
+    assert index.get("k59")
+    command(api, "config", "set", "--topic", "far", "local.retention.ms=1")
+    until(lambda: len(list(pathlib.Path(api.broker.data, "far-0").glob("*.log"))) < 3, "the uploads", 60, pause=0.2)
+    assert table(api.post("/topics/far/keys", {"keys": list(values)})["records"]) == values
