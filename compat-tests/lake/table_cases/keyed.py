@@ -63,13 +63,16 @@ def folder_of(broker, name):
     return f"{broker.data}/lake/{location.split('/', 3)[3]}" if location.startswith("s3://") else location.removeprefix("file://")
 
 
-def readings(broker, name):
-    """The table as each reader has it."""
-    folder = folder_of(broker, name)
-    yield "pyiceberg", catalog(broker).load_table(("strom", name)).scan().to_arrow()
-    yield "DuckDB", attached(broker).execute(f"FROM lake.strom.{name}").to_arrow_table()
-    yield "deltalake", DeltaTable(folder).to_pyarrow_table(engine="datafusion")
-    yield "DuckDB by Delta", duck("delta").execute(f"FROM delta_scan('{folder}')").to_arrow_table()
+def readings(broker, name, s3=None):
+    """The table as each reader has it. `s3` is the server of a bucket."""
+    folder, sql = status(broker, name)["location"] if s3 else folder_of(broker, name), attached(broker)
+    if s3:
+        sql.execute(s3.for_duckdb)
+    yield "pyiceberg", catalog(broker, **(s3.for_iceberg if s3 else {})).load_table(("strom", name)).scan().to_arrow()
+    yield "DuckDB", sql.execute(f"FROM lake.strom.{name}").to_arrow_table()
+    yield "deltalake", DeltaTable(folder, storage_options=s3 and s3.for_delta).to_pyarrow_table(engine="datafusion")
+    if not s3:
+        yield "DuckDB by Delta", duck("delta").execute(f"FROM delta_scan('{folder}')").to_arrow_table()
 
 
 def agree(broker, topic, records):

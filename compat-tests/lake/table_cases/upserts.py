@@ -36,8 +36,8 @@ def pairs_in(table):
     return sorted(f"{key.decode()}:{value}" for key, value in zip(table["__key"].to_pylist(), table["value"].to_pylist()))
 
 
-def all_read(broker, pairs):
-    for reader, table in readings(broker, "t"):
+def all_read(broker, pairs, s3=None, name="t"):
+    for reader, table in readings(broker, name, s3):
         assert pairs_in(table) == sorted(pairs.split()), (reader, pairs_in(table)[:20])
 
 
