@@ -48,20 +48,35 @@ package struct ParquetReader {
     /// Appends the rows of a row group to `rows`, matching fields by id.
     ///
     /// Columns that `rows` lacks are not read. Fields that the file lacks, at any depth, are null.
-    /// After an error `rows` is empty.
-    package func read(rowGroup: Int, into rows: inout RowGroup, source: Source)
-        throws(ParquetError)
-    {
+    /// With `chosen`, it takes only the rows with these ascending numbers. After an error `rows` is empty.
+    package func read(
+        rowGroup: Int, only chosen: [Int]? = nil, into rows: inout RowGroup, source: Source
+    ) throws(ParquetError) {
+        let count: Int = chosen?.count ?? rowGroups[rowGroup].rowCount
         rows.discardRow()
         do {
             for (index, leaf) in rows.leaves.enumerated() {
-                try fill(&rows[index], of: leaf, from: rowGroup, source: source)
+                if leaf.definition > 0, lacksColumn(of: leaf) {
+                    for _ in 0..<count { rows[index].appendLevels(repetition: 0, definition: 0) }
+                } else if let chosen, count < rowGroups[rowGroup].rowCount {
+                    var all = ColumnBuffer(width: leaf.type.width, definition: leaf.definition)
+                    try fill(&all, of: leaf, from: rowGroup, source: source)
+                    rows[index].append(rows: chosen, of: all)
+                } else {
+                    try fill(&rows[index], of: leaf, from: rowGroup, source: source)
+                }
             }
         } catch {
             rows.removeAll()
             throw error
         }
-        rows.endRows(rowGroups[rowGroup].rowCount)
+        rows.endRows(count)
+    }
+
+    /// Whether the file has neither the leaf nor a field around it.
+    private func lacksColumn(of leaf: Leaf) -> Bool {
+        footer.firstLeaves[leaf.id] == nil
+            && leaf.enclosures.allSatisfy { footer.firstLeaves[$0.id] == nil }
     }
 
     private func fill(
@@ -85,14 +100,8 @@ package struct ParquetReader {
     private func fillWithNulls(
         _ buffer: inout ColumnBuffer, of leaf: Leaf, from rowGroup: Int, source: Source
     ) throws(ParquetError) {
-        guard let known = leaf.enclosures.last(where: { footer.firstLeaves[$0.id] != nil }) else {
-            guard leaf.definition > 0 else { throw Self.differs(leaf) }
-            for _ in 0..<rowGroups[rowGroup].rowCount {
-                buffer.appendLevels(repetition: 0, definition: 0)
-            }
-            return
-        }
-        guard known.isStruct, leaf.definition > known.definition,
+        guard let known = leaf.enclosures.last(where: { footer.firstLeaves[$0.id] != nil }),
+            known.isStruct, leaf.definition > known.definition,
             let index = footer.firstLeaves[known.id], index < footer.columns.count
         else { throw Self.differs(leaf) }
         let column = footer.columns[index]

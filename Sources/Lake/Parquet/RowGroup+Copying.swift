@@ -26,15 +26,7 @@ package struct RowStarts {
 extension RowGroup {
     /// Appends some rows of a group with the same fields; their numbers ascend.
     package mutating func append(rows chosen: [Int], of source: borrowing RowGroup) {
-        for leaf in leaves.indices {
-            var (row, mark): (Int, Mark) = (0, (0, 0))
-            for wanted in chosen {
-                for _ in row..<wanted { mark = source[leaf].end(ofRowAt: mark) }
-                let end = source[leaf].end(ofRowAt: mark)
-                self[leaf].append(rowOf: source[leaf], from: mark, to: end)
-                (row, mark) = (wanted + 1, end)
-            }
-        }
+        for leaf in leaves.indices { self[leaf].append(rows: chosen, of: source[leaf]) }
         endRows(chosen.count)
     }
 
@@ -72,6 +64,17 @@ extension RowGroup {
 private typealias Mark = (levels: Int, values: Int)
 
 extension ColumnBuffer {
+    /// Appends the rows with these ascending numbers.
+    mutating func append(rows chosen: [Int], of source: borrowing ColumnBuffer) {
+        var (row, mark): (Int, Mark) = (0, (0, 0))
+        for wanted in chosen {
+            for _ in row..<wanted { mark = source.end(ofRowAt: mark) }
+            let end = source.end(ofRowAt: mark)
+            append(rowOf: source, from: mark, to: end)
+            (row, mark) = (wanted + 1, end)
+        }
+    }
+
     fileprivate func end(ofRowAt start: Mark) -> Mark {
         let entries = levels.bytes
         let plain = PlainValues(values.bytes, width: width)

@@ -6,10 +6,13 @@ import Parquet
 /// A data file of a table, open for reading.
 struct StoredFile {
     private let key: String
-    private let source: ParquetReader.Source
+    private let size: Int
+    private let fetch: Fetch
     private let reader: ParquetReader
 
-    /// A smaller file is fetched with one request.
+    private typealias Fetch = (Range<Int>) throws -> [UInt8]
+
+    /// A smaller file is fetched with one request, and so are neighbouring columns of a larger one.
     private static let smallBytes = 1 << 20
 
     init(_ file: DataFile, in folder: TableFolder) throws(LakeFault) {
@@ -20,11 +23,12 @@ struct StoredFile {
         } catch {
             throw LakeFault(error)
         }
-        self.key = key
-        source = { [whole] range, buffer in
-            let bytes = try whole?.bytes(in: range) ?? folder.store.read(key, in: range)
-            buffer.append(unsafe bytes.span.bytes)
+        let fetch: Fetch = { [whole] range in
+            try whole?.bytes(in: range) ?? folder.store.read(key, in: range)
         }
+        (self.key, self.size) = (key, size)
+        self.fetch = fetch
+        let source = Self.source(fetch, aheadUpTo: 0)
         do throws(ParquetError) {
             reader = try ParquetReader(byteCount: size, source: source)
         } catch {
@@ -36,11 +40,33 @@ struct StoredFile {
     var rowGroups: [(rowCount: Int, byteCount: Int)] { reader.rowGroups }
 
     /// Appends the columns that `rows` has.
-    func read(rowGroup: Int, into rows: inout RowGroup) throws(LakeFault) {
+    ///
+    /// `chosen` has the ascending numbers of rows that are copied with all columns, so it reads ahead.
+    func read(rowGroup: Int, only chosen: [Int]? = nil, into rows: inout RowGroup)
+        throws(LakeFault)
+    {
+        let source = Self.source(fetch, aheadUpTo: chosen == nil ? 0 : size)
         do throws(ParquetError) {
-            try reader.read(rowGroup: rowGroup, into: &rows, source: source)
+            try reader.read(rowGroup: rowGroup, only: chosen, into: &rows, source: source)
         } catch {
             throw Self.fault(error, at: key)
+        }
+    }
+
+    /// It fetches more than it is asked for, though not from `limit` on.
+    private static func source(_ fetch: @escaping Fetch, aheadUpTo limit: Int)
+        -> ParquetReader.Source
+    {
+        var (start, held): (Int, [UInt8]) = (0, [])
+        return { range, buffer in
+            if range.lowerBound < start || range.upperBound > start + held.count {
+                (start, held) = (range.lowerBound, [])
+                let end: Int = max(range.upperBound, min(start + Self.smallBytes, limit))
+                held = try fetch(start..<end)
+            }
+            let part: ArraySlice<UInt8> = held[(range.lowerBound - start)...].prefix(range.count)
+            let bytes: [UInt8] = part.count == held.count ? held : Array(part)
+            buffer.append(unsafe bytes.span.bytes)
         }
     }
 

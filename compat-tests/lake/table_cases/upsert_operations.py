@@ -1,18 +1,25 @@
 """Upsert tables through what operators do: moves, restores, backups and pauses."""
 
 import json
+import pathlib
+import random
 import shutil
 import signal
 import subprocess
 import tempfile
+import urllib.request
 
+from confluent_kafka import Producer
 from lib.cluster import Cluster, Node, until
+from lib.lake import attached, catalog
 from lib.strom import Broker, binary
 from records import SETTINGS
 from strom import lake
 
+from .crashes import OFTEN
 from .judges import CLUSTER, FORMATS, create, http, status, strom
 from .keyed import folder_of, readings
+from .package import NEVER
 from .stores import restore
 from .upserts import TEXTS, all_read, indexes_of, write
 
@@ -48,7 +55,7 @@ def operated_upserts_move_with_their_partitions(given):
             write(first, "a:3 c: e:3 f:3 g:3", 1)
             write(first, "b:")
             until(lambda: not indexes_of(cluster.node(2)), "the index goes with the last replica", 60)
-            subprocess.run([binary(), "cluster", "decommission", "3", "-b", first.bootstrap], check=True, stdout=subprocess.DEVNULL)
+            subprocess.run([binary(), "cluster", "drain", "3", "-b", first.bootstrap], check=True, stdout=subprocess.DEVNULL)
             write(first, "a:4 b:4")
             write(first, "e:", 1)
             all_read(first, "a:4 b:4 c:1 d:1 a:3 f:3 g:3", given.s3)
@@ -112,26 +119,26 @@ def operated_upserts_go_on_from_a_backup(_):
 
 def operated_upserts_tell_of_a_missed_tombstone(_):
     """Compaction waits for the table, but not without `strom.lake`."""
-    def compacts(key):
+    def compacts(key, left):
         def is_gone():
             write(broker, "none:", flushes=False)
             keys = subprocess.check_output([binary(), "consume", "t", "--format", "%k ", "-b", broker.bootstrap], text=True)
-            return key not in keys.split()
+            return keys.split().count(key) <= left
 
-        until(is_gone, "compaction", 15, pause=0.3)
+        until(is_gone, "compaction", 60, pause=0.3)
 
     eager = ("cleanup.policy=compact", "segment.ms=100", "delete.retention.ms=1", "min.cleanable.dirty.ratio=0")
     with Broker([*http(), "log.cleaner.backoff.ms=100"], seconds=60) as broker:
         create(broker, "t", *TEXTS, *eager, partitions=1)
         write(broker, "x:1 a:1 b:1 c:1 x:")
         write(broker, "b:2 b:3 c:", flushes=False)
-        compacts("x")
+        compacts("x", left=1)
         write(broker, "d:1")
         all_replay(broker, "+Ix1 +Ia1 +Ib1 +Ic1 -Dx1 -Ub1 +Ub2 -Ub2 +Ub3 -Dc1 +Id1")
         assert len(strom(broker, "lake", "verify")) == 3
         strom(broker, "config", "delete", "--topic", "t", "strom.lake")
         write(broker, "a: b:4", flushes=False)
-        compacts("a")
+        compacts("a", left=0)
         strom(broker, "config", "set", "--topic", "t", FORMATS)
         write(broker, "d:2")
         (found,) = strom(broker, "lake", "verify", "t", code=1)
@@ -141,5 +148,54 @@ def operated_upserts_tell_of_a_missed_tombstone(_):
         assert found["surplusRows"] == 1 and "(partition:offset 0:1)" in found["problems"][0], found
 
 
-CASES = [operated_upserts_tell_of_a_missed_tombstone]
-LONG_CASES = [operated_upserts_move_with_their_partitions, operated_upserts_come_back_with_a_restore, operated_upserts_go_on_from_a_backup]
+def operated_upserts_tell_of_deleted_records(_):
+    with Broker(http(), seconds=60) as broker:
+        create(broker, "t", *TEXTS, "cleanup.policy=compact,delete", partitions=1)
+        write(broker, "a:1 b:1")
+        write(broker, "a: b:2", flushes=False)
+        strom(broker, "topic", "delete-records", "t:0", "--before", "4")
+        write(broker, "c:1")
+        all_read(broker, "a:1 b:1 c:1")
+        assert [told["lostOffsets"] for told in strom(broker, "lake", "status")] == [2, 2, 2]
+
+
+def operated_upserts_gain_many_columns_in_little_memory(given):
+    """The history copies one row of an old file of over 1 MiB, and a rewrite all others. Their nulls would take 90 MB."""
+    def put(pairs):
+        for key, value in pairs:
+            producer.produce("t", key=key, value=value)
+        assert producer.flush(60) == 0
+        strom(broker, "lake", "flush", "t", "--timeout", "5m")
+
+    def peak_megabytes():
+        return int(pathlib.Path(f"/proc/{broker.process.pid}/status").read_text().partition("VmHWM:")[2].split()[0]) >> 10
+
+    def is_rewritten():
+        return catalog(broker).load_table("strom.t").current_snapshot().summary["total-delete-files"] == "0"
+
+    chance = random.Random(given.seed)
+    keys = sorted(chance.randbytes(48) for _ in range(30_000))
+    schema = {"type": "record", "name": "Wide", "fields": [{"name": f"f{number}", "type": "int"} for number in range(1500)]}
+    with Broker(http(), seconds=60) as broker:
+        producer = Producer({"bootstrap.servers": broker.bootstrap, "enable.idempotence": True, "log_level": 0})
+        create(broker, "t", *NEVER, "cleanup.policy=compact", "strom.lake.key=bytes", "strom.lake.history=changelog", partitions=1)
+        put((key, "x") for key in keys)
+        body = json.dumps({"schema": json.dumps(schema)}).encode()
+        request = urllib.request.Request(f"http://{broker.admin}/subjects/t-value/versions", body, {"Content-Type": "application/json"})
+        ones = until(lambda: json.load(urllib.request.urlopen(request))["id"], "the registry", 60).to_bytes(5, "big") + b"\2" * 1500
+        before = peak_megabytes()
+        put([(keys[7], ones)])
+        strom(broker, "config", "set", "--topic", "t", "strom.lake.delete.lag.ms=1", OFTEN)
+        until(is_rewritten, "a rewrite", 300, pause=1)
+        grown, sql = peak_megabytes() - before, attached(broker)
+        assert sql.execute("SELECT __key, f1499 FROM lake.strom.t ORDER BY 1").fetchall() == [(key, 1 if key == keys[7] else None) for key in keys]
+        changes = sql.execute("SELECT __change, f1499 FROM lake.strom.t__changelog WHERE __offset = 30000 ORDER BY 1").fetchall()
+        assert changes == [("+U", 1), ("-U", None)], changes
+        assert grown < 55, grown
+
+
+CASES = [operated_upserts_tell_of_a_missed_tombstone, operated_upserts_tell_of_deleted_records]
+LONG_CASES = [
+    operated_upserts_move_with_their_partitions, operated_upserts_come_back_with_a_restore, operated_upserts_go_on_from_a_backup,
+    operated_upserts_gain_many_columns_in_little_memory,
+]

@@ -61,7 +61,10 @@ struct KeyComparison {
     }
 
     /// Adds its counts; a row before `start` is older than the log.
-    func count(into findings: inout AskLakeResponse.Findings, logStart start: Int64) {
+    ///
+    /// - Returns: the ascending offsets of the surplus rows.
+    func count(into findings: inout AskLakeResponse.Findings, logStart start: Int64) -> [Int64] {
+        var surplus: [Int64] = []
         for entry in entries.values {
             findings.repeatedRows += Int64(max(entry.rowCount - 1, 0))
             if entry.row == (entry.isTombstone ? nil : entry.record) {
@@ -69,11 +72,13 @@ struct KeyComparison {
             } else if entry.hasSuccessor {
                 continue
             } else if let row = entry.row, row.offset >= entry.record?.offset ?? 0 {
-                if row.offset >= start { findings.surplusRows += 1 }
+                if row.offset >= start { surplus.append(row.offset) }
             } else {
                 findings.missingRows += 1
             }
         }
+        findings.surplusRows += Int64(surplus.count)
+        return surplus.sorted(by: <)
     }
 
     private mutating func change(_ key: KeyHash, _ body: (inout Entry) -> Void) {

@@ -14,6 +14,10 @@ final class KeyVerification: @unchecked Sendable {
     private var files: [UpsertFile] = []
     private var partition: Int32 = 0
     private var keys: KeyComparison
+    /// Partition and offset of some surplus rows, by which an operator finds their keys.
+    private var places: [String] = []
+
+    private static let mostPlaces: Int = 20
 
     init(_ inspection: Inspection) {
         (self.inspection, mostKeys) = (
@@ -93,17 +97,23 @@ final class KeyVerification: @unchecked Sendable {
             if let report, !report.isAtEnd, report.nextOffset < report.endOffset {
                 return compare(from: report.nextOffset, in: folder)
             }
-            keys.count(into: &inspection.findings, logStart: report?.startOffset ?? .max)
+            let surplus = keys.count(
+                into: &inspection.findings, logStart: report?.startOffset ?? .max)
+            for row in surplus.prefix(Self.mostPlaces - places.count) {
+                places.append("\(partition):\(row)")
+            }
             if keys.window.upperBound == .max { partition += 1 }
             keys = KeyComparison(from: keys.window.upperBound &+ 1, mostKeys: mostKeys)
             guard partition >= pointer.positions.count else { return read(from: 0, in: folder) }
             let found = inspection.findings
+            if found.surplusRows > places.count { places.append("...") }
+            let named: String = "(partition:offset \(places.joined(separator: ", ")))"
             inspection.conclude([
                 (found.repeatedRows, "rows repeat the keys of others"),
                 (found.missingRows, "keys are not as their last committed records have left them"),
                 (
                     found.surplusRows,
-                    "rows have no committed record, as after an unclean election or a missed tombstone"
+                    "rows have no committed record, as after an unclean election or a missed tombstone \(named)"
                 ),
             ])
         }

@@ -224,6 +224,7 @@ struct TableDraft: Sendable {
                 guard draft.hasChanged(formats: formats.map { $0.name }) else { continue }
                 let now = draft.metadata.date(instant, by: clock)
                 draft.metadata.note(committer: mark, of: draft.change)
+                draft.metadata[.lostOffsets] = metadata[.lostOffsets]
                 let commit = try draft.folder.commit(
                     draft.change, to: draft.metadata, formats: formats, at: now, id: id)
                 metadata.properties[draft.history.propertyName] = draft.folder.name(of: commit.key)

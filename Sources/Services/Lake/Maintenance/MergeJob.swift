@@ -6,7 +6,7 @@ import Syscalls
 
 /// Copies the rows of small files into larger ones, without the deleted rows, and commits that as one change.
 ///
-/// Each step copies one row group. They follow each other, so only one thread uses the job at a time.
+/// Each step copies at most one row group. They follow each other, so only one thread uses the job at a time.
 final class MergeJob: @unchecked Sendable {
     /// A merge in the table, or in the draft's history with this index.
     typealias Piece = (merge: FileMerge, history: Int?)
@@ -20,6 +20,8 @@ final class MergeJob: @unchecked Sendable {
     private var output: (destination: NewFiles, file: FileWriter)?
     private var input: LiveRows?
     private var nextFile: Int = 0
+    /// How many rows it has of the input's present row group.
+    private var copied: Int = 0
     private var change = TableChange()
     /// It does not yield before that time, which counts from its first merge.
     private var shareEnd: Instant?
@@ -73,14 +75,20 @@ final class MergeJob: @unchecked Sendable {
             if let input { input } else { try LiveRows(source, without: deletes, in: folder) }
         output = (destination, file)
         if !input.isAtEnd {
-            if file.rows.byteCount + input.byteCount > lake.rowBytes {
+            // A null takes two bytes, and the table may have many more columns than the file.
+            let leastRowBytes: Int = 2 * file.rows.leaves.count
+            let left: ArraySlice<Int> = input.numbers[copied...]
+            let chosen: [Int] = Array(left.prefix(1 + lake.rowBytes / leastRowBytes))
+            let byteCount: Int = max(input.byteCount, leastRowBytes * chosen.count)
+            if file.rows.byteCount + byteCount > lake.rowBytes {
                 try file.endRowGroup(keepingMemory: true)
             }
             // The new rows, their stored chunk, and a page of that.
-            destination.memory.byteCount += 3 * input.byteCount
-            try input.copy(input.numbers, fields(of: piece), into: &file.rows)
+            destination.memory.byteCount += 3 * byteCount
+            try input.copy(chosen, into: &file.rows)
             destination.memory.byteCount = file.rows.memoryByteCount
-            input.advance()
+            copied = chosen.count < left.count ? copied + chosen.count : 0
+            if copied == 0 { input.advance() }
         }
         (nextFile, self.input) = input.isAtEnd ? (nextFile + 1, nil) : (nextFile, input)
         return false

@@ -64,14 +64,9 @@ struct LiveRows {
 
     mutating func delete(_ row: Int) { deleted.insert(start + row) }
 
-    /// Appends the rows with these ascending numbers to rows with these fields.
-    func copy(_ chosen: [Int], _ fields: [Field], into rows: inout RowGroup) throws(LakeFault) {
-        guard chosen.count < stored.rowGroups[rowGroup].rowCount else {
-            return try stored.read(rowGroup: rowGroup, into: &rows)
-        }
-        var all = RowGroup(fields: fields)
-        try stored.read(rowGroup: rowGroup, into: &all)
-        rows.append(rows: chosen, of: all)
+    /// Appends the rows with these ascending numbers.
+    func copy(_ chosen: [Int], into rows: inout RowGroup) throws(LakeFault) {
+        try stored.read(rowGroup: rowGroup, only: chosen, into: &rows)
     }
 
     /// Shows the rows that are not deleted, with their numbers.

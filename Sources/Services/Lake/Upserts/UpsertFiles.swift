@@ -123,7 +123,7 @@ final class UpsertFiles: RoundOutput {
         guard !histories.isEmpty else { return }
         destination.memory.byteCount += 3 * live.byteCount
         let old = HeldRows(fields: fields)
-        try live.copy(rows, fields, into: &old.rows)
+        try live.copy(rows, into: &old.rows)
         for (row, record) in records.enumerated() { try note(record, replacing: (old, row)) }
     }
 

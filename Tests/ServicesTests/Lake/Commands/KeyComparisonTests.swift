@@ -13,6 +13,7 @@ struct KeyComparisonTests {
         ]
         var findings = AskLakeResponse.Findings()
         var start = Int64.min
+        var surplus: [Int64] = []
         repeat {
             var keys = KeyComparison(from: start, mostKeys: mostKeys)
             for (index, each) in cases.enumerated() {
@@ -23,10 +24,11 @@ struct KeyComparisonTests {
                     keys.add(KeyedRecord(key: key, id: id, isTombstone: offset < 0), end: 100)
                 }
             }
-            keys.count(into: &findings, logStart: 10)
+            surplus += keys.count(into: &findings, logStart: 10)
             start = keys.window.upperBound &+ 1
         } while start != .min
         #expect(findings.comparedRows == 2 && findings.repeatedRows == 1)
         #expect(findings.missingRows == 3 && findings.surplusRows == 1)
+        #expect(surplus == [23])
     }
 }
