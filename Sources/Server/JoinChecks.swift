@@ -21,7 +21,7 @@ struct JoinChecks {
             "the data directory \(path) belongs to the cluster \(clusterID), but the cluster at "
                 + "\(other.address) has the ID \(other.id)",
             advice:
-                "To join that cluster, empty the directory, or name another with --data-dir or log.dirs. To keep the data, "
+                "To join that cluster, name an empty directory with --data-dir or log.dirs. To keep the data, "
                 + "correct --join or strom.join, or leave it out.")
     }
 

@@ -22,6 +22,7 @@ def one_broker_is_a_cluster_too(broker):
     assert shown[2] == "voters   1: 1 up, 1 needed", shown
     assert shown[3].split() == ["NODE", "ADDRESS", "ROLES", "STATE", "LAG", "PARTITIONS", "RESTART"]
     assert shown[4].endswith("the cluster is offline meanwhile") and len(shown) == 5, shown
+    assert lines(strom("cluster", "status", "--versions", broker=broker))[-1] == f"version  {strom('--version').split()[-1]}"
     assert "does not vote" in strom("cluster", "remove-voter", "9", broker=broker, code=1)
     assert "the only voter" in strom("cluster", "remove-voter", "1", broker=broker, code=1)
     assert "strom serve --join" in strom("cluster", "add-voter", "9", broker=broker, code=1)

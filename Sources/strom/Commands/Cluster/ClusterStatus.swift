@@ -24,6 +24,9 @@ struct ClusterStatus: ParsableCommand {
     @Flag(help: "Exit with code 1 if there is a problem.")
     var check = false
 
+    @Flag(help: "Show the versions of the nodes even if they are the same.")
+    var versions: Bool = false
+
     @OptionGroup var options: ClientOptions
 
     func run() throws {
@@ -52,13 +55,14 @@ struct ClusterStatus: ParsableCommand {
         let leader = overview.leader.map { "\($0) in epoch \(overview.epoch ?? 0)" }
         let votes = "\(voters.count { $0.canVote }) up, \(overview.majority) needed"
         let balance: [String] = overview.balance.map { ["balance  \($0.sentence)"] } ?? []
+        let isMixed = Set(overview.nodes.compactMap { $0.version }).count > 1
+        var notes: [String] = versions || isMixed ? ["", "version  \(overview.versions)"] : []
+        notes += problems.flatMap { [""] + $0.lines }
         return [
             "cluster  \(overview.id)", "leader   \(leader ?? "none")",
             "voters   \(voters.isEmpty ? "unknown" : "\(voters.count): \(votes)")",
-            "version  \(overview.versions)",
-        ] + balance + table.lines + problems.flatMap { [""] + $0.lines }
+        ] + balance + table.lines + notes
     }
-
 }
 
 extension ClusterSurvey {
