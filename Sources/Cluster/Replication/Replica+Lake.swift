@@ -40,9 +40,14 @@ extension Replica {
 extension Replica.State {
     /// Retention and compaction leave the records from here on alone, because the topic's table lacks them.
     var heldStart: Offset {
-        guard configuration.table != nil, !isShortOfRoom || configuration.copiesToTier else {
-            return Offset(rawValue: .max)
-        }
+        isShortOfRoom && !configuration.copiesToTier ? Offset(rawValue: .max) : tableEnd
+    }
+
+    /// The topic's table lacks the records from here on.
+    ///
+    /// Their tombstones stay even on a full disk, or an upsert table would keep the deleted rows for good.
+    var tableEnd: Offset {
+        guard configuration.table != nil else { return Offset(rawValue: .max) }
         return resumption(of: tablePosition).position.nextOffset
     }
 

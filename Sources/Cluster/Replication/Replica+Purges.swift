@@ -30,7 +30,7 @@ extension Replica {
         state.withLock { state in
             guard let log = state.log, state.copy == nil else { return .zero }
             let slowest = state.isLeading ? state.inSync.slowestEnd(at: now, of: isRunning) : nil
-            let end = min(slowest ?? log.endOffset, log.endOffset, state.indexedEnd)
+            let end = min(slowest ?? log.endOffset, log.endOffset, state.indexedEnd, state.tableEnd)
             // A copy that is still before the mark depends on its digest.
             return end < log.purge.end ? .zero : end
         }
