@@ -150,9 +150,12 @@ package final class KeyedWorld: SeededWorld {
             let isQuiet =
                 writers.allSatisfy(\.isDone) && leaders.count == 2 && world.hasEqualCopies(topic)
             quietRounds = isQuiet ? quietRounds + 1 : 0
-            let isStable = leaders.allSatisfy { $0.status.lastStableOffset == $0.status.endOffset }
-            // A transaction whose marker an unclean election has lost stays open.
-            return isStable ? quietRounds > 2 : isUnclean && quietRounds > 150
+            let open = zip(leaders.map(\.status), writers).filter {
+                $0.0.lastStableOffset != $0.0.endOffset
+            }
+            // A transaction whose marker an unclean election has lost stays open until its producer's next one.
+            if isUnclean, quietRounds > 10 { for (_, writer) in open { writer.transact() } }
+            return open.isEmpty && quietRounds > 2
         }
         lookups.compared = []
         var logs: [NewestRecords] = []

@@ -58,11 +58,17 @@ final class SimulatedKeyWriter: @unchecked Sendable {
             guard stage.draw({ $0.happens(0.3) }) else {
                 return produce(by: nil, isAborted: false) { [self] _ in proceed() }
             }
-            if let identity { writeTransaction(by: identity) } else { takeEpoch() }
+            transact()
         }
     }
 
     // MARK: Transactions
+
+    /// Tries a transaction, or asks for the epoch that one needs; also after the stop.
+    func transact() {
+        isDone = false
+        if let identity { writeTransaction(by: identity) } else { takeEpoch() }
+    }
 
     private func takeEpoch() {
         ask(.begin(expected: nil, timeoutMs: 3_000), by: ProducerIdentity(id: .none, epoch: .none))
