@@ -119,6 +119,8 @@ extension Replica {
             else { return (state.canGrow ? .now : nil, []) }
             switch answer {
             case .confirmed(let members, let epoch):
+                // One that changes nothing brings no new epoch: the image may still show a recovery that is over.
+                if epoch == proposal.partitionEpoch { state.inSync.withdrawProposal() }
                 state.inSync.confirm(members, partitionEpoch: epoch)
                 return (nil, state.advance() + state.takeFollowerWatchers())
             case .rejected:

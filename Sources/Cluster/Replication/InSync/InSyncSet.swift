@@ -223,7 +223,7 @@ package struct InSyncSet: Sendable {
         proposal = set.map { id in (id, followers.first { $0.id == id }?.brokerEpoch ?? -1) }
     }
 
-    /// The controller has rejected the proposal, and keeps the set that it had; who was to join must fetch again.
+    /// The controller has answered, and keeps the set that it had; who was to join must fetch again.
     mutating func withdrawProposal() {
         for index in followers.indices where mustHave(followers[index].id) {
             followers[index].hasFetched = false
