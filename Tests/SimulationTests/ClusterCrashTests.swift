@@ -60,6 +60,12 @@ struct ClusterCrashTests {
         }
     }
 
+    /// An unclean leader's records go to the tier before the table; a full disk compacts; a leader reports its recovery twice.
+    @Test(arguments: [441, 1421, 2163] as [UInt64])
+    func `A keyed topic gets over rare orders of faults`(seed: UInt64) throws {
+        try KeyedWorld(seed: seed).run(steps: 20)
+    }
+
     @Test(arguments: [false, true], 0..<4 as Range<UInt64>)
     func `The first answer after a kill names the new leader`(ofController: Bool, seed: UInt64)
         throws
