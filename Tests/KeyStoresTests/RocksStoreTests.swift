@@ -37,6 +37,17 @@ import Testing
         #expect(seen == [[2, 2, 2], [4, 4, 4], [7, 7, 7]])
     }
 
+    @Test func `the changes of a batch take effect in their order`() throws {
+        let store = try open()
+        try write(to: store) { batch in
+            batch.put([8], [0])
+            batch.remove(from: [1], below: [9])
+            for value: UInt8 in 0..<200 { batch.put([3 - value % 3], [value]) }
+            batch.remove([2])
+        }
+        #expect(try [1, 2, 3, 8].map { try store.get([$0]) } == [[197], nil, [198], nil])
+    }
+
     @Test func `a merge replaces the slot of its number, also in older files`() throws {
         func slot(_ number: UInt8, _ byte: UInt8) -> [UInt8] {
             [0, 0, 0, number, 0, 0, 0, 1, byte]
