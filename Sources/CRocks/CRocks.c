@@ -1,6 +1,5 @@
 #define _GNU_SOURCE
 #include "CRocks.h"
-#include "changes.h"
 #include "library.h"
 #include "slots.h"
 
@@ -23,6 +22,9 @@ struct rocks_store {
     pthread_mutex_t turn;
     unsigned random;
 };
+
+/// The kinds of changes.
+enum { PUT, REMOVE, REMOVE_RANGE, MERGE };
 
 /// Each release has another name, and distributions link the plain one only in their packages for developers.
 static void *find_library(void) {
@@ -57,8 +59,7 @@ static bool load(void) {
 }
 
 // Filters and indexes lie in the cache in small pieces, so the memory does not grow with the keys. Files are
-// rewritten within a week, so that removed values leave the disk. With the hint, the search for a key's place
-// in the write buffer begins at the key before it.
+// rewritten within a week, so that removed values leave the disk.
 #define OPTIONS                                                                                                        \
     "create_if_missing=true;write_buffer_size=%zu;max_write_buffer_number=2;max_bytes_for_level_base=%zu;"             \
     "level_compaction_dynamic_level_bytes=true;compression=kNoCompression;max_open_files=256;"                         \
@@ -66,7 +67,6 @@ static bool load(void) {
     "periodic_compaction_seconds=604800;avoid_flush_during_shutdown=true;allow_fallocate=false;"                       \
     "info_log_level=WARN_LEVEL;keep_log_file_num=1;max_log_file_size=1048576;max_manifest_file_size=8388608;"          \
     "stats_dump_period_sec=0;stats_persist_period_sec=0;max_file_opening_threads=1;"                                   \
-    "memtable_insert_with_hint_prefix_extractor=rocksdb.CappedPrefix.1;"                                               \
     "block_based_table_factory={block_cache={capacity=%zu;num_shard_bits=2;high_pri_pool_ratio=0.8};"                  \
     "cache_index_and_filter_blocks=true;index_type=kTwoLevelIndexSearch;partition_filters=true;"                       \
     "filter_policy=bloomfilter:10:false;checksum=kXXH3;block_restart_interval=4;"                                      \
@@ -152,43 +152,38 @@ static void fold(void *database, const uint8_t *key, size_t key_count, char **er
     lib.pinnableslice_destroy(found);
 }
 
-/// Follows a change, and alters no value.
-static void tidy(rocks_store *store, struct change change, char **error) {
-    if (change.kind == MERGE && rand_r(&store->random) < RAND_MAX / 64)
-        fold(store->database, change.key, change.key_count, error);
-    if (change.kind != REMOVE_RANGE)
-        return;
-    // The range's files are to be rewritten soon, even if no later write comes near them.
-    lib.flush(store->database, flushing, error);
-    lib.suggest_compact_range(store->database, change.key, change.key_count, change.value, change.value_count, error);
-}
-
-static void add(void *batch, struct change change) {
-    if (change.kind == PUT)
-        lib.writebatch_put(batch, change.key, change.key_count, change.value, change.value_count);
-    else if (change.kind == REMOVE)
-        lib.writebatch_delete(batch, change.key, change.key_count);
-    else if (change.kind == MERGE)
-        lib.writebatch_merge(batch, change.key, change.key_count, change.value, change.value_count);
-    else
-        lib.writebatch_delete_range(batch, change.key, change.key_count, change.value, change.value_count);
+/// Follows a write, and changes no value.
+static void tidy(rocks_store *store, const uint32_t *shapes, size_t changes, const uint8_t *bytes, char **error) {
+    for (; changes-- && !*error; bytes += shapes[1] + shapes[2], shapes += 3)
+        if (shapes[0] == MERGE && rand_r(&store->random) < RAND_MAX / 64)
+            fold(store->database, bytes, shapes[1], error);
+        else if (shapes[0] == REMOVE_RANGE) {
+            // The range's files are to be rewritten soon, even if no later write comes near them.
+            lib.flush(store->database, flushing, error);
+            lib.suggest_compact_range(store->database, bytes, shapes[1], bytes + shapes[1], shapes[2], error);
+        }
 }
 
 char *rocks_write(rocks_store *store, const uint32_t *shapes, size_t changes, const uint8_t *bytes) {
     char *error = enter(store);
     if (error)
         return leave(store, error);
-    struct change *sorted = changes_sorted(shapes, changes, bytes);
     void *batch = lib.writebatch_create();
-    for (size_t index = 0; index < changes; index++)
-        add(batch, sorted[index]);
+    const uint8_t *key = bytes;
+    for (const uint32_t *shape = shapes; shape < shapes + 3 * changes; key += shape[1] + shape[2], shape += 3)
+        if (shape[0] == PUT)
+            lib.writebatch_put(batch, key, shape[1], key + shape[1], shape[2]);
+        else if (shape[0] == REMOVE)
+            lib.writebatch_delete(batch, key, shape[1]);
+        else if (shape[0] == MERGE)
+            lib.writebatch_merge(batch, key, shape[1], key + shape[1], shape[2]);
+        else
+            lib.writebatch_delete_range(batch, key, shape[1], key + shape[1], shape[2]);
     pthread_mutex_lock(&store->turn);
     lib.write(store->database, writing, batch, &error);
-    for (size_t index = 0; index < changes && !error; index++)
-        tidy(store, sorted[index], &error);
+    tidy(store, shapes, changes, bytes, &error);
     pthread_mutex_unlock(&store->turn);
     lib.writebatch_destroy(batch);
-    free(sorted);
     return leave(store, error);
 }
 
