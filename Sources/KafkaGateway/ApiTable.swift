@@ -84,7 +84,7 @@ package struct ApiTable: Sendable {
                     return .forward
                 }
                 guard let access = Access(context) else {
-                    return Served.begin(request, frame: &frame, in: context)
+                    return beginAllowed(Served.self, request, &frame, context)
                 }
                 return beginAuthorized(Served.self, request, access, &frame, context)
             }

@@ -108,6 +108,15 @@ extension ResourceType {
     }
 }
 
+/// Begins a request that needs no more checks; without this function the program would have three copies of each API's code.
+@inline(never)
+func beginAllowed<Served: Api>(
+    _: Served.Type, _ request: Served.Request, _ frame: inout MutableRawSpan,
+    _ context: RequestContext
+) -> Outcome {
+    Served.begin(request, frame: &frame, in: context)
+}
+
 /// Begins what the client may do of a request.
 func beginAuthorized<Served: Api>(
     _: Served.Type, _ request: Served.Request, _ access: Access, _ frame: inout MutableRawSpan,
@@ -115,11 +124,11 @@ func beginAuthorized<Served: Api>(
 ) -> Outcome {
     var (request, context) = (request, context)
     switch Served.authorize(&request, access) {
-    case nil: return Served.begin(request, frame: &frame, in: context)
+    case nil: return beginAllowed(Served.self, request, &frame, context)
     case .whole(let response): return .reply(context.reply(response))
     case .partial(let amend): context.amendment = Amendment(amend)
     }
-    let outcome = Served.begin(request, frame: &frame, in: context)
+    let outcome = beginAllowed(Served.self, request, &frame, context)
     // A producer that wants no answers learns by the end of its connection.
     if case .silence = outcome { return .close }
     return outcome
