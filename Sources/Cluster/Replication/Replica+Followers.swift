@@ -82,8 +82,10 @@ extension Replica {
     package func proposeInSync(
         longestLagMs: Int64, now: Instant, isEligible: @Sendable (InSyncSet.Member) -> Bool
     ) -> InSyncProposal? {
-        state.withLock { state in
-            guard state.isLeading, state.isOnline || state.successors != nil else { return nil }
+        resumeRecovery()
+        return state.withLock { state in
+            guard state.isLeading, state.hasRecovered, state.isOnline || state.successors != nil
+            else { return nil }
             if state.inSync.proposal == nil,
                 let set = state.successors
                     ?? state.dueInSyncSet(longestLagMs: longestLagMs, now: now, isEligible)
@@ -95,6 +97,18 @@ extension Replica {
                 leaderEpoch: state.leaderEpoch, partitionEpoch: state.inSync.partitionEpoch,
                 members: members, recoveryState: 0)
         }
+    }
+
+    /// Writes and syncs the markers of a ``LeaderRecovery`` that the disk has refused.
+    private func resumeRecovery() {
+        let loops = state.withLock { state -> [LoopWatch]? in
+            guard !state.hasRecovered else { return nil }
+            try? state.recover()
+            return state.advance() + state.takeFollowerWatchers()
+        }
+        guard let loops else { return }
+        requestSync()
+        tell(loops)
     }
 
     /// What became of a proposal.
@@ -162,8 +176,9 @@ extension Replica.State {
         return others.isEmpty ? nil : others
     }
 
+    /// The start of the leader's epoch, behind the markers of its recovery.
     private var epochStart: Offset {
-        if case .leading(_, let start) = role { start } else { .zero }
+        if case .leading(_, let start) = role { max(start, recovery.end) } else { .zero }
     }
 
     fileprivate func canJoin(_ follower: Int32) -> Bool {

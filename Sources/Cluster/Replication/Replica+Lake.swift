@@ -10,11 +10,11 @@ extension Replica {
 
     /// Lets retention and compaction go up to the first record that the table lacks.
     ///
-    /// With `unlessOnDisk` they wait for nothing, except in the object store.
-    package func holdForTable(among tables: LakeTables, unlessOnDisk: Bool) {
+    /// With `isShortOfRoom` they wait for nothing, except in the object store.
+    package func holdForTable(among tables: LakeTables, isShortOfRoom: Bool) {
         let position = position(among: tables)
         state.withLock { state in
-            (state.tablePosition, state.isShortOfRoom) = (position, unlessOnDisk)
+            (state.tablePosition, state.isShortOfRoom) = (position, isShortOfRoom)
         }
     }
 
@@ -55,7 +55,7 @@ extension Replica.State {
     ///
     /// Only the epochs on the disks show where a table must go on after an unclean election. So the new leader's records
     /// stay out of the tier, and thus on all disks, until the table has found them.
-    var tierLimit: Offset {
+    var copyLimit: Offset {
         let known = max(tablePosition.lastEpoch, tier?.pointer?.lastEpoch ?? .none)
         return known < uncleanEpoch && !isShortOfRoom
             ? min(lastStableOffset, heldStart) : lastStableOffset

@@ -123,6 +123,7 @@ extension Replica.State {
             throw .notEnoughReplicas
         }
         guard let log else { throw .log(.outOfService) }
+        if recovery.isPending, header.isTransactional { try recover() }
         usage.begin()
         do throws(LogError) {
             let appended = try log.append(

@@ -67,6 +67,8 @@ package final class Replica: Sendable {
         var minInsyncReplicas = 1
         /// Whether the leader was elected from outside the in-sync set, and the controller waits to hear that it leads.
         var isRecovering = false
+        /// What it has to do before it says so.
+        package var recovery: LeaderRecovery = LeaderRecovery()
         /// The partition epoch in which there are former members: nothing is committed without them.
         var unconfirmedEpoch: Int32?
         /// The epoch of the partition's last unclean election.

@@ -26,6 +26,19 @@ package final class ReplicaFaultLog: Sendable {
         }
     }
 
+    /// Reports the transactions that a leader has aborted after an unclean election, each once.
+    package func logAborts(of replica: Replica) {
+        for aborted in replica.state.withLock({ $0.recovery.takeUnreported() }) {
+            log.warning(
+                "aborted a transaction that was open at an unclean election",
+                [
+                    "partition": "\(replica.partition)",
+                    "producer": "\(aborted.producerID.rawValue)",
+                    "offset": "\(aborted.offsets.lowerBound.rawValue)",
+                ])
+        }
+    }
+
     /// Reports partitions whose oldest records have a timestamp in the future; each once, and of many the
     /// first ones.
     package func keptByTimestamps(_ timestamps: [TopicPartition: Timestamp]) {

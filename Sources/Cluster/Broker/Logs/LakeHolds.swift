@@ -22,7 +22,7 @@ enum LakeHolds {
             let space = try? directory.files.disk.space()
             let isShort = space.map { $0.available < $0.total / 10 } ?? false
             for replica in core.reconciler.share(of: directory, in: replicas) {
-                replica.holdForTable(among: tables, unlessOnDisk: isShort)
+                replica.holdForTable(among: tables, isShortOfRoom: isShort)
             }
         }
     }

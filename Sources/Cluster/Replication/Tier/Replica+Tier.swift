@@ -85,8 +85,8 @@ extension Replica.State {
 
     /// The object store, if only it knows for sure how a transaction at an offset of the log has ended.
     ///
-    /// A marker can lie behind the store's end, where an unclean election loses it. The log then takes the producer's
-    /// next marker for it.
+    /// A marker can lie behind the store's end, where an unclean election loses it. The log then has another
+    /// marker for it.
     func tierDeciding(at offset: Offset) -> TieredRange? {
         guard let tier, let pointer = tier.pointer, offset >= pointer.startOffset,
             offset < pointer.endOffset, let source = tier.log, let log,

@@ -51,7 +51,7 @@ extension Replica {
             var view = TierView(
                 isOnline: state.isOnline, isLeading: state.isLeading,
                 leaderEpoch: state.leaderEpoch, configuration: state.configuration, log: state.log,
-                startOffset: state.startOffset, copyLimit: state.tierLimit,
+                startOffset: state.startOffset, copyLimit: state.copyLimit,
                 heldStart: state.heldStart, pointer: tier.pointer, confirmedEnd: tier.confirmedEnd,
                 unreadable: state.unreadable)
             let result = body(observer, &view)

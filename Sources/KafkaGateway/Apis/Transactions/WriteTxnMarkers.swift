@@ -56,11 +56,10 @@ package enum WriteTxnMarkers: Api {
             let asked = goals
             goals = []
             for goal in asked {
-                let (end, epoch) = (goal.batch.end, goal.batch.leaderEpoch)
-                if goal.replica.watch(before: end, tell: loop.mailbox) {
-                    goals.append(goal)
-                } else if !goal.replica.hasCommitted(end, inEpoch: epoch) {
-                    fail(goal, .notLeaderOrFollower)
+                switch goal.replica.fate(of: goal.batch, tell: loop.mailbox) {
+                case .durable: continue
+                case .underWay: goals.append(goal)
+                case .lost: fail(goal, .notLeaderOrFollower)
                 }
             }
             guard goals.isEmpty || loop.isDue(deadline) else { return nil }

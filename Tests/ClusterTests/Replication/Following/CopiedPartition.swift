@@ -46,6 +46,13 @@ final class CopiedPartition {
         for id in live ?? image.replicas { tell(id) }
     }
 
+    /// Lets a broker lead alone, whatever it lacks.
+    func electUncleanly(_ leader: Int32) {
+        image.leaderRecoveryState = PartitionImage.isRecovering
+        image.uncleanEpoch = LeaderEpoch(rawValue: image.leaderEpoch.rawValue + 1)
+        elect(leader, isr: [leader], live: [leader])
+    }
+
     /// Tells a broker what the controller has decided.
     func tell(_ id: Int32) {
         let copy = self[id]

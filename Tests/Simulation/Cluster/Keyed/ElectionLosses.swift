@@ -9,10 +9,10 @@ internal import Syscalls
 
 /// What unclean elections have taken from a partition: records, and markers of transactions.
 final class ElectionLosses {
-    /// One that was open in the log of such a leader.
+    /// One that such a leader has aborted, although its writer wanted to commit it.
     ///
-    /// If its marker is lost, the log takes the producer's next one, while a table may have read the true one.
-    private struct Transaction {
+    /// A table may have read the true marker.
+    private struct Transaction: Hashable {
         let key: String
         let value: String?
         /// Its record lies there.
@@ -24,8 +24,7 @@ final class ElectionLosses {
     private let writer: SimulatedKeyWriter
     /// Those of the newest leader's log; the leader itself forgets the ones that are only in the tier.
     private var epochs: EpochHistory = EpochHistory()
-    private var lastElection: LeaderEpoch = .none
-    private var transactions: [Transaction] = []
+    private var transactions: Set<Transaction> = []
 
     init(in partition: Int32, of topic: Uuid, by writer: SimulatedKeyWriter) {
         (self.topic, self.partition, self.writer) = (topic, partition, writer)
@@ -33,28 +32,24 @@ final class ElectionLosses {
 
     /// Looks at a node after any event there.
     func watch(_ life: SimulatedProcess) {
+        guard let replica = life.broker.replica(of: topic, partition) else { return }
+        for aborted in replica.state.withLock({ $0.recovery.aborted }) { note(aborted) }
         guard let image = life.broker.image.topics[topic]?.partition(partition),
             image.leaderEpoch > epochs.latest?.epoch ?? .none,
-            let replica = life.broker.replica(of: topic, partition),
-            replica.status.isLeader, replica.status.leaderEpoch == image.leaderEpoch,
-            let producers = try? replica.producers()
+            case let status = replica.status, status.isOnline, status.isLeader,
+            status.leaderEpoch == image.leaderEpoch
         else { return }
         let local: [EpochHistory.Entry] = replica.state.withLock { $0.log?.epochs.entries ?? [] }
         epochs.truncateFromEnd(to: local.first?.startOffset ?? replica.status.endOffset)
         for entry in local { epochs.assign(entry.epoch, at: entry.startOffset) }
         epochs.assign(image.leaderEpoch, at: replica.status.endOffset)
-        guard image.uncleanEpoch > lastElection else { return }
-        lastElection = image.uncleanEpoch
-        for producer in producers {
-            guard let start = producer.transactionStart,
-                let (key, value) = writer.transactions[
-                    ProducerIdentity(id: producer.id, epoch: producer.epoch)]
-            else { continue }
-            transactions.append(
-                Transaction(
-                    key: key, value: value,
-                    offsets: start.rawValue..<replica.status.endOffset.rawValue))
-        }
+    }
+
+    private func note(_ aborted: LeaderRecovery.Transaction) {
+        let producer = ProducerIdentity(id: aborted.producerID, epoch: aborted.producerEpoch)
+        guard let (key, value) = writer.commits[producer] else { return }
+        let offsets = aborted.offsets.lowerBound.rawValue..<aborted.offsets.upperBound.rawValue
+        transactions.insert(Transaction(key: key, value: value, offsets: offsets))
     }
 
     /// Whether the newest leader's log lacks the record's epoch at its offset.

@@ -150,12 +150,8 @@ package final class KeyedWorld: SeededWorld {
             let isQuiet =
                 writers.allSatisfy(\.isDone) && leaders.count == 2 && world.hasEqualCopies(topic)
             quietRounds = isQuiet ? quietRounds + 1 : 0
-            let open = zip(leaders.map(\.status), writers).filter {
-                $0.0.lastStableOffset != $0.0.endOffset
-            }
-            // A transaction whose marker an unclean election has lost stays open until its producer's next one.
-            if isUnclean, quietRounds > 10 { for (_, writer) in open { writer.transact() } }
-            return open.isEmpty && quietRounds > 2
+            return quietRounds > 2
+                && leaders.map(\.status).allSatisfy { $0.lastStableOffset == $0.endOffset }
         }
         lookups.compared = []
         var logs: [NewestRecords] = []
@@ -165,7 +161,7 @@ package final class KeyedWorld: SeededWorld {
             return lookups.compared.count == 2 && logs.count == 2
         }
         try hold(
-            "TX1", isUnclean || logs.allSatisfy { $0.aborted == nil },
+            "TX1", logs.allSatisfy { $0.aborted == nil },
             "an aborted record is served as committed")
         let ends = leaders.map(\.status.endOffset.rawValue)
         world.note("\(lookups.keyCount) keys were looked up, and the logs end at \(ends)")

@@ -26,8 +26,8 @@ final class SimulatedKeyWriter: @unchecked Sendable {
     private var recordCount = 0
     private var isStopping = false
     private(set) var isDone = false
-    /// The one record of each transaction.
-    private(set) var transactions: [ProducerIdentity: (key: String, value: String?)] = [:]
+    /// The one record of each transaction that it wants to commit.
+    private(set) var commits: [ProducerIdentity: (key: String, value: String?)] = [:]
 
     private var transactionalID: String { partition == 0 ? "keys" : "keys\(partition)" }
 
@@ -64,9 +64,8 @@ final class SimulatedKeyWriter: @unchecked Sendable {
 
     // MARK: Transactions
 
-    /// Tries a transaction, or asks for the epoch that one needs; also after the stop.
-    func transact() {
-        isDone = false
+    /// Tries a transaction, or asks for the epoch that one needs.
+    private func transact() {
         if let identity { writeTransaction(by: identity) } else { takeEpoch() }
     }
 
@@ -111,7 +110,7 @@ final class SimulatedKeyWriter: @unchecked Sendable {
         let key = "\(recordCount / 3 + stage.draw { $0.number(in: 0..<4) })"
         let isTombstone = stage.draw { $0.happens(0.4) }
         let value = isTombstone ? nil : isAborted ? Self.abortedValue : "\(recordCount)"
-        if let producer { transactions[producer] = (key, value) }
+        if let producer, !isAborted { commits[producer] = (key, value) }
         let filling = [UInt8](repeating: 0, count: recordCount % 11 == 0 ? 1100 : 0)
         let headers: [(name: String, value: [UInt8]?)] =
             hasHeaders ? [("tag", [UInt8(recordCount % 3)]), ("filling", filling)] : []

@@ -1,0 +1,86 @@
+import Bytes
+package import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// What the winner of an unclean election does before it reports that it has recovered (KIP-704).
+///
+/// It aborts the transactions that its log has open. Their other records and their markers may be lost, and no coordinator
+/// knows that. They would hold up readers until the producer's next marker, which could commit what was aborted.
+package struct LeaderRecovery: Sendable {
+    /// A transaction that the leader has aborted.
+    package struct Transaction: Sendable {
+        package let producerID: ProducerID
+        package let producerEpoch: ProducerEpoch
+        /// From its first record to its marker.
+        package let offsets: Range<Offset>
+    }
+
+    /// Whether there may be markers to write.
+    private(set) var isPending: Bool = false
+    /// The leader's disk and each new member of the in-sync set need the log up to here: no later leader writes the markers again.
+    private(set) var end: Offset = .zero
+    package private(set) var aborted: [Transaction] = []
+    private var reportedCount: Int = 0
+
+    /// Begins a leader's epoch.
+    mutating func begin(isNeeded: Bool) {
+        (isPending, end) = (isNeeded, .zero)
+        aborted.removeFirst(reportedCount)
+        reportedCount = 0
+    }
+
+    /// Aborts what was begun before the epoch of the `election`; after an error the next call goes on.
+    ///
+    /// A marker has the producer's next epoch, so the producer cannot add to the transaction and commit the rest.
+    mutating func abortTransactions(
+        of log: PartitionLog, before election: LeaderEpoch, in epoch: LeaderEpoch
+    ) throws(LogError) {
+        for open in log.producers.open {
+            guard log.epochs.epoch(at: open.firstOffset) ?? .none < election,
+                let producer = log.producers.producers[open.producerID]
+            else { continue }
+            let next = ProducerEpoch(rawValue: Int16(clamping: Int(producer.epoch.rawValue) + 1))
+            var buffer = ByteBuffer()
+            let header = RecordBatchBuilder.endOfTransaction(
+                commits: false, producerID: open.producerID, producerEpoch: next,
+                coordinatorEpoch: max(producer.coordinatorEpoch, 0),
+                timestamp: producer.lastWrite.rawValue
+            ).finish(into: &buffer)
+            var bytes = buffer.mutableBytes
+            let marker = try log.append(
+                &bytes, batchAt: 0..<header.byteCount, header: header, leaderEpoch: epoch,
+                now: producer.lastWrite, origin: .coordinator)
+            aborted.append(
+                Transaction(
+                    producerID: open.producerID, producerEpoch: producer.epoch,
+                    offsets: open.firstOffset..<marker.baseOffset))
+        }
+        (isPending, end) = (false, log.endOffset)
+    }
+
+    /// The transactions of which the operator has not been told.
+    mutating func takeUnreported() -> [Transaction] {
+        defer { reportedCount = aborted.count }
+        return Array(aborted[reportedCount...])
+    }
+}
+
+extension Replica.State {
+    /// Writes the markers that an unclean election has made due; the caller requests the sync.
+    mutating func recover() throws(ReplicaError) {
+        guard recovery.isPending, isLeading, isOnline, let log else { return }
+        let (election, epoch) = (uncleanEpoch, leaderEpoch)
+        usage.begin()
+        do throws(LogError) {
+            try recovery.abortTransactions(of: log, before: election, in: epoch)
+        } catch {
+            note(error)
+            throw .log(error)
+        }
+        if syncedEnd < recovery.end { durableGoal = min(durableGoal ?? recovery.end, recovery.end) }
+    }
+
+    /// Whether these markers are on the disk.
+    var hasRecovered: Bool { !recovery.isPending && syncedEnd >= recovery.end }
+}
