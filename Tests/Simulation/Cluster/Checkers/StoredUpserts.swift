@@ -83,6 +83,10 @@ struct StoredUpserts {
         if let contradiction { return contradiction }
         let changes = binlog.map(\.record).filter { $0.partition == partition }
         guard Set(changes).count == changes.count else { return "the history repeats a record" }
+        let aborted = Array(SimulatedKeyWriter.abortedValue.utf8)
+        if let change = changes.first(where: { $0.value == aborted }) {
+            return "the history has the aborted \(change)"
+        }
         let byKey = Dictionary(grouping: changes) { String(decoding: $0.key, as: UTF8.self) }
         for key in Set(newest.keys).union(byKey.keys).sorted() {
             let own = byKey[key] ?? []
