@@ -22,6 +22,8 @@ class Link:
         self.lost = 0
         #: Whether requests get 503 Slow Down instead of reaching the server.
         self.refuses = False
+        #: Seconds for which a request waits, by a word in its first line.
+        self.delays: dict[bytes, float] = {}
         self.connections = 0
         self.loop = asyncio.new_event_loop()
         threading.Thread(target=self.loop.run_forever, daemon=True).start()
@@ -49,6 +51,9 @@ class Link:
                 if 0 <= left < len(data):
                     other.transport.abort()
                     break
+                for word, seconds in self.delays.items():
+                    if word in data.partition(b"\r\n")[0] and b" HTTP/1.1\r\n" in data:
+                        await asyncio.sleep(seconds)
                 left -= len(data) if left >= 0 else 0
                 writer.write(data)
                 await writer.drain()

@@ -34,7 +34,7 @@ final class Lake: Sendable {
     /// The time by which the age of rows and snapshots is measured; a clock that jumps does not move it.
     let trustedTime = Lock(Timestamp(rawValue: 0))
 
-    /// How long a leader may take for a question that needs no disk, and for an order.
+    /// How long a leader may take for a question that needs no disk, and at first for an order.
     static let surveyMs: Int32 = 5000
     static let orderMs: Int32 = 120_000
 
@@ -63,12 +63,16 @@ final class Lake: Sendable {
 
     /// Sends a request to another broker, which answers those of a connection in their order; `done` runs on the queue.
     func send(_ request: AskLakeRequest, to node: Int32, _ done: @escaping Reply) {
+        let share: Int = request.table.utf8.reduce(0) { ($0 + Int($1)) % 4 }
         let line: Int
         switch LakeQuestion(rawValue: request.question) {
         case .survey, .consent: line = 0
         case .offsets, .values, .keys: line = 1
-        case .write, .upsert: line = request.order.isUrgent ? 2 : 1
-        default: line = 3 + request.table.utf8.reduce(0) { ($0 + Int($1)) % 4 }
+        case .write, .upsert:
+            // An order behind a long one would time out, and close the connection of both.
+            let isLong: Bool = request.timeoutMs > Self.orderMs
+            line = isLong ? 7 + share : request.order.isUrgent ? 2 : 1
+        default: line = 3 + share
         }
         let reply = awaited.expect(node, in: broker.image, work.continuing(done))
         broker.askBroker(

@@ -11,7 +11,7 @@ import Telemetry
 
 /// The leader of partition 0 decides when its topic's table is filled and looked after, and tells of failures.
 ///
-/// One ``Filling`` or ``Upkeep`` runs at a time. None of its state is needed for correctness: another committer begins
+/// One round or chore runs at a time. None of its state is needed for correctness: another committer begins
 /// with the pointer alone.
 final class Committer: Sendable {
     private struct State {
@@ -126,7 +126,7 @@ final class Committer: Sendable {
             return state.waiting
         }
         guard let waiting else { return }
-        let filling = Filling(topicID, in: lake, notes, isUrgent: !waiting.isEmpty) {
+        let filling = Filling(topicID, in: lake, notes, upkeep, isUrgent: !waiting.isEmpty) {
             [self] result in
             end(result, since: now, for: waiting)
         }

@@ -25,6 +25,7 @@ final class Filling: @unchecked Sendable {
     private let topicID: Uuid
     private let lake: Lake
     private let notes: Lock<TableNotes>
+    private let upkeep: Upkeep
     private let isUrgent: Bool
     private let done: @Sendable (Result) -> Void
     /// What the survey has told of the partitions that still take part.
@@ -33,12 +34,14 @@ final class Filling: @unchecked Sendable {
     private var starts: [LakeTable.Position] = []
     private var result = Result()
 
+    private static let longestOrderMs: Int32 = 3_600_000
+
     init(
-        _ topicID: Uuid, in lake: Lake, _ notes: Lock<TableNotes>, isUrgent: Bool,
-        _ done: @escaping @Sendable (Result) -> Void
+        _ topicID: Uuid, in lake: Lake, _ notes: Lock<TableNotes>, _ upkeep: Upkeep,
+        isUrgent: Bool, _ done: @escaping @Sendable (Result) -> Void
     ) {
         (self.topicID, self.lake, self.notes) = (topicID, lake, notes)
-        (self.isUrgent, self.done) = (isUrgent, done)
+        (self.upkeep, self.isUrgent, self.done) = (upkeep, isUrgent, done)
     }
 
     /// Asks the leaders how far to go; an idle table costs no more than that.
@@ -104,7 +107,8 @@ final class Filling: @unchecked Sendable {
             let change = TableChange(offsets: starts.map(\.nextOffset.rawValue))
             return commit(change, to: draft, at: starts, LakeCounts())
         }
-        var request = AskLakeRequest(.write, table: draft.led.topic.name, timeoutMs: Lake.orderMs)
+        let orderMs: Int32 = notes.withLock { $0.orderMs }
+        var request = AskLakeRequest(.write, table: draft.led.topic.name, timeoutMs: orderMs)
         if pointer.shape.isUpsert {
             (request.question, request.order.shape) = (
                 LakeQuestion.upsert.rawValue, pointer.shape.bits
@@ -124,7 +128,12 @@ final class Filling: @unchecked Sendable {
             PartitionOrder(
                 $0.index, of: draft.led.topic, from: pointer.position($0.index), to: $0.endOffset)
         }
+        let deadline: Instant = lake.work.next(Int64(orderMs)).upperBound
         lake.askLeaders(request, about: orders, of: draft.led.topic) { [self] answers in
+            // A leader cannot cut the search for replaced rows short, so it would be late for ever.
+            if lake.work.now >= deadline {
+                notes.withLock { $0.orderMs = min(4 * orderMs, Self.longestOrderMs) }
+            }
             take(answers, for: draft, behind: pointer)
         }
     }
@@ -215,7 +224,7 @@ final class Filling: @unchecked Sendable {
         _ counts: LakeCounts
     ) {
         let (log, topic, isNew) = (lake.work.log, draft.led.topic.name, draft.led.table == nil)
-        let location = draft.metadata.location
+        let (location, isUpsert) = (draft.metadata.location, draft.led.shape.isUpsert)
         draft.commit(change, at: positions) { [self] hasCommitted, fault in
             if hasCommitted {
                 result.counts.add(counts)
@@ -227,7 +236,11 @@ final class Filling: @unchecked Sendable {
                         ["topic": topic, "offsets": gaps])
                 }
             }
-            endRound(fault, goesOn: fault == nil)
+            guard isUpsert, fault == nil, !goals.isEmpty,
+                result.counts.commits.isMultiple(of: Upkeep.commitsPerPlan)
+            else { return endRound(fault, goesOn: fault == nil) }
+            lake.rounds.end()
+            upkeep.runBetweenRounds { [self] in takeTurn() }
         }
     }
 }

@@ -19,6 +19,8 @@ struct TableNotes: Sendable {
     var warning: String?
     /// Whether the last round with files has ended early, with only a few rows in each.
     var isScattered = false
+    /// How long a leader may take for its part of a round.
+    var orderMs: Int32 = Lake.orderMs
 
     /// Whether the last plan of merges has met delete files.
     var hasDeleteFiles: Bool = false

@@ -7,7 +7,7 @@ import ObjectStorage
 import Syscalls
 import Telemetry
 
-/// A committer's maintenance of its table, between fillings; each change is a commit like any other.
+/// A committer's maintenance of its table, while no round runs; each change is a commit like any other.
 ///
 /// The steps follow each other, so only one thread uses it at a time.
 final class Upkeep: @unchecked Sendable {
@@ -28,11 +28,12 @@ final class Upkeep: @unchecked Sendable {
     private var commits = Upkeep.commitsPerPlan
     /// When the oldest deleted row of an upsert table was deleted, as of the last plan.
     private var oldestDelete: Timestamp?
+    private var isBetweenRounds: Bool = false
     private var sweep: OrphanSweep?
     /// The version that the sweep has seen last, and in how many passes.
     private var swept: (version: Int64, passes: Int) = (0, 0)
 
-    private static let commitsPerPlan: Int64 = 4
+    static let commitsPerPlan: Int64 = 4
     private static let retryMs: Int64 = 30_000
 
     init(of topicID: Uuid, in lake: Lake, _ notes: Lock<TableNotes>) {
@@ -57,6 +58,19 @@ final class Upkeep: @unchecked Sendable {
         guard !due.isEmpty else { return done(false, nil) }
         let end = lake.work.next(led.settings.commitIntervalMs).upperBound
         proceed(with: due[...], until: { [lake] in isAwaited() || lake.work.now >= end }, done)
+    }
+
+    /// The same amid a backlog of upserts, each of whose rounds would else change the files of all rounds before it.
+    ///
+    /// A later run tells of a chore that has failed.
+    func runBetweenRounds(_ resume: @escaping LakeWork.Step) {
+        isBetweenRounds = true
+        run(after: Self.commitsPerPlan, onlyDeleting: false) {
+            false
+        } done: { [self] _, _ in
+            isBetweenRounds = false
+            resume()
+        }
     }
 
     private func isDue(_ chore: Chore, _ led: LedTable) -> Bool {
@@ -182,8 +196,15 @@ final class Upkeep: @unchecked Sendable {
                 pieces.append((merge, index))
             }
         }
+        var files: [UpsertFile] = try draft.folder.upsertFiles(of: draft.metadata)
+        if isBetweenRounds {
+            // The index lacks each partition's newest file, and would read all that is merged with it.
+            files = zip(files, files.dropFirst()).compactMap { file, next in
+                file.partition == next.partition ? file : nil
+            }
+        }
         let rewrites = Rewrites(
-            of: try draft.folder.upsertFiles(of: draft.metadata), in: draft.metadata,
+            of: files, in: draft.metadata,
             deletedUpTo: time(before: draft.led.settings.deleteLagMs))
         oldestDelete = rewrites.oldestDelete
         for merge in rewrites.merges { pieces.append((merge, nil)) }

@@ -36,8 +36,8 @@ final class WriteJob: @unchecked Sendable {
 
     /// Carries out an order when it has its turn; any thread may call it.
     static func begin(_ request: AskLakeRequest, in lake: Lake, _ done: @escaping Reply) {
-        // The other half of the time is for the uploads.
-        let time = lake.work.next(Int64(request.timeoutMs) / 2)
+        // The rest of the time is for the replaced rows and the uploads.
+        let time = lake.work.next(Int64(min(request.timeoutMs, Lake.orderMs)) / 2)
         let finish: Reply = { response in
             lake.jobs.end()
             done(response)
