@@ -111,6 +111,9 @@ final class Lake: Sendable {
         }
 
         var fault: LakeFault? {
+            guard response.fault?.code != .requestTimedOut else {
+                return LakeFault(.requestTimedOut, "broker \(node) has not done its part in time")
+            }
             let fits = response.partitions.map(\.index) == orders.map(\.index)
             return response.fault
                 ?? (fits ? nil : .lasting("broker \(node) names other partitions"))

@@ -51,6 +51,8 @@ final class LakeWork: Sendable {
     /// An id that no other table, file or spool has.
     func newID() -> Uuid { generator.withLock { Uuid.random(using: &$0) } }
 
+    func newSpool() -> Spool { Spool(on: disk, name: "lake-\(newID().hyphenated).tmp") }
+
     /// Makes a callback for any thread, which goes on with `step` on the queue.
     func continuing<Value: Sendable>(_ step: @escaping @Sendable (Value) -> Void)
         -> @Sendable (Value) -> Void

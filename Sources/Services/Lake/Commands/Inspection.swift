@@ -49,7 +49,9 @@ final class Inspection: @unchecked Sendable {
     }
 
     /// Goes on with another step, unless the time is up.
-    func run(_ step: @escaping LakeWork.Step) { lake.work.run { [self] in attempt { step() } } }
+    func run(_ step: @escaping @Sendable () throws(LakeFault) -> Void) {
+        lake.work.run { [self] in attempt(step) }
+    }
 
     /// Has a leader list the first of some offsets; `take` gets nil without a topic or without offsets.
     func list(

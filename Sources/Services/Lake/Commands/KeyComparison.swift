@@ -1,4 +1,6 @@
 import KafkaMessages
+import LogEngine
+import Syscalls
 
 /// A committed record with a key, as a leader lists it.
 struct KeyedRecord {
@@ -20,50 +22,61 @@ struct KeyedRecord {
     }
 }
 
-/// The row and the last record of each key of a partition, in a window of hashes.
+/// The row and the last record of each key of a partition.
 ///
-/// The window shrinks when it has too many keys, so a table of any size is compared in bounded memory.
-struct KeyComparison {
-    private struct Entry {
-        var row: RowID?
-        var rowCount: Int32 = 0
-        /// The last record before the table's position.
-        var record: RowID?
-        var isTombstone: Bool = false
-        /// Whether a record follows, for which compaction may have removed that one meanwhile.
-        var hasSuccessor: Bool = false
-    }
+/// Keys that exceed its memory go into piles on the disk, by a byte of their hashes. Each pile is then compared in the
+/// same way, by the next byte.
+final class KeyComparison {
+    /// About what a key takes in memory.
+    static let keyBytes: Int = 192
 
-    /// About what a key takes.
-    static let keyBytes: Int = 128
-
-    private(set) var window: ClosedRange<Int64>
-    private var entries: [KeyHash: Entry] = [:]
+    private(set) var isDone: Bool = false
     private let mostKeys: Int
+    private let disk: any Disk
+    private let spool: Spool
+    private var spooledBytes: Int = 0
+    private var entries: [KeyHash: KeyFacts] = [:]
+    /// The pile that the entries come from, how many bytes of their hashes are equal, and how much of it was read.
+    private var source: (pile: SpooledFile, depth: Int) = (SpooledFile(), 0)
+    private var readBytes: Int = 0
+    /// Its earlier entries, if there were too many.
+    private var piles: [SpooledFile] = []
+    private var waiting: [(pile: SpooledFile, depth: Int)] = []
 
-    init(from start: Int64 = .min, mostKeys: Int) {
-        (window, self.mostKeys) = (start...Int64.max, mostKeys)
+    private static let storedBytes: Int = 8 * (2 + KeyFacts.width)
+    private static let keysPerStep: Int = 16_384
+
+    init(mostKeys: Int, on disk: any Disk, _ spool: Spool) {
+        (self.mostKeys, self.disk, self.spool) = (mostKeys, disk, spool)
     }
 
-    var byteCount: Int { Self.keyBytes * entries.count }
+    var byteCount: Int { Self.keyBytes * (piles.isEmpty ? entries.count : mostKeys) }
 
-    mutating func add(row: RowID, of key: KeyHash) {
-        change(key) { ($0.row, $0.rowCount) = (row, $0.rowCount &+ 1) }
+    func add(row: RowID, of key: KeyHash) throws(LakeFault) {
+        try note(KeyFacts(row: row, rowCount: 1), of: key)
     }
 
     /// Takes the records in their order; the table has those before `end`.
-    mutating func add(_ record: KeyedRecord, end: Int64) {
-        if record.id.offset < end {
-            change(record.key) { ($0.record, $0.isTombstone) = (record.id, record.isTombstone) }
-        } else {
-            entries[record.key]?.hasSuccessor = true
-        }
+    func add(_ record: KeyedRecord, end: Int64) throws(LakeFault) {
+        let facts: KeyFacts =
+            record.id.offset < end
+            ? KeyFacts(record: record.id, isTombstone: record.isTombstone)
+            : KeyFacts(hasSuccessor: true)
+        try note(facts, of: record.key)
     }
 
-    /// Adds its counts; a row before `start` is older than the log.
+    /// Does a step behind the last record, and adds its counts; a row before `start` is older than the log.
     ///
-    /// - Returns: the ascending offsets of the surplus rows.
-    func count(into findings: inout AskLakeResponse.Findings, logStart start: Int64) -> [Int64] {
+    /// - Returns: the offsets of the surplus rows that the step has found.
+    func count(into findings: inout AskLakeResponse.Findings, logStart start: Int64)
+        throws(LakeFault) -> [Int64]
+    {
+        guard readBytes == source.pile.count else {
+            try readSource()
+            return []
+        }
+        if !piles.isEmpty { try spill() }
+        for pile in piles where pile.count > 0 { waiting.append((pile, source.depth + 1)) }
         var surplus: [Int64] = []
         for entry in entries.values {
             findings.repeatedRows += Int64(max(entry.rowCount - 1, 0))
@@ -78,15 +91,42 @@ struct KeyComparison {
             }
         }
         findings.surplusRows += Int64(surplus.count)
+        (entries, piles, isDone) = ([:], [], waiting.isEmpty)
+        if let next = waiting.popLast() { (source, readBytes) = (next, 0) }
         return surplus.sorted(by: <)
     }
 
-    private mutating func change(_ key: KeyHash, _ body: (inout Entry) -> Void) {
-        guard window.contains(key.high) else { return }
-        body(&entries[key, default: Entry()])
-        guard entries.count > mostKeys else { return }
-        let middle = max(window.lowerBound, window.lowerBound >> 1 + window.upperBound >> 1)
-        window = window.lowerBound...middle
-        entries = entries.filter { $0.key.high <= middle }
+    private func note(_ facts: KeyFacts, of key: KeyHash) throws(LakeFault) {
+        entries[key, default: KeyFacts()].add(later: facts)
+        if entries.count > mostKeys { try spill() }
+    }
+
+    private func spill() throws(LakeFault) {
+        spooledBytes += Self.storedBytes * entries.count
+        if let space = try? disk.space(), space.available / 3 < Int64(spooledBytes) {
+            throw .lasting("its keys need over a quarter of the free room in the data directory")
+        }
+        if piles.isEmpty { piles = [SpooledFile](repeating: SpooledFile(), count: 256) }
+        for (key, facts) in entries {
+            let bytes: [UInt8] = [UInt8](numbers: [key.high, key.low] + facts.numbers)
+            piles[Int(bytes[source.depth])].append(unsafe bytes.span.bytes)
+        }
+        entries.removeAll(keepingCapacity: true)
+        for index in piles.indices { try spool.take(from: &piles[index]) }
+    }
+
+    private func readSource() throws(LakeFault) {
+        let end: Int = min(readBytes + Self.keysPerStep * Self.storedBytes, source.pile.count)
+        let bytes: [UInt8]
+        do throws(Errno) {
+            bytes = try source.pile.bytes(in: readBytes..<end)
+        } catch {
+            throw .lasting("a file cannot be read in the data directory: \(error)")
+        }
+        readBytes = end
+        for at in stride(from: 0, to: bytes.count / 8, by: Self.storedBytes / 8) {
+            let key = KeyHash(high: bytes.number(at), low: bytes.number(at + 1))
+            try note(KeyFacts(in: bytes, from: at + 2), of: key)
+        }
     }
 }

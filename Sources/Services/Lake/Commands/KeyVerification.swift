@@ -6,12 +6,13 @@ import Parquet
 
 /// Checks that an upsert table has the last committed record of each key, and no other row of that key.
 ///
-/// It does not use the index. Each step reads one file, or takes one answer of a leader. They follow each other, so only
+/// It does not use the index. Each step reads one row group, or takes one answer of a leader. They follow each other, so only
 /// one thread uses it at a time.
 final class KeyVerification: @unchecked Sendable {
     private let inspection: Inspection
-    private let mostKeys: Int
-    private var files: [UpsertFile] = []
+    /// Those that are still to be read, and the first of them.
+    private var files: ArraySlice<UpsertFile> = []
+    private var open: LiveRows?
     private var partition: Int32 = 0
     private var keys: KeyComparison
     /// Partition and offset of some surplus rows, by which an operator finds their keys.
@@ -20,48 +21,72 @@ final class KeyVerification: @unchecked Sendable {
     private static let mostPlaces: Int = 20
 
     init(_ inspection: Inspection) {
-        (self.inspection, mostKeys) = (
-            inspection, 2 * inspection.lake.rowBytes / KeyComparison.keyBytes
-        )
-        keys = KeyComparison(mostKeys: mostKeys)
+        self.inspection = inspection
+        keys = Self.comparison(in: inspection.lake)
     }
 
     /// Any thread may call it.
     func begin() {
         inspection.begin { [self] metadata, folder throws(LakeFault) in
             do throws(TableError) {
-                files = try folder.upsertFiles(of: metadata)
+                files = try folder.upsertFiles(of: metadata)[...]
             } catch {
                 throw LakeFault(error)
             }
             inspection.findings.files = Int64(files.count)
             inspection.findings.rows = files.reduce(0) { $0 &+ $1.liveRowCount }
-            read(from: 0, in: folder)
+            read(in: folder)
         }
     }
 
-    private func read(from start: Int, in folder: TableFolder) {
-        guard let index = files[start...].firstIndex(where: { $0.partition == partition }) else {
-            return compare(from: 0, in: folder)
+    private static func comparison(in lake: Lake) -> KeyComparison {
+        KeyComparison(
+            mostKeys: 2 * lake.rowBytes / KeyComparison.keyBytes, on: lake.work.disk,
+            lake.work.newSpool())
+    }
+
+    /// Goes on with another step.
+    private func run(_ step: @escaping @Sendable () throws(LakeFault) -> Void) {
+        inspection.memory.byteCount = keys.byteCount + 1024 * files.endIndex
+        inspection.run(step)
+    }
+
+    // MARK: The table
+
+    private func read(in folder: TableFolder) {
+        guard let file = files.first, file.partition <= partition else {
+            return list(from: 0, in: folder)
         }
-        let file = files[index]
+        run { [self] () throws(LakeFault) in
+            for (key, row) in nextKeys(of: file, in: folder) { try keys.add(row: row, of: key) }
+            read(in: folder)
+        }
+    }
+
+    /// Those of one row group; behind the last one it checks the deletes, and leaves the file.
+    private func nextKeys(of file: UpsertFile, in folder: TableFolder) -> [(
+        key: KeyHash, row: RowID
+    )] {
         do throws(LakeFault) {
-            var live = try LiveRows(file.data, without: file.deletes, in: folder)
-            while !live.isAtEnd {
-                for (key, row) in try live.keys() { keys.add(row: row, of: key) }
+            var live =
+                if let open { open } else {
+                    try LiveRows(file.data, without: file.deletes, in: folder)
+                }
+            if !live.isAtEnd {
+                let found = try live.keys()
                 live.advance()
+                open = live
+                return found
             }
-            if let deletes = file.deletes, keys.window.lowerBound == .min,
-                try !has(deletes, live.deleted, in: folder)
-            {
+            if let deletes = file.deletes, try !has(deletes, live.deleted, in: folder) {
                 throw .lasting(
                     "\(deletes.entry.name) deletes other rows than \(deletes.vectorName)")
             }
         } catch {
             inspection.note(error.reason)
         }
-        inspection.memory.byteCount = keys.byteCount + 1024 * files.count
-        inspection.run { [self] in read(from: index + 1, in: folder) }
+        (open, files) = (nil, files.dropFirst())
+        return []
     }
 
     /// Whether Iceberg's object has these positions.
@@ -89,33 +114,48 @@ final class KeyVerification: @unchecked Sendable {
         return positions.first(from: next) == nil
     }
 
-    private func compare(from offset: Int64, in folder: TableFolder) {
+    // MARK: The log
+
+    private func list(from offset: Int64, in folder: TableFolder) {
+        let end: Int64 = inspection.table.pointer.position(partition).nextOffset.rawValue
         inspection.list(.keys, offset..<Int64.max, of: partition) { [self] report in
-            let pointer = inspection.table.pointer
-            let end = pointer.position(partition).nextOffset.rawValue
-            for record in KeyedRecord.all(in: report?.runs ?? []) { keys.add(record, end: end) }
-            if let report, !report.isAtEnd, report.nextOffset < report.endOffset {
-                return compare(from: report.nextOffset, in: folder)
+            run { [self] () throws(LakeFault) in
+                for record in KeyedRecord.all(in: report?.runs ?? []) {
+                    try keys.add(record, end: end)
+                }
+                if let report, !report.isAtEnd, report.nextOffset < report.endOffset {
+                    return list(from: report.nextOffset, in: folder)
+                }
+                compare(logStart: report?.startOffset ?? .max, in: folder)
             }
-            let surplus = keys.count(
-                into: &inspection.findings, logStart: report?.startOffset ?? .max)
+        }
+    }
+
+    private func compare(logStart: Int64, in folder: TableFolder) {
+        run { [self] () throws(LakeFault) in
+            let surplus = try keys.count(into: &inspection.findings, logStart: logStart)
             for row in surplus.prefix(Self.mostPlaces - places.count) {
                 places.append("\(partition):\(row)")
             }
-            if keys.window.upperBound == .max { partition += 1 }
-            keys = KeyComparison(from: keys.window.upperBound &+ 1, mostKeys: mostKeys)
-            guard partition >= pointer.positions.count else { return read(from: 0, in: folder) }
-            let found = inspection.findings
-            if found.surplusRows > places.count { places.append("...") }
-            let named: String = "(partition:offset \(places.joined(separator: ", ")))"
-            inspection.conclude([
-                (found.repeatedRows, "rows repeat the keys of others"),
-                (found.missingRows, "keys are not as their last committed records have left them"),
-                (
-                    found.surplusRows,
-                    "rows have no committed record, as after an unclean election or a missed tombstone \(named)"
-                ),
-            ])
+            guard keys.isDone else { return compare(logStart: logStart, in: folder) }
+            partition += 1
+            guard partition < inspection.table.pointer.positions.count else { return conclude() }
+            keys = Self.comparison(in: inspection.lake)
+            read(in: folder)
         }
+    }
+
+    private func conclude() {
+        let found = inspection.findings
+        if found.surplusRows > places.count { places.append("...") }
+        let named: String = "(partition:offset \(places.joined(separator: ", ")))"
+        inspection.conclude([
+            (found.repeatedRows, "rows repeat the keys of others"),
+            (found.missingRows, "keys are not as their last committed records have left them"),
+            (
+                found.surplusRows,
+                "rows have no committed record, as after an unclean election or a missed tombstone \(named)"
+            ),
+        ])
     }
 }

@@ -1,4 +1,3 @@
-import Bytes
 import Iceberg
 import KeyStores
 
@@ -128,19 +127,5 @@ final class TableIndex {
 
     private func stored(_ key: KeyHash) -> [UInt8] {
         [UInt8](numbers: [partition, key.high, key.low])
-    }
-}
-
-extension [UInt8] {
-    /// Eight bytes for each, the highest first.
-    fileprivate init(numbers: [Int64]) {
-        self = unsafe numbers.map { $0.bigEndian }.withUnsafeBytes { unsafe [UInt8]($0) }
-    }
-
-    /// One of those; 0 behind the end.
-    fileprivate func number(_ index: Int) -> Int64 {
-        var reader = ByteReader(unsafe span.bytes)
-        reader.skip(8 * index)
-        return reader.read(Int64.self)
     }
 }

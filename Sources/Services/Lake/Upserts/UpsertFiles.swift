@@ -21,6 +21,8 @@ final class UpsertFiles: RoundOutput {
     /// The version on which the round rests, with the round's columns.
     private var table: TableMetadata
     private let files: [UpsertFile]
+    /// What both take in memory.
+    private let tableBytes: Int
     private var histories: [HistoryFile]
     /// These three are of the present partition.
     private var index: TableIndex?
@@ -48,6 +50,7 @@ final class UpsertFiles: RoundOutput {
             throw LakeFault(error)
         }
         table.evolve(fields: fields, lastFieldId: columns.lastFieldID, partitionBy: [])
+        tableBytes = 1024 * files.count + table.roundByteCount
         batch = UpsertBatch(fields: fields)
         histories = TableShape(bits: order.shape).histories.map {
             HistoryFile($0, of: fields, commit: order.version + 1, destination)
@@ -62,7 +65,7 @@ final class UpsertFiles: RoundOutput {
     }
 
     func noteMemory() {
-        let own: Int = 2 * batch.byteCount + 1024 * files.count + table.roundByteCount
+        let own: Int = 2 * batch.byteCount + tableBytes
         destination.memory.byteCount = histories.reduce(own) { $0 + $1.file.rows.memoryByteCount }
     }
 

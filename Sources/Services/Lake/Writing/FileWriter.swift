@@ -1,5 +1,4 @@
 import Parquet
-import Syscalls
 
 /// A data file that is being written: rows in memory, and before them row groups in a spool.
 final class FileWriter {
@@ -52,11 +51,6 @@ final class FileWriter {
     }
 
     private func spill(beyond count: Int) throws(LakeFault) {
-        guard body.tail.count > count else { return }
-        do throws(Errno) {
-            try spool.take(from: &body)
-        } catch {
-            throw .lasting("a file cannot be written in the data directory: \(error)")
-        }
+        if body.tail.count > count { try spool.take(from: &body) }
     }
 }

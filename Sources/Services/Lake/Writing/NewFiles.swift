@@ -28,7 +28,7 @@ struct NewFiles {
         self.lake = lake
         self.instant = instant
         memory = HeldMemory(in: lake.work.memory)
-        spool = Spool(on: lake.work.disk, name: "lake-\(lake.work.newID().hyphenated).tmp")
+        spool = lake.work.newSpool()
     }
 
     /// How many bytes of rows the job may hold.

@@ -19,10 +19,14 @@ final class Spool {
     }
 
     /// Moves the bytes that a file has in memory to the disk.
-    func take(from body: inout SpooledFile) throws(Errno) {
+    func take(from body: inout SpooledFile) throws(LakeFault) {
         guard !body.tail.isEmpty else { return }
-        let file = try open()
-        try file.write(unsafe body.tail.span.bytes, at: size)
+        do throws(Errno) {
+            let file = try open()
+            try file.write(unsafe body.tail.span.bytes, at: size)
+        } catch {
+            throw .lasting("a file cannot be written in the data directory: \(error)")
+        }
         body.file = file
         body.pieces.append(size..<size + body.tail.count)
         size += body.tail.count

@@ -1,0 +1,43 @@
+/// What the table and the log have of one key.
+struct KeyFacts {
+    /// How many numbers it takes on the disk.
+    static let width: Int = 5
+
+    var row: RowID?
+    var rowCount: Int32 = 0
+    /// The last record before the table's position.
+    var record: RowID?
+    var isTombstone: Bool = false
+    /// Whether a record follows, for which compaction may have removed that one meanwhile.
+    var hasSuccessor: Bool = false
+
+    mutating func add(later: KeyFacts) {
+        row = later.row ?? row
+        rowCount &+= later.rowCount
+        if later.record != nil { (record, isTombstone) = (later.record, later.isTombstone) }
+        if later.hasSuccessor { hasSuccessor = true }
+    }
+}
+
+extension KeyFacts {
+    var numbers: [Int64] {
+        let absent = RowID(epoch: 0, offset: -1)
+        let (first, second): (RowID, RowID) = (row ?? absent, record ?? absent)
+        var rest: Int64 = Int64(rowCount) << 2
+        if isTombstone { rest |= 1 }
+        if hasSuccessor { rest |= 2 }
+        return [first.epoch, first.offset, second.epoch, second.offset, rest]
+    }
+
+    /// Reads those numbers, of which the first has this index.
+    init(in bytes: [UInt8], from start: Int) {
+        func id(_ at: Int) -> RowID? {
+            let offset: Int64 = bytes.number(at + 1)
+            return offset < 0 ? nil : RowID(epoch: bytes.number(at), offset: offset)
+        }
+        let rest: Int64 = bytes.number(start + 4)
+        self.init(row: id(start), rowCount: Int32(clamping: rest >> 2), record: id(start + 2))
+        isTombstone = rest & 1 != 0
+        hasSuccessor = rest & 2 != 0
+    }
+}
