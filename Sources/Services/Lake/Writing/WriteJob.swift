@@ -16,6 +16,8 @@ final class WriteJob: @unchecked Sendable {
     private let request: AskLakeRequest
     private let lake: Lake
     private let time: Range<Instant>
+    /// When a committer on another broker no longer waits for it.
+    private let expiry: Instant?
     private let done: Reply
     private let topic: String
     private let modes: ColumnModes
@@ -66,6 +68,9 @@ final class WriteJob: @unchecked Sendable {
         }
         if lake.broker.image.topics[request.topicId]?.partition(0)?.leader != lake.broker.nodeID {
             try lake.store.checkShared(order.location, by: lake.broker.nodeID)
+            expiry = now.advanced(byMilliseconds: Int64(request.timeoutMs) + 1000)
+        } else {
+            expiry = nil
         }
         modes = try ColumnModes(key: order.keyMode, value: order.valueMode)
         let destination = try NewFiles(
@@ -122,6 +127,7 @@ final class WriteJob: @unchecked Sendable {
     }
 
     private func settle() {
+        if let expiry, lake.work.now >= expiry { return fail(.passing("its order has expired")) }
         do throws(LakeFault) {
             if try files.settle() { return lake.work.run { [self] in settle() } }
         } catch {
