@@ -1,16 +1,19 @@
 """Settings and acts that would harm a table are refused, or leave a trace."""
 
+import json
 import os
 import pathlib
 import subprocess
 import tempfile
 
+from deltalake import DeltaTable
 from lib.cluster import until
 from lib.lake import attached, catalog
 from lib.strom import Broker, binary
 from strom import lake
 
-from .judges import create, http, status, strom
+from .judges import FORMATS, create, http, status, strom
+from .keyed import folder_of, readings
 from .package import NEVER, fails
 
 
@@ -83,7 +86,36 @@ def bounds_do_not_hide_nan_from_duckdb(_):
         assert attached(broker).execute("SELECT __offset FROM lake.live.t WHERE value = 'nan'").fetchall() == [(1,)]
 
 
+def fill_with_a_row(broker, topic, types, *settings):
+    """Its Avro fields have these names and types, and the value 1."""
+    schema = {"type": "record", "name": "Row", "fields": [{"name": name, "type": kind} for name, kind in types.items()]}
+    add = [binary(), "schema", "add", f"{topic}-value", "-", "--type", "avro", "--registry", f"http://{broker.admin}"]
+    subprocess.run(add, input=json.dumps(schema), text=True, check=True, capture_output=True)
+    create(broker, topic, FORMATS, "strom.lake.value=latest", *settings, partitions=1)
+    produce(broker, topic, "\2" * len(types))
+    strom(broker, "lake", "flush", topic)
+
+
+def readers_find_the_feature_for_required_columns(_):
+    """Delta for Spark, whose jars PyPI lacks, refuses such a table with DELTA_FEATURES_PROTOCOL_METADATA_MISMATCH otherwise."""
+    with Broker(http(), seconds=60) as broker:
+        fill_with_a_row(broker, "deletionVectors", {"id": "long"}, "strom.lake.mode=upsert")
+        fill_with_a_row(broker, "timestampNtz", {"at": {"type": "long", "logicalType": "local-timestamp-micros"}})
+        for feature in ("timestampNtz", "deletionVectors"):
+            protocol = DeltaTable(folder_of(broker, feature)).protocol()
+            assert (protocol.reader_features, set(protocol.writer_features)) == ([feature], {feature, "invariants"}), protocol
+
+
+def readers_find_fields_with_the_names_of_arrows_own(_):
+    names = ["__filename", "__batch_index", "__fragment_index", "__last_in_fragment"]
+    with Broker(http(), seconds=60) as broker:
+        fill_with_a_row(broker, "t", dict.fromkeys(names, "long"))
+        for reader, table in readings(broker, "t"):
+            assert [table[f"{name}__2"].to_pylist() for name in names] == [[1]] * 4, reader
+
+
 CASES = [
     harmful_settings_are_refused, live_has_no_table_that_its_topic_does_not_fill, a_folder_that_is_away_stops_no_start_and_a_lost_tail_is_logged,
     an_empty_folder_does_not_hide_the_tables_of_another_directory, bounds_do_not_hide_nan_from_duckdb,
+    readers_find_the_feature_for_required_columns, readers_find_fields_with_the_names_of_arrows_own,
 ]

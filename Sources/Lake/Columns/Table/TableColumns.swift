@@ -92,11 +92,12 @@ package struct TableColumns: Equatable, Sendable {
         Set(columns.map { $0.name.lowercased() })
     }
 
-    /// Ours, and those of Iceberg's metadata columns: Spark refuses a table that has one.
+    /// Ours, and those of Iceberg's and Arrow's metadata columns: Spark or pyiceberg refuses a table that has one.
     private static var reserved: [String] {
         RecordColumn.allCases.map(\.field.name) + [
             "__key_decoded", "_file", "_pos", "_deleted", "_spec_id", "_partition", "_row_id",
-            "_last_updated_sequence_number",
+            "_last_updated_sequence_number", "__filename", "__batch_index", "__fragment_index",
+            "__last_in_fragment",
         ]
     }
 }

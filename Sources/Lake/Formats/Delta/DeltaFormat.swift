@@ -112,8 +112,10 @@ package struct DeltaFormat: TableFormat {
             ("minWriterVersion", .int(features.isEmpty ? 2 : 7)),
         ]
         if !features.isEmpty {
+            // Spark takes a required column for an invariant, and refuses to read a table that lacks the feature.
+            let forWriters: [JSON] = features + [JSON.string("invariants")]
             versions += [
-                ("readerFeatures", .array(features)), ("writerFeatures", .array(features)),
+                ("readerFeatures", .array(features)), ("writerFeatures", .array(forWriters)),
             ]
         }
         let metadata: [(String, JSON)] = [
