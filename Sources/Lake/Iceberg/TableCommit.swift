@@ -29,7 +29,7 @@ package struct TableChange: Sendable {
     /// More entries for the snapshot's summary.
     package var summary: [String: String]
 
-    /// A change that both adds and removes files is a merge, and must keep all rows.
+    /// A change that both adds and removes files is a merge, and must keep all rows, unless it ``replacesRows``.
     ///
     /// Without files and new offsets, it commits only the table's columns and properties, and makes no snapshot.
     package init(

@@ -20,7 +20,7 @@ extension [UInt8] {
     }
 
     /// Appends the lowest `count` bytes, the lowest first.
-    mutating func append(littleEndian bits: UInt64, count: Int) {
+    package mutating func append(littleEndian bits: UInt64, count: Int) {
         for index in 0..<count { append(UInt8(truncatingIfNeeded: bits >> (8 * index))) }
     }
 

@@ -1,3 +1,4 @@
+import Avro
 package import Bytes
 import Encoding
 package import Parquet
@@ -6,7 +7,8 @@ package import Syscalls
 /// The deleted rows of one data file; another delete file replaces it when there are more.
 ///
 /// It is two objects with the same positions. Iceberg's is Parquet in version 2, and Puffin in version 3. Its name
-/// `ID_SIZE_TIME_deletes` has what manifests have no field for. Delta's `deletion_vector_ID.bin` is what Strom reads.
+/// `ID_SIZE_TIME_deletes` keeps ``id``, ``bitmapByteCount`` and ``since``, for which manifests have no field.
+/// Delta's `deletion_vector_ID.bin` is what Strom reads.
 package struct DeleteFile: Equatable, Sendable {
     /// The columns of position deletes.
     package static let fields: [Field] = [
@@ -30,6 +32,9 @@ package struct DeleteFile: Equatable, Sendable {
 
     /// Whether Iceberg's object is a deletion vector too.
     package var isPuffin: Bool { entry.name.hasSuffix(".puffin") }
+
+    /// Where a Puffin file has the blob: behind the magic, with four bytes each for the bitmap's size and checksum.
+    var blobPlace: (offset: Int64, length: Int64) { (4, Int64(bitmapByteCount) + 8) }
 
     /// Nil for a data file.
     package init?(_ entry: DataFile) {
@@ -57,13 +62,13 @@ package struct DeleteFile: Equatable, Sendable {
             columns: [DataFile.Column(id: Self.fields[0].id, lowerBound: path, upperBound: path)])
     }
 
-    /// The Puffin file with the blob of Delta's.
+    /// The Puffin file with the same blob as Delta's file.
     package func puffin(of deltaFile: [UInt8]) -> [UInt8] {
         let properties = ["referenced-data-file": target, "cardinality": String(entry.rowCount)]
         let blob: [(String, JSON)] = [
             ("type", "deletion-vector-v1"), ("fields", .array([.int(2_147_483_645)])),
             ("snapshot-id", .int(-1)), ("sequence-number", .int(-1)),
-            ("offset", .int(4)), ("length", JSON(bitmapByteCount + 8)),
+            ("offset", .int(blobPlace.offset)), ("length", .int(blobPlace.length)),
             ("properties", JSON(texts: properties)),
         ]
         let footer = Array(JSON.object([("blobs", .array([.object(blob)]))]).text.utf8)
@@ -71,7 +76,7 @@ package struct DeleteFile: Equatable, Sendable {
         var bytes: [UInt8] = magic + deltaFile.dropFirst()
         bytes += magic + footer
         // Four bytes of the size, and four of flags.
-        bytes.append(littleEndian: footer.count, size: 8)
+        bytes.append(littleEndian: UInt64(footer.count), count: 8)
         return bytes + magic
     }
 }

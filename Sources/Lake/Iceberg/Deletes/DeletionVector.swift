@@ -1,3 +1,4 @@
+import Avro
 import Bytes
 import CZlib
 
@@ -51,28 +52,28 @@ extension DeletionVector {
             let count = part.reduce(0) { $0 + $1.nonzeroBitCount }
             containers.append((first >> 16, count, body.count))
             guard count <= Self.longestList else {
-                for word in part {
-                    body.append(littleEndian: Int(truncatingIfNeeded: word), size: 8)
-                }
+                for word in part { body.append(littleEndian: word, count: 8) }
                 body += [UInt8](repeating: 0, count: 8 * (Self.containerWords - part.count))
                 continue
             }
             var position = first - 1
             for _ in 0..<count {
                 position = self.first(from: position + 1) ?? position
-                body.append(littleEndian: position, size: 2)
+                body.append(littleEndian: UInt64(position), count: 2)
             }
         }
         var data: [UInt8] = []
         // The magic, one bitmap (in 64 bits), its high bits, and the cookie for a bitmap without runs.
         for number in [1_681_511_377, 1, 0, 0, 12346, containers.count] {
-            data.append(littleEndian: number, size: 4)
+            data.append(littleEndian: UInt64(number), count: 4)
         }
         for each in containers {
-            data.append(littleEndian: each.key | (each.count - 1) << 16, size: 4)
+            data.append(littleEndian: UInt64(each.key), count: 2)
+            data.append(littleEndian: UInt64(each.count - 1), count: 2)
         }
         for each in containers {
-            data.append(littleEndian: 8 + 8 * containers.count + each.start, size: 4)
+            let offset: Int = 8 + 8 * containers.count + each.start
+            data.append(littleEndian: UInt64(offset), count: 4)
         }
         data += body
         let checksum = unsafe crc32_z(0, data, data.count)
@@ -83,6 +84,7 @@ extension DeletionVector {
     /// Reads what ``deltaFile`` has written for a file with so many rows; nil if it is damaged.
     package init?(deltaFile bytes: [UInt8], rowCount: Int) {
         var reader = ByteReader(unsafe bytes.span.bytes)
+        // All before the number of containers is checked at the end, by writing the file again.
         reader.skip(25)
         let containers = Int(reader.read(UInt32.self).byteSwapped)
         var heads = reader
@@ -104,11 +106,5 @@ extension DeletionVector {
             }
         }
         guard first(from: rowCount) == nil, deltaFile == bytes else { return nil }
-    }
-}
-
-extension [UInt8] {
-    mutating func append(littleEndian number: Int, size: Int) {
-        for index in 0..<size { append(UInt8(truncatingIfNeeded: number >> (8 * index))) }
     }
 }

@@ -7,7 +7,7 @@ extension TableFolder {
         -> Set<String>
     {
         var unseen = Set(
-            keys.compactMap(name(of:)).filter { $0.hasPrefix("metadata/") || isOfRows($0) })
+            keys.compactMap(name(of:)).filter { $0.hasPrefix("metadata/") || isDataOrDeletes($0) })
         let lists = table.expiredLists.map(\.name)
         unseen.subtract(table.historyNames + lists)
         unseen.subtract([table.fileName, table.publicationName].compactMap { $0 })
@@ -17,7 +17,8 @@ extension TableFolder {
             for manifest in try manifests(of: snapshot, in: table)
             where known.insert(manifest.path).inserted {
                 unseen.remove(table.name(at: manifest.path))
-                guard manifest.hasData || table.isUpsert, unseen.contains(where: isOfRows) else {
+                guard manifest.hasData || table.isUpsert, unseen.contains(where: isDataOrDeletes)
+                else {
                     continue
                 }
                 var reader = try open(manifest, in: table)
@@ -30,7 +31,7 @@ extension TableFolder {
         return Set(keys).subtracting(unseen.map { prefix + $0 })
     }
 
-    private func isOfRows(_ name: String) -> Bool {
+    private func isDataOrDeletes(_ name: String) -> Bool {
         let isVector: Bool = name.hasPrefix("deletion_vector_") || name.hasSuffix("_deletes.puffin")
         return isData(name) || isVector && !name.utf8.contains(UInt8(ascii: "/"))
     }

@@ -170,8 +170,9 @@ extension DataFile {
         ]
         if let deletes, deletes.isPuffin {
             fields += [
-                ("referenced_data_file", .string(deletes.target)), ("content_offset", .long(4)),
-                ("content_size_in_bytes", .long(Int64(deletes.bitmapByteCount + 8))),
+                ("referenced_data_file", .string(deletes.target)),
+                ("content_offset", .long(deletes.blobPlace.offset)),
+                ("content_size_in_bytes", .long(deletes.blobPlace.length)),
             ]
         }
         func add(_ name: String, value: (Column) -> AvroValue?) {

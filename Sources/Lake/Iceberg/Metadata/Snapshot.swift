@@ -15,13 +15,13 @@ package struct Snapshot: Equatable, Sendable {
     /// The ids that it gave to rows, from version 3 on.
     var rowIds: Range<Int64>?
 
-    /// How many rows the table has.
+    /// How many rows its data files have.
     package var rowCount: Int64 { total("records") }
     /// How many of those its delete files name.
     package var deletedRowCount: Int64 { total("position-deletes") }
     /// How many data files the table has.
     package var fileCount: Int64 { total("data-files") }
-    /// The size of those files.
+    /// The size of its data and delete files.
     package var byteCount: Int64 { total("files-size") }
 
     private func total(_ name: String) -> Int64 {
