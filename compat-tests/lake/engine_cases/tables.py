@@ -14,6 +14,7 @@ from confluent_kafka import Producer
 from lib.cluster import until
 from lib.lake import catalog
 from lib.strom import Broker, binary
+from table_cases import sieve
 from table_cases.judges import http
 from table_cases.keyed import UPSERTS, KeyedOrders, agree
 from table_cases.orders import Orders
@@ -95,6 +96,7 @@ class Tables:
             subprocess.run([EXAMPLES / "orders.sh"], env=tables.environment() | {"STROM": binary()}, check=True, capture_output=True)
             tables.fill_merged(seed)
             tables.fill_keyed(seed)
+            tables.sieved = sieve.fill(broker)
             tables.fill_kinds()
             tables.fill_events()
             tables.fill_changes()
