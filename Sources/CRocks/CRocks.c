@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "CRocks.h"
 #include "library.h"
+#include "reclaim.h"
 #include "slots.h"
 
 #include <dlfcn.h>
@@ -18,9 +19,10 @@ struct rocks_store {
     /// Calls hold it for reading, and closing for writing.
     pthread_rwlock_t use;
     void *database;
-    /// Writes take turns, and draw from `random`.
+    /// Writes take turns, and use the members behind it.
     pthread_mutex_t turn;
     unsigned random;
+    struct reclaimer reclaimer;
 };
 
 /// The kinds of changes.
@@ -58,13 +60,13 @@ static bool load(void) {
     return is_loaded;
 }
 
-// Filters and indexes lie in the cache in small pieces, so the memory does not grow with the keys. Files are
-// rewritten within a week, so that removed values leave the disk.
+// Filters and indexes lie in the cache in small pieces, so the memory does not grow with the keys. By `ttl`,
+// changes sink to the last level after a week, so that the values that they replace leave the disk.
 #define OPTIONS                                                                                                        \
     "create_if_missing=true;write_buffer_size=%zu;max_write_buffer_number=2;max_bytes_for_level_base=%zu;"             \
     "level_compaction_dynamic_level_bytes=true;compression=kNoCompression;max_open_files=256;"                         \
     "table_cache_numshardbits=0;memtable_whole_key_filtering=true;memtable_prefix_bloom_size_ratio=0.02;"              \
-    "periodic_compaction_seconds=604800;avoid_flush_during_shutdown=true;allow_fallocate=false;"                       \
+    "ttl=604800;avoid_flush_during_shutdown=true;allow_fallocate=false;"                                               \
     "info_log_level=WARN_LEVEL;keep_log_file_num=1;max_log_file_size=1048576;max_manifest_file_size=8388608;"          \
     "stats_dump_period_sec=0;stats_persist_period_sec=0;max_file_opening_threads=1;"                                   \
     "block_based_table_factory={block_cache={capacity=%zu;num_shard_bits=2;high_pri_pool_ratio=0.8};"                  \
@@ -92,6 +94,7 @@ char *rocks_open(const char *folder, size_t memory, rocks_store **store) {
     pthread_rwlock_init(&(*store)->use, NULL);
     pthread_mutex_init(&(*store)->turn, NULL);
     (*store)->database = database;
+    reclaim_begin(&(*store)->reclaimer, &lib, database);
     return NULL;
 }
 
@@ -158,9 +161,8 @@ static void tidy(rocks_store *store, const uint32_t *shapes, size_t changes, con
         if (shapes[0] == MERGE && rand_r(&store->random) < RAND_MAX / 64)
             fold(store->database, bytes, shapes[1], error);
         else if (shapes[0] == REMOVE_RANGE) {
-            // The range's files are to be rewritten soon, even if no later write comes near them.
             lib.flush(store->database, flushing, error);
-            lib.suggest_compact_range(store->database, bytes, shapes[1], bytes + shapes[1], shapes[2], error);
+            reclaim_range(&store->reclaimer, bytes, shapes[1], shapes[2]);
         }
 }
 
@@ -191,6 +193,10 @@ char *rocks_sync(rocks_store *store) {
     char *error = enter(store);
     if (!error)
         lib.flush(store->database, flushing, &error);
+    // A store without writes looks for files beyond their `ttl` only when it is asked to.
+    const uint8_t none = 0;
+    if (!error)
+        lib.suggest_compact_range(store->database, &none, 0, &none, 0, &error);
     return leave(store, error);
 }
 
@@ -205,8 +211,10 @@ uint64_t rocks_size(rocks_store *store) {
 
 void rocks_close(rocks_store *store) {
     pthread_rwlock_wrlock(&store->use);
-    if (store->database)
+    if (store->database) {
+        reclaim_end(&store->reclaimer);
         lib.close(store->database);
+    }
     store->database = NULL;
     pthread_rwlock_unlock(&store->use);
 }

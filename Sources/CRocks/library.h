@@ -38,6 +38,10 @@
     F(void, put, void *, const void *, const uint8_t *, size_t, const uint8_t *, size_t, char **)                      \
     F(void, write, void *, const void *, void *, char **)                                                              \
     F(void, suggest_compact_range, void *, const uint8_t *, size_t, const uint8_t *, size_t, char **)                  \
+    F(void, compact_range, void *, const uint8_t *, size_t, const uint8_t *, size_t)                                   \
+    F(void, disable_manual_compaction, void *)                                                                         \
+    F(void, approximate_sizes, void *, int, const uint8_t **, const size_t *, const uint8_t **, const size_t *,        \
+      uint64_t *, char **)                                                                                             \
     F(int, property_int, void *, const char *, uint64_t *)
 
 #define MEMBER(result, name, ...) result (*name)(__VA_ARGS__);
