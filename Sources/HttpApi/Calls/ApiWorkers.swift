@@ -13,7 +13,7 @@ final class ApiWorkers: Sendable {
     /// By lane.
     private let queues: [WorkQueue] = [
         queue("strom-api", threads: 16), queue("strom-scan", threads: 4),
-        queue("strom-produce", threads: 16),
+        queue("strom-produce", threads: 16), queue("strom-keys", threads: 16),
     ]
     /// Has a thread for each stream.
     let streams: WorkQueue

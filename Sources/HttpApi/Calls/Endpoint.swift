@@ -4,7 +4,7 @@ import ClusterBroker
 struct Endpoint: Sendable {
     /// Which threads work for an endpoint, so that long calls keep no short one waiting.
     enum Lane: Int, CaseIterable {
-        case calls, scans, writes
+        case calls, scans, writes, lookups
     }
 
     let method: String

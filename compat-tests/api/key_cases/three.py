@@ -1,5 +1,8 @@
 """Three brokers with logins and ACLs."""
 
+import contextlib
+import http.client
+import select
 import signal
 
 from administration_cases import three
@@ -11,6 +14,22 @@ from record_cases import column, write
 from . import index_of, metric
 
 world = three.world
+
+
+def test_look_ups_without_a_leader_keep_no_other_call_waiting(cluster):
+    api = admin(cluster)
+    api.post("/topics", {"topic": "one", "partitions": 3, "replicas": 1, "configs": {"strom.index": "key"}}, status=201)
+    until(lambda: api.get("/topics/one/keys"), "the leaders")
+    cluster.node(3).end()
+    with contextlib.ExitStack() as stack:
+        stack.callback(until, lambda: api.get("/topics/one/keys"), "the third leader", 120)
+        stack.callback(cluster.node(3).start)
+        askers = [stack.enter_context(contextlib.closing(http.client.HTTPConnection(api.broker.admin))) for _ in range(20)]
+        for asker in askers:
+            asker.request("GET", "/api/v1/topics/one/keys/k", headers=api.headers)
+        for _ in range(3):
+            assert api.send("GET", "/openapi.json")[0] == 200
+        assert not select.select([asker.sock for asker in askers], [], [], 0)[0]
 
 
 def test_any_broker_answers_readers_and_a_new_leader_needs_no_new_index(cluster):

@@ -22,15 +22,15 @@ final class KeyCalls {
 
     static var endpoints: [Endpoint] {
         let shown = RecordQuery.encodings + ["fields", "keyFormat"]
+        let keyed = shown + ["keySchemaId"]
         let paged = shown + ["prefix", "field", "value", "cursor", "limit"]
         return [
             Endpoint(
-                "GET", "/topics/{topic}/keys/{key}", query: shown + ["keySchemaId"], isQuick: true
+                "GET", "/topics/{topic}/keys/{key}", query: keyed, lane: .lookups, isQuick: true
             ) {
                 try KeyCalls($0).one()
             },
-            Endpoint("POST", "/topics/{topic}/keys", query: shown + ["keySchemaId"], changes: false)
-            {
+            Endpoint("POST", "/topics/{topic}/keys", query: keyed, lane: .lookups, changes: false) {
                 try KeyCalls($0).many()
             },
             Endpoint("GET", "/topics/{topic}/keys", query: paged, lane: .scans) {
