@@ -17,14 +17,10 @@ package final class IndexService: Service {
     private let context: ServiceContext
     private let kind: any KeyStore.Type
     private let running: Lock<RunningIndex?> = Lock(nil)
-    /// Until then no look-up runs on an event loop, because one has waited for the disk there.
-    private let slowUntil: Lock<Instant?> = Lock(nil)
+    private let slowReads: Lock<SlowReads> = Lock(SlowReads())
 
     /// So many keys are looked up on the asker's thread.
     private static let fewKeys: Int = 16
-    /// After a look-up of at least `slowMs`, event loops are spared for so many times as long.
-    private static let restFactor: Int64 = 20
-    private static let slowMs: Int64 = 5
 
     /// The service of every broker.
     package static func factory(_ kind: any KeyStore.Type) -> ServiceFactory {
@@ -55,15 +51,11 @@ package final class IndexService: Service {
         var lookup = Lookup(request)
         if mayBlock || work == nil { return lookup.attempt(work, on: broker, mayBlock: mayBlock) }
         let begun = broker.clock()
-        let restEnd = slowUntil.withLock { $0 }
-        guard request.keys.count <= Self.fewKeys, request.limit == 0, restEnd ?? begun <= begun
-        else { return nil }
+        let mayRead = slowReads.withLock { $0.allowsRead(at: begun) }
+        guard request.keys.count <= Self.fewKeys, request.limit == 0, mayRead else { return nil }
         let response = lookup.attempt(work, on: broker, mayBlock: false)
-        let spentMs = broker.clock().milliseconds(since: begun)
-        if spentMs >= Self.slowMs {
-            let end = begun.advanced(byMilliseconds: Self.restFactor * spentMs)
-            slowUntil.withLock { $0 = end }
-        }
+        let ended = broker.clock()
+        slowReads.withLock { $0.noteRead(from: begun, to: ended) }
         return response
     }
 

@@ -18,6 +18,8 @@ final class IndexWork: Sendable {
     let store: IndexStore
     let log: Log
     private let alerts: NodeAlerts
+    /// Of the alerts, by subject; a look-up asks for each partition that lags.
+    private let problems: Lock<[String: String]> = Lock([:])
     private let counts: Lock<[Int64]> = Lock(Counter.allCases.map { _ in 0 })
 
     init(_ kind: any KeyStore.Type, _ context: ServiceContext) {
@@ -32,6 +34,7 @@ final class IndexWork: Sendable {
     func note(_ reason: String?, of subject: String) {
         guard let reason else {
             if alerts.clear(.failingIndex, subject: subject) {
+                problems.withLock { $0[subject] = nil }
                 log.info("an index no longer fails", ["of": subject])
             }
             return
@@ -42,14 +45,13 @@ final class IndexWork: Sendable {
             advice:
                 "Look-ups fail meanwhile; producers and consumers do not. Remove the cause, and the broker goes on."
         )
+        problems.withLock { $0[subject] = alert.problem }
         if alerts.raise(alert) {
             log.error("cannot write an index; trying again", ["of": subject, "reason": reason])
         }
     }
 
-    func problem(of subject: String) -> String? {
-        alerts.all(of: .failingIndex).first { $0.subject == subject }?.problem
-    }
+    func problem(of subject: String) -> String? { problems.withLock { $0[subject] } }
 
     /// `work` is nil on a broker that has never had an index.
     static func writeMetrics(_ work: IndexWork?, of broker: BrokerCore, to page: inout MetricsPage)

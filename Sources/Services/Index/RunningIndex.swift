@@ -19,6 +19,7 @@ final class RunningIndex: Sendable {
         /// Of all requests that are not answered yet.
         var byteCount: Int = 0
         var isRoundQueued: Bool = false
+        var wantsPass: Bool = false
     }
 
     let work: IndexWork
@@ -37,8 +38,13 @@ final class RunningIndex: Sendable {
         readers = WorkQueue(name: "strom-lookup", .background(threads: 4), execution: execution)
     }
 
-    /// Has a round begin soon.
+    /// Has the indexer visit every topic soon.
     func wake(on broker: BrokerCore) {
+        state.withLock { $0.wantsPass = true }
+        queueRound(on: broker)
+    }
+
+    private func queueRound(on broker: BrokerCore) {
         let wasQueued = state.withLock { state in
             defer { state.isRoundQueued = true }
             return state.isRoundQueued
@@ -48,16 +54,18 @@ final class RunningIndex: Sendable {
     }
 
     private func round(on broker: BrokerCore) {
-        state.withLock { $0.isRoundQueued = false }
-        let hasMore = indexer.round(on: broker) { [weak self, weak broker] in
+        let due = state.withLock { state -> State in
+            let before = state
+            (state.waiting, state.isRoundQueued, state.wantsPass) = ([], false, false)
+            return before
+        }
+        if due.wantsPass { indexer.requestPass() }
+        let awaited = Set(due.waiting.map { $0.lookup.request.topic })
+        let hasMore = indexer.round(for: awaited, on: broker) { [weak self, weak broker] in
             if let broker { self?.wake(on: broker) }
         }
-        let due = state.withLock { state in
-            defer { state.waiting = [] }
-            return state.waiting
-        }
-        for waiting in due { attempt(waiting, on: broker) }
-        if hasMore { wake(on: broker) }
+        for waiting in due.waiting { attempt(waiting, on: broker) }
+        if hasMore { queueRound(on: broker) }
     }
 
     func answer(
@@ -99,7 +107,7 @@ final class RunningIndex: Sendable {
             }
             waiting.tries += 1
             state.withLock { [waiting] in $0.waiting.append(waiting) }
-            if waiting.tries <= Self.eagerTries { wake(on: broker) }
+            if waiting.tries <= Self.eagerTries { queueRound(on: broker) }
         }
     }
 

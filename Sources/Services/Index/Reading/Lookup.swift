@@ -23,7 +23,7 @@ struct Lookup {
         let mark: PartitionMark
     }
 
-    private let request: LookUpKeysRequest
+    let request: LookUpKeysRequest
     /// The last stable offsets at the first try, in the order of the request.
     private var goals: [Offset] = []
     private var response: LookUpKeysResponse = LookUpKeysResponse()

@@ -12,7 +12,12 @@ import Telemetry
 /// Only the service's serial queue uses it.
 final class Indexer: @unchecked Sendable {
     private let work: IndexWork
-    private var topics: [TopicIndexer] = []
+    private var topics: [String: TopicIndexer] = [:]
+    /// The keys of `topics`, in order.
+    private var names: [String] = []
+    /// The topics that the pass under way has yet to visit, and whether another pass is to follow it.
+    private var unvisited: [String] = []
+    private var wantsPass: Bool = false
     /// The image that `topics` follow.
     private var plannedAt: Offset?
     private var nextSync: Instant?
@@ -22,24 +27,35 @@ final class Indexer: @unchecked Sendable {
     /// After a crash, the records of so much time are read again.
     private static let syncMs: Int64 = 60_000
     private static let retryMs: Int64 = 5000
+    /// A round leaves the rest of a pass to the next one after so much time, because look-ups may wait.
+    private static let turnMs: Int64 = 10
 
     init(_ work: IndexWork) { self.work = work }
 
-    /// Does a little for each topic; returns whether there is more to do at once.
-    func round(on broker: BrokerCore, wake: @escaping @Sendable () -> Void) -> Bool {
+    /// Has the next rounds visit every topic.
+    func requestPass() { wantsPass = true }
+
+    /// Does a little for the topics that look-ups wait for, and for some others; returns whether there is more to do at once.
+    func round(
+        for awaited: Set<String>, on broker: BrokerCore, wake: @escaping @Sendable () -> Void
+    ) -> Bool {
         let now = broker.clock()
         // Until then the image may lack topics, whose indexes would be removed.
         guard broker.isServing, pauseEnd ?? now <= now else { return false }
         do throws(KeyStoreError) {
             try plan(on: broker)
-            var hasMore = false
-            for topic in topics { hasMore = try topic.proceed(on: broker, wake: wake) || hasMore }
+            for name in awaited.sorted() { try visit(name, on: broker, wake) }
+            if wantsPass, unvisited.isEmpty { (unvisited, wantsPass) = (names, false) }
+            let end = broker.clock().advanced(byMilliseconds: Self.turnMs)
+            while broker.clock() < end, let name = unvisited.popLast() {
+                try visit(name, on: broker, wake)
+            }
             if nextSync ?? now <= now {
                 try work.store.view.store?.sync()
                 nextSync = now.advanced(byMilliseconds: Self.syncMs)
                 work.note(nil, of: IndexStore.folder)
             }
-            return hasMore
+            return wantsPass || !unvisited.isEmpty
         } catch {
             guard !broker.isStopping else { return false }
             recover(from: error, on: broker, now: now)
@@ -47,9 +63,17 @@ final class Indexer: @unchecked Sendable {
         }
     }
 
+    private func visit(
+        _ name: String, on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void
+    ) throws(KeyStoreError) {
+        guard let topic = topics[name] else { return }
+        if try topic.proceed(on: broker, wake: wake) { wantsPass = true }
+    }
+
     private func recover(from error: KeyStoreError, on broker: BrokerCore, now: Instant) {
-        for topic in topics { topic.end(on: broker) }
-        (topics, plannedAt, nextSync) = ([], nil, nil)
+        for name in names { topics[name]?.end(on: broker) }
+        (topics, names, wantsPass) = ([:], [], true)
+        (plannedAt, nextSync) = (nil, nil)
         let isRepeated = lastFailure.map { now.milliseconds(since: $0) < 2 * Self.retryMs } ?? false
         lastFailure = now
         if case .damaged(let reason) = error {
@@ -66,7 +90,7 @@ final class Indexer: @unchecked Sendable {
     private func plan(on broker: BrokerCore) throws(KeyStoreError) {
         let image = broker.image
         guard image.offset != plannedAt else { return }
-        var planned: [TopicIndexer] = []
+        var planned: [String: TopicIndexer] = [:]
         for topic in image.topics.all {
             guard let wanted = TopicMarks(setting: image.indexSetting(of: topic.name)) else {
                 continue
@@ -77,19 +101,19 @@ final class Indexer: @unchecked Sendable {
             guard !hosted.isEmpty else { continue }
             let indexer = try indexer(of: topic, wanted)
             indexer.host(hosted, setting: wanted.setting)
-            planned.append(indexer)
+            planned[topic.name] = indexer
         }
-        for old in topics where !planned.contains(where: { $0 === old }) { old.end(on: broker) }
+        for name in names where planned[name] !== topics[name] { topics[name]?.end(on: broker) }
         if planned.isEmpty, plannedAt == nil || !topics.isEmpty { work.store.destroy() }
-        (topics, plannedAt) = (planned, image.offset)
-        let kept = Set(planned.map { $0.topic })
+        (topics, names, plannedAt) = (planned, planned.keys.sorted(), image.offset)
+        let kept = Set(planned.values.map { $0.topic })
         try work.store.remove(work.store.view.topics.keys.filter { !kept.contains($0) })
     }
 
     private func indexer(of topic: TopicImage, _ wanted: TopicMarks) throws(KeyStoreError)
         -> TopicIndexer
     {
-        if let known = topics.first(where: { $0.topic == topic.id }),
+        if let known = topics[topic.name], known.topic == topic.id,
             known.marks.fields == wanted.fields
         {
             return known

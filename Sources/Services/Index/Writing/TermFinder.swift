@@ -33,6 +33,8 @@ final class TermFinder {
     private let readsValues: Bool
     private let subject: String
     private let registry: Lock<Registry> = Lock(Registry())
+    /// By run, the offsets that the next question to the registry is for.
+    private var unasked: [Int32: Offset] = [:]
     private var schemas: BoundedCache<SchemaIdentifier, any Schema> = BoundedCache(limit: 16)
     private var codecs: BoundedCache<[UInt8], any SchemaCore.Codec> = BoundedCache(limit: 16)
 
@@ -87,14 +89,18 @@ final class TermFinder {
         _ done: @escaping @Sendable () -> Void
     ) throws(LogSetback) {
         let before = registry.withLock { $0 }
+        unasked[run] = end
         if !before.isAsked {
+            let ends = unasked
+            unasked = [:]
             registry.withLock { $0.isAsked = true }
             broker.service(RegistryService.self)?.schemas(on: broker) { [registry] result in
                 registry.withLock { state in
                     state.isAsked = false
                     switch result {
                     case .success(let schemas):
-                        (state.schemas, state.ends[run], state.problem) = (schemas, end, nil)
+                        (state.schemas, state.problem) = (schemas, nil)
+                        for (run, end) in ends { state.ends[run] = end }
                     case .failure(let answer): state.problem = answer.message
                     }
                 }
