@@ -195,3 +195,16 @@ def keys_are_looked_up_in_the_index(site, tab):
         expect(places).to_have_text([f"0:{n}" for n in offsets])
     places.first.click()
     tab.sees("Partition 0, offset 10")
+
+
+def the_tab_of_keys_says_why_it_shows_nothing(site, tab):
+    deleted = [{"key": f"a{n}", "value": None} for n in range(20_000)]
+    site.create("sparse", [*deleted, {"key": "z", "value": '{"n":1}'}], configs={"strom.index": "key,value.n"})
+    tab.open("topics/sparse/keys")
+    tab.sees("Nothing found so far")
+    tab.click("Next page")
+    tab.sees("1 current record")
+    for by, wanted, said in ("Key", "{id", "The key is not JSON"), ("value.n", "1", "1 current record"):
+        tab.fill({"Look up by": by, "Wanted": wanted, "Given as": "schema"})
+        tab.click("Look up")
+        tab.sees(said)

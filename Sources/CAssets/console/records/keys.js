@@ -1,6 +1,6 @@
 // Look-ups in the index of a topic.
 /** @import {View} from "../ui/view.js" */
-import { path, request } from "../lib/api.js";
+import { Failure, path, request } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { plural } from "../lib/format.js";
 import { members, pieces } from "../lib/json.js";
@@ -12,9 +12,29 @@ import { recordOf } from "./record.js";
 
 const FORMATS = { "": "Text", base64: "Base64", schema: "JSON of the key's schema" };
 
+/** @param {string} text */
+function checkJson(text) {
+    try {
+        JSON.parse(text);
+    } catch {
+        throw new Failure(400, "The key is not JSON", "A string needs double quotes.");
+    }
+}
+
+/** Why a page has no records. @param {View} view @param {string} cursor */
+function nothing({ query }, cursor) {
+    if (cursor) return empty("Nothing found so far", "Not all keys have been read. Go to the next page.");
+    if (query.cursor) return empty("No more records", "This is the last page.");
+    if (!query.text) return empty("No keys", "No record has a key, or all keys were deleted.");
+    return empty("Not found", query.by ? "No current record matches." : "The key is unknown, or was deleted.");
+}
+
 /** A key travels in the body, where it may be any text. @param {View} view @param {string} topic */
 async function read({ query: { by = "", text = "", keyFormat, cursor }, signal }, topic) {
-    const route = path`topics/${topic}/keys`, paged = { keyFormat, cursor, limit: 50 };
+    const route = path`topics/${topic}/keys`;
+    // A schema encodes only whole keys.
+    const paged = { keyFormat: keyFormat === "schema" ? "" : keyFormat, cursor, limit: 50 };
+    if (text && !by && keyFormat === "schema") checkJson(text);
     const body = `{"keys": [${keyFormat === "schema" ? text : JSON.stringify(text)}]}`;
     const wanted = !text ? {} : by === "prefix" ? { prefix: text } : { field: by, value: text };
     const answer = text && !by
@@ -62,7 +82,7 @@ export function lookUp(view, topic, setting) {
         const list = card(
             plural(records.length, "current record"),
             !!cursor && button("Next page", () => go({ cursor })),
-            records.length ? recordsGrid(view, records, detail) : empty("Not found", "It may have been deleted."),
+            records.length ? recordsGrid(view, records, detail) : nothing(view, cursor),
         );
         return [
             spread > 0 &&
