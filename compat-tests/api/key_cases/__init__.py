@@ -35,6 +35,6 @@ def metric(api, name):
 
 def command(api, *words, code=0):
     """What it prints, with its notices behind that."""
-    done = subprocess.run([binary(), *words, "-b", api.broker.bootstrap], capture_output=True, text=True, timeout=120)
+    done = subprocess.run([binary(), "-b", api.broker.bootstrap, *words], capture_output=True, text=True, timeout=120)
     assert done.returncode == code, done
     return done.stdout + done.stderr

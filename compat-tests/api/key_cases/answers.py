@@ -129,6 +129,12 @@ def test_the_command_prints_values_and_fails_for_a_missing_key(api):
     assert "strom.index=key,value.x" in command(api, "get", "cli", "--by", "value.x=1", code=1)
 
 
+def test_the_command_takes_any_topic_and_key_behind_two_dashes(api):
+    index = indexed(api, "transactions")
+    put(api, "transactions", {"-1": "a", "-2": "b"})
+    assert index.get("-2") and command(api, "get", "--", "transactions", "-1", "-2") == "a\nb\n"
+
+
 def test_mistakes_are_named(api):
     create(api, "plain")
     indexed(api, "strict")
@@ -137,6 +143,7 @@ def test_mistakes_are_named(api):
     api.get("/topics/strict/keys", field="value.x", value="1", status=409)
     for query in {"field": "value.x"}, {"cursor": "!"}, {"prefix": "!", "keyFormat": "base64"}, {"keyFormat": "schema"}:
         api.get("/topics/strict/keys", status=400, **query)
+    assert "value.FIELD=VALUE" in command(api, "get", "strict", "--by", "customer=7", code=64)
     api.get("/topics/strict/keys/%FF", status=400)
     for body in {}, {"keys": [1]}, {"keys": ["k"] * 1001}, {"keys": ["k" * 4097]}, {"keys": [], "more": 1}:
         api.post("/topics/strict/keys", body, status=400)

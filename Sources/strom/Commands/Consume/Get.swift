@@ -1,5 +1,6 @@
 import Administration
 internal import ArgumentParser
+import Configuration
 import Encoding
 import KafkaClient
 import KafkaMessages
@@ -21,6 +22,9 @@ struct Get: ParsableCommand {
 
             --prefix and --by print the current records in the order of their keys, each as
             its key, a tab and its value. --format has the tokens of `strom consume`.
+
+            Write -- before a topic that has the name of a command, such as transactions,
+            and before a key that begins with a dash.
 
             EXAMPLES
               strom config set --topic orders strom.index=key,value.customer_id
@@ -76,6 +80,9 @@ struct Get: ParsableCommand {
         guard keyFormat != .schema || !keys.isEmpty else {
             throw ValidationError("--key-format schema needs whole keys.")
         }
+        if let by, IndexedField(by.key) == nil {
+            throw ValidationError("--by takes value.FIELD=VALUE or headers.NAME=VALUE.")
+        }
         _ = try printer()
     }
 
@@ -95,8 +102,6 @@ struct Get: ParsableCommand {
                     "`strom config set --topic \(topic) strom.index=key\(by.map { ",\($0.key)" } ?? "")` makes one."
                     + (by == nil ? "" : " Also name the indexed fields that are to stay.")
             )
-        } catch let error as RegistryError {
-            throw Failure(error)
         }
     }
 

@@ -112,7 +112,7 @@ struct OptionTranslator {
     private func finished() -> [String] {
         var joined: [String] = []
         for argument in withPlaces() {
-            let isNegative = argument.first == "-" && Int(argument) != nil
+            let isNegative = argument.first == "-" && Int(argument) != nil && !joined.contains("--")
             if isNegative, let option = joined.last, option.hasPrefix("-"), !option.contains("=") {
                 joined[joined.count - 1] += "=\(argument)"
             } else {

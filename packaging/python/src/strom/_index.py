@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import http.client
 import json
 import time
 import urllib.error
@@ -76,7 +77,7 @@ class Index:
                 with error:
                     if error.code not in (429, 503) or time.monotonic() >= deadline:
                         raise LookupFailed(error.code, _reason(error.read())) from None
-            except OSError as error:
+            except (OSError, http.client.HTTPException) as error:
                 raise LookupFailed(0, f"{self._url} does not answer: {error}") from error
             time.sleep(0.25)
 
