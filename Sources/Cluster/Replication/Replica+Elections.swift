@@ -25,8 +25,10 @@ extension Replica {
         return report.lastEpoch > epoch ? report : nil
     }
 
-    /// Whether this leader must propose its in-sync set, so that it may commit without the former members.
-    package var mustConfirmInSync: Bool { state.withLock { $0.mustConfirmInSync } }
+    /// Whether this leader must propose its in-sync set: to commit without the former members, or to end its recovery.
+    package var mustConfirmInSync: Bool {
+        state.withLock { $0.mustConfirmInSync || $0.isRecovering }
+    }
 }
 
 extension Replica.State {

@@ -5,7 +5,7 @@ import Syscalls
 struct UndecidedPartitions: Sendable {
     /// Those without a leader: the controller needs their logs.
     private(set) var leaderless: Set<PartitionKey> = []
-    /// Those that this broker leads, and that have former members: it confirms their in-sync sets.
+    /// Those that this broker leads, and that have former members or are recovering: it confirms their in-sync sets.
     private(set) var unconfirmed: Set<PartitionKey> = []
     /// Those whose leader asks for the removal of committed records.
     private(set) var refusals: [PartitionKey: (leader: Int32, report: LogReport)] = [:]
@@ -26,7 +26,8 @@ struct UndecidedPartitions: Sendable {
         } else if !leaderless.isEmpty {
             leaderless.remove(key)
         }
-        if partition.leader == node, !partition.formerMembers.isEmpty {
+        let isRecovering = partition.leaderRecoveryState == PartitionImage.isRecovering
+        if partition.leader == node, isRecovering || !partition.formerMembers.isEmpty {
             unconfirmed.insert(key)
             hasNewUnconfirmed = true
         } else if !unconfirmed.isEmpty {

@@ -44,10 +44,7 @@ package final class Checkpoints: Sendable {
                 let used = core.replicas.inUse
                 checkpoint(used, meanwhile: meanwhile)
                 removeExpiredFiles(of: used, now: round.trustedTime)
-                for replica in used {
-                    core.reconciler.faults.logFault(of: replica)
-                    core.reconciler.faults.logAborts(of: replica)
-                }
+                for replica in used { core.reconciler.faults.logFault(of: replica) }
                 for directory in core.reconciler.directories { directory.retired.tryAgain() }
             },
         ]

@@ -203,6 +203,7 @@ final class ReplicaReconciler: Sendable {
         if let first = replica.applyPartitionChange(partition, on: node, configuration) {
             fetchers.context.truncate(first)
         }
+        faults.logAborts(of: replica)
         undecided.withLock { $0.note(partition, as: PartitionKey(replica), on: node) }
         fetchers.follow(replica, partition)
     }
