@@ -80,6 +80,7 @@ import Testing
         world.electUncleanly(2)
         #expect(proposal() == nil)
         world.settle([2])
+        #expect(leader.mustConfirmInSync)
         #expect(proposal()?.members.map(\.id) == [2])
     }
 
