@@ -20,13 +20,15 @@ package enum FileSystem {
         try call { unsafe shims_is_directory(path) } == 1
     }
 
-    /// The names in a directory but `.` and `..`, in no order.
-    package static func list(_ path: String) throws(Errno) -> [(name: String, isDirectory: Bool)] {
+    /// The names in a directory but `.` and `..`, in no order, and at most so many.
+    package static func list(
+        _ path: String, upTo limit: Int = .max
+    ) throws(Errno) -> [(name: String, isDirectory: Bool)] {
         guard let stream = unsafe opendir(path) else { throw Errno(rawValue: errno) }
         defer { unsafe closedir(stream) }
         var names: [(name: String, isDirectory: Bool)] = []
         errno = 0
-        while let entry = unsafe readdir(stream) {
+        while names.count < limit, let entry = unsafe readdir(stream) {
             // In place: an entry is only as long as its name, so a copy of the field could read past the buffer.
             let name = unsafe withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
                 unsafe String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
@@ -78,7 +80,7 @@ package enum FileSystem {
         if !exists(path) {
             if above != path { try makeDurableDirectories(above) }
             try makeDirectory(path)
-        } else if try !list(path).isEmpty {
+        } else if try !list(path, upTo: 1).isEmpty {
             return
         }
         // Not every file system lets a directory be synced, nor everybody; most names are older anyway.
