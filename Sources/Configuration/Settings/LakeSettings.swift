@@ -70,17 +70,18 @@ extension TopicSettings {
         -> SettingError?
     {
         guard let table = TableConfiguration(overrides: overrides) else { return nil }
-        if table.retentionMs >= 0, !table.isMaintained {
-            let names = ["strom.lake.retention.ms", "strom.lake.maintenance"]
+        let (retention, lag) = ("strom.lake.retention.ms", "strom.lake.delete.lag.ms")
+        if table.retentionMs >= 0 || overrides[lag] != nil, !table.isMaintained {
+            let names = [table.retentionMs >= 0 ? retention : lag, "strom.lake.maintenance"]
             return .conflict(names, "\(names[0]) would delete nothing with \(names[1])=false")
         }
         let (mode, history) = ("strom.lake.mode", "strom.lake.history")
         guard TopicConfiguration(overrides: overrides, broker: broker).tableShape != .append else {
-            guard !table.histories.isEmpty else { return nil }
-            return .conflict(
-                [history, mode], "\(history) needs an upsert table: set \(mode)=upsert")
+            guard !table.histories.isEmpty || overrides[lag] != nil else { return nil }
+            let name: String = table.histories.isEmpty ? lag : history
+            return .conflict([name, mode], "\(name) needs an upsert table: set \(mode)=upsert")
         }
-        let (partitioning, retention) = ("strom.lake.partition.by", "strom.lake.retention.ms")
+        let partitioning: String = "strom.lake.partition.by"
         func refusal(_ name: String, _ reason: String) -> SettingError {
             .conflict(
                 [name, mode],

@@ -191,6 +191,8 @@ def upserts_refuse_what_cannot_work(_):
             ("config set --topic u__binlog strom.lake.history=binlog", "needs an upsert table"),
             ("config set --topic u__binlog cleanup.policy=compact", "made with strom.lake.mode=append"),
             ("config set --topic t strom.lake.history=binlog", "strom.lake.history=changelog,binlog"),
+            ("config set --topic u__binlog strom.lake.delete.lag.ms=1", "needs an upsert table"),
+            ("config set --topic t strom.lake.delete.lag.ms=1 strom.lake.maintenance=false", "would delete nothing"),
             ("lake drop t__binlog", "only with its table"),
         ]:
             assert reason in refusal(broker, words), words
