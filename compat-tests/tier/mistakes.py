@@ -102,7 +102,7 @@ def committed_values(node):
     return values
 
 
-def lost_marker(server):
+def lost_marker(server, successor="p"):
     """An aborted record in the store stays hidden on all replicas when an unclean election loses its marker."""
     own = ["strom.quorum.growth.enable=false", "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1",
            "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1"]
@@ -122,7 +122,7 @@ def lost_marker(server):
         second.end(signal.SIGKILL)
         third.start()
         elect(cluster, 3, "--unclean")
-        producer = Producer({"bootstrap.servers": first.bootstrap, "transactional.id": "p", "log_level": 0})
+        producer = Producer({"bootstrap.servers": first.bootstrap, "transactional.id": successor, "log_level": 0})
         producer.init_transactions(60)
         producer.begin_transaction()
         producer.produce("t", b"last", partition=0)
@@ -131,3 +131,8 @@ def lost_marker(server):
         second.start()
         elect(cluster, 2)
         assert (values := committed_values(first)) == [b"last"], values
+
+
+def silent_producer(server):
+    """Such a transaction holds up no reader of the former leader, although its producer never writes again."""
+    lost_marker(server, successor="another")

@@ -1,4 +1,6 @@
 import Bytes
+import ClusterMetadata
+import Configuration
 package import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -7,6 +9,9 @@ import Syscalls
 ///
 /// It aborts the transactions that its log has open. Their other records and their markers may be lost, and no coordinator
 /// knows that. They would hold up readers until the producer's next marker, which could commit what was aborted.
+///
+/// A winner that begins behind the object store knows no transaction there, although other replicas may have one open. So each
+/// later leader ends those of its own log; readers learn their true outcomes from the store.
 package struct LeaderRecovery: Sendable {
     /// A transaction that the leader has aborted.
     package struct Transaction: Sendable {
@@ -32,18 +37,21 @@ package struct LeaderRecovery: Sendable {
 
     /// Aborts what was begun before the epoch of the `election`; after an error the next call goes on.
     ///
-    /// A marker has the producer's next epoch, so the producer cannot add to the transaction and commit the rest.
+    /// The winner's marker has the producer's next epoch, so the producer cannot add to the transaction and commit the rest.
+    /// A later leader gives the `tierEnd`: only what lies wholly before it is known to be over.
     mutating func abortTransactions(
-        of log: PartitionLog, before election: LeaderEpoch, in epoch: LeaderEpoch
+        of log: PartitionLog, before election: LeaderEpoch, tierEnd: Offset?, in epoch: LeaderEpoch
     ) throws(LogError) {
         for open in log.producers.open {
             guard log.epochs.epoch(at: open.firstOffset) ?? .none < election,
                 let producer = log.producers.producers[open.producerID]
             else { continue }
+            if let tierEnd, producer.batches.last?.lastOffset ?? tierEnd >= tierEnd { continue }
             let next = ProducerEpoch(rawValue: Int16(clamping: Int(producer.epoch.rawValue) + 1))
             var buffer = ByteBuffer()
             let header = RecordBatchBuilder.endOfTransaction(
-                commits: false, producerID: open.producerID, producerEpoch: next,
+                commits: false, producerID: open.producerID,
+                producerEpoch: tierEnd == nil ? next : producer.epoch,
                 coordinatorEpoch: max(producer.coordinatorEpoch, 0),
                 timestamp: producer.lastWrite.rawValue
             ).finish(into: &buffer)
@@ -51,6 +59,7 @@ package struct LeaderRecovery: Sendable {
             let marker = try log.append(
                 &bytes, batchAt: 0..<header.byteCount, header: header, leaderEpoch: epoch,
                 now: producer.lastWrite, origin: .coordinator)
+            guard tierEnd == nil else { continue }
             aborted.append(
                 Transaction(
                     producerID: open.producerID, producerEpoch: producer.epoch,
@@ -67,13 +76,21 @@ package struct LeaderRecovery: Sendable {
 }
 
 extension Replica.State {
+    /// Does what is due at the start of a leader's epoch; a mirror gets lost markers from its source again.
+    mutating func beginRecovery() {
+        let mayLackMarkers = isRecovering || uncleanEpoch != .none && tier?.pointer != nil
+        recovery.begin(isNeeded: mayLackMarkers && !configuration.isMirror)
+        try? recover()
+    }
+
     /// Writes the markers that an unclean election has made due; the caller requests the sync.
     mutating func recover() throws(ReplicaError) {
         guard recovery.isPending, isLeading, isOnline, let log else { return }
         let (election, epoch) = (uncleanEpoch, leaderEpoch)
+        let tierEnd: Offset? = isRecovering ? nil : tier?.pointer?.endOffset ?? .zero
         usage.begin()
         do throws(LogError) {
-            try recovery.abortTransactions(of: log, before: election, in: epoch)
+            try recovery.abortTransactions(of: log, before: election, tierEnd: tierEnd, in: epoch)
         } catch {
             note(error)
             throw .log(error)

@@ -84,7 +84,8 @@ extension Replica {
     ) -> InSyncProposal? {
         resumeRecovery()
         return state.withLock { state in
-            guard state.isLeading, state.hasRecovered, state.isOnline || state.successors != nil
+            guard state.isLeading, state.hasRecovered || !state.isRecovering,
+                state.isOnline || state.successors != nil
             else { return nil }
             if state.inSync.proposal == nil,
                 let set = state.successors

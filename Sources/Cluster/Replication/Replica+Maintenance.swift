@@ -104,9 +104,7 @@ extension Replica.State {
         // An unclean election may have chosen a copy that has not reached its mark.
         if let log { log.purge = log.purge.limited(to: log.endOffset) }
         role = .leading(epoch: epoch, start: log?.endOffset ?? .zero)
-        // A mirror gets lost markers from its source again.
-        recovery.begin(isNeeded: isRecovering && !configuration.isMirror)
-        try? recover()
+        beginRecovery()
         return takeWatchers() + advance()
     }
 }
