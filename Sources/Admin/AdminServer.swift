@@ -10,7 +10,7 @@ package struct AdminServer: Sendable {
 
     /// Begins to answer on a bound listener.
     package init(
-        on listener: BoundListener, as identity: HttpServer.Identity? = nil, routes: RouteTable
+        on listener: BoundListener, as identity: HttpIdentity? = nil, routes: RouteTable
     ) throws(HttpServer.Failure) {
         address = listener.address
         servers = try listener.sockets.map { socket throws(HttpServer.Failure) in

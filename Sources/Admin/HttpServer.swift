@@ -7,7 +7,9 @@ package import Syscalls
     private let routes: RouteTable
     /// What each connection counts in the ledger.
     private let connectionBytes: Int
-    private let usesTLS: Bool
+    private let identity: HttpIdentity?
+    /// The last key that the library was given.
+    private let offeredKey: Lock<HttpIdentity.Key?>
     private let running = Lock<Running?>(nil)
 
     /// The library's server; it locks by itself.
@@ -18,6 +20,8 @@ package import Syscalls
     /// Why there is no server.
     package struct Failure: Error, Equatable {
         package let reason: String
+
+        package init(reason: String) { self.reason = reason }
     }
 
     /// Loads the library, where it is not loaded yet: so that a broker knows before it starts.
@@ -27,38 +31,22 @@ package import Syscalls
         throw Failure(reason: unsafe problem.map { unsafe String(cString: $0) } ?? "")
     }
 
-    /// A private key and its certificates, both in PEM and without a password, and how they may be used.
-    package struct Identity: Sendable {
-        package let key: String
-        package let certificates: String
-        package let priorities: TLSPriorities
-        /// Whether clients are asked for a certificate; they need not have one.
-        package let asksForCertificate: Bool
-
-        package init(
-            key: String, certificates: String, priorities: TLSPriorities, asksForCertificate: Bool
-        ) {
-            self.asksForCertificate = asksForCertificate
-            self.key = key
-            self.certificates = certificates
-            self.priorities = priorities
-        }
-    }
-
     /// Begins to serve the connections of a listening socket, with an identity over TLS.
     package init(
-        on socket: consuming FileDescriptor, as identity: Identity? = nil,
+        on socket: consuming FileDescriptor, as identity: HttpIdentity? = nil,
         routes: RouteTable
     ) throws(Failure) {
         self.routes = routes
-        usesTLS = identity != nil
+        self.identity = identity
+        let key = identity?.key()
+        offeredKey = Lock(key)
         connectionBytes = HttpCapacity.byteCount(ofConnectionWithTLS: identity != nil)
         var problem: UnsafePointer<CChar>? = nil
         // The server is stopped before this object goes.
         let context = unsafe Unmanaged.passUnretained(self).toOpaque()
         let started = unsafe http_start(
             socket.release(), UInt32(routes.capacity.connections), Self.handler, context,
-            identity?.key, identity?.certificates, identity?.priorities.description,
+            key?.key, key?.certificates, identity?.priorities.description,
             identity?.asksForCertificate ?? false, &problem)
         guard let started = unsafe started else {
             throw Failure(reason: unsafe problem.map { unsafe String(cString: $0) } ?? "")
@@ -78,6 +66,13 @@ package import Syscalls
         if let ended { unsafe http_stop(ended.server) }
     }
 
+    private func renewKey(of server: OpaquePointer?) {
+        guard let identity, case let key = identity.key(),
+            offeredKey.withLock({ Swift.exchange(&$0, with: key) }) != key
+        else { return }
+        if unsafe !http_replace_key(server, key.key, key.certificates) { identity.refuseKey() }
+    }
+
     /// The library holds each exchange from `begin` to `end`.
     private static var handler: http_handler {
         unsafe http_handler(
@@ -85,10 +80,11 @@ package import Syscalls
                 guard let server = unsafe httpServer(context) else { return }
                 server.routes.capacity.memory.enter(Int(change) * server.connectionBytes)
             },
+            renew: { context, server in unsafe httpServer(context)?.renewKey(of: server) },
             begin: { context, connection, head in
                 guard let server = unsafe httpServer(context) else { return nil }
                 let connection = unsafe Connection(connection)
-                var client = unsafe client(head, usesTLS: server.usesTLS)
+                var client = unsafe client(head, usesTLS: server.identity != nil)
                 client.hasLeft = { connection.hasLeft }
                 let exchange = unsafe server.routes.begin(
                     String(cString: head.method), String(cString: head.path),

@@ -14,7 +14,9 @@ struct http_server {
     struct MHD_Daemon *daemon;
     http_handler handler;
     void *context;
-    bool asks_for_certificate;
+    bool uses_tls, asks_for_certificate;
+    /// Null until the key of the start is replaced.
+    http_credentials *credentials;
     http_connections connections;
 };
 
@@ -167,6 +169,22 @@ static int handle(void *context, struct MHD_Connection *library, const char *url
 
 // MARK: Servers
 
+bool http_replace_key(http_server *server, const char *key, const char *certificates) {
+    http_credentials *credentials = http_credentials_make(key, certificates);
+    if (!credentials) return false;
+    http_credentials_release(server->credentials);
+    server->credentials = credentials;
+    return true;
+}
+
+static void prepare_handshake(http_server *server, http_connection *connection) {
+    void *session = mhd.info(connection->library, INFO_TLS_SESSION)->pointer;
+    server->handler.renew(server->context, server);
+    if (server->credentials)
+        connection->credentials = http_credentials_use(server->credentials, session);
+    if (server->asks_for_certificate) mhd.ask_for_certificate(session, CERTIFICATE_REQUESTED);
+}
+
 static void notice(void *context, struct MHD_Connection *library, void **own, int event) {
     http_server *server = context;
     http_connection *connection = *own;
@@ -174,10 +192,9 @@ static void notice(void *context, struct MHD_Connection *library, void **own, in
         if (!(*own = connection = http_connection_open(&server->connections, library))) return;
         connection->handler = &server->handler;
         server->handler.count(server->context, 1);
-        if (server->asks_for_certificate)
-            mhd.ask_for_certificate(mhd.info(library, INFO_TLS_SESSION)->pointer,
-                                    CERTIFICATE_REQUESTED);
+        if (server->uses_tls) prepare_handshake(server, connection);
     } else if (connection) {
+        http_credentials_release(connection->credentials);
         http_connection_close(connection);
         server->handler.count(server->context, -1);
     }
@@ -192,6 +209,7 @@ http_server *http_start(int listener, unsigned connections, http_handler handler
     } else if (http_load(problem)) {
         server->handler = handler;
         server->context = context;
+        server->uses_tls = key != NULL;
         server->asks_for_certificate =
             key && asks_for_certificate && mhd.ask_for_certificate && mhd.certificates;
         server->connections.most = connections;
@@ -221,5 +239,6 @@ http_server *http_start(int listener, unsigned connections, http_handler handler
 void http_stop(http_server *server) {
     http_connections_stop(&server->connections);
     mhd.stop(server->daemon);
+    http_credentials_release(server->credentials);
     free(server);
 }

@@ -1,6 +1,7 @@
 #pragma once
 // The connections of a server: which one makes room for a new one, and which ones are suspended.
 #include "CHttp.h"
+#include "credentials.h"
 #include "microhttpd.h"
 
 #include <netinet/in.h>
@@ -21,6 +22,7 @@ struct http_connection {
     struct MHD_Connection *library;
     const http_handler *handler;
     void *exchange;
+    http_credentials *credentials;
     bool takes_body;
     char peer[INET6_ADDRSTRLEN];
 

@@ -20,6 +20,10 @@ static void load(void) {
                 FIND(suspend, "MHD_suspend_connection") && FIND(resume, "MHD_resume_connection");
     FIND(ask_for_certificate, "gnutls_certificate_server_set_request");
     FIND(certificates, "gnutls_certificate_get_peers");
+    FIND(make_credentials, "gnutls_certificate_allocate_credentials");
+    FIND(free_credentials, "gnutls_certificate_free_credentials");
+    FIND(set_key, "gnutls_certificate_set_x509_key_mem");
+    FIND(use_credentials, "gnutls_credentials_set");
 #undef FIND
     // cppcheck-suppress resourceLeak ; the library stays loaded
 }

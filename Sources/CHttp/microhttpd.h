@@ -41,7 +41,7 @@ enum { INFO_ADDRESS = 2, INFO_TLS_SESSION = 3, INFO_DESCRIPTOR = 6, INFO_CONTEXT
 enum { CONNECTION_STARTED = 0 };
 enum { MUST_FREE = 1 };
 enum { HEADER_KIND = 1, QUERY_KIND = 8 };
-enum { CERTIFICATE_REQUESTED = 1 };
+enum { CERTIFICATE_REQUESTED = 1, CERTIFICATE_CREDENTIALS = 1, PEM_FORMAT = 1 };
 
 /// The functions of the library, once it is loaded; set before any server is, and never again.
 extern struct microhttpd {
@@ -58,7 +58,11 @@ extern struct microhttpd {
     const connection_info *(*info)(struct MHD_Connection *connection, int kind, ...);
     void (*suspend)(struct MHD_Connection *connection);
     void (*resume)(struct MHD_Connection *connection);
-    /// These two are GnuTLS's, and null if the library was built without it.
+    /// These are GnuTLS's, and null if the library was built without it.
     void (*ask_for_certificate)(void *session, int how);
     const gnutls_datum *(*certificates)(void *session, unsigned *count);
+    int (*make_credentials)(void **credentials);
+    void (*free_credentials)(void *credentials);
+    int (*set_key)(void *credentials, const gnutls_datum *certificates, const gnutls_datum *key, int format);
+    int (*use_credentials)(void *session, int kind, void *credentials);
 } mhd;

@@ -116,6 +116,10 @@ struct AdminListener {
         let rights = HttpRights(logins.broker.configuration.authorization, logins.log) {
             logins.broker.image.acls
         }
+        // All addresses with TLS have the same certificate.
+        let certificate = addresses.compactMap(\.listener.tls).first.flatMap {
+            AdminCertificate($0, at: "HTTPS", logins.broker.alerts, logins.log)
+        }
         for address in addresses {
             var table = RouteTable(routes, capacity, login: login.principal)
             var asksForCertificate = false
@@ -125,24 +129,21 @@ struct AdminListener {
                 table = RouteTable(routes, capacity, login: login.principal, door: door.admit)
                 asksForCertificate = door.asksForCertificate
             }
-            servers.append(
-                try Self.server(on: address, table, asksForCertificate: asksForCertificate, startup)
-            )
+            // The settings were checked when the certificates were read.
+            let identity = (try? startup.configuration.tls(of: address.endpoint)).flatMap {
+                certificate?.identity(TLSPriorities($0), asksForCertificate: asksForCertificate)
+            }
+            servers.append(try Self.server(on: address, table, as: identity))
         }
     }
 
     private static func server(
-        on address: Address, _ routes: RouteTable, asksForCertificate: Bool, _ startup: Startup
+        on address: Address, _ routes: RouteTable, as identity: HttpIdentity?
     ) throws(Failure) -> AdminServer {
-        // The settings were checked when the certificates were read.
-        let tls = try? startup.configuration.tls(of: address.endpoint)
-        let identity = address.listener.tls.flatMap { IssuedCertificate(of: $0.context) }.map {
-            HttpServer.Identity(
-                key: $0.key, certificates: $0.certificate,
-                priorities: TLSPriorities(tls ?? TLSConfiguration()),
-                asksForCertificate: asksForCertificate)
-        }
-        do {
+        do throws(HttpServer.Failure) {
+            if address.endpoint.security.usesTLS, identity == nil {
+                throw HttpServer.Failure(reason: "its key cannot be given to GnuTLS")
+            }
             return try AdminServer(on: address.listener, as: identity, routes: routes)
         } catch {
             throw Failure(

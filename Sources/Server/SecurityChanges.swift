@@ -97,7 +97,8 @@ struct SecurityChanges: Sendable {
         if alerts.raise(alert) { log.warning(alert.problem) }
     }
 
-    private static func report(
+    /// Tells the operator whether a listener's new certificates are in force.
+    static func report(
         _ error: TLSError?, at listener: String, _ alerts: NodeAlerts, _ log: Log
     ) {
         guard let error else {

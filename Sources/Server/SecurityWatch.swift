@@ -19,8 +19,7 @@ final class SecurityWatch: Sendable {
     }
 
     private let broker: LocalBroker
-    /// The admin listener reads no new certificate while it runs.
-    private let certificates: [(listener: String, tls: ListenerTLS, isRenewable: Bool)]
+    private let certificates: [(listener: String, tls: ListenerTLS)]
     private let tokens: TokenVerifiers
     private let log: Log
     private let state = Lock(State())
@@ -38,11 +37,9 @@ final class SecurityWatch: Sendable {
         self.log = log
         // All addresses of the admin listener have the same certificate.
         let secure = admin.filter { $0.tls != nil }.prefix(1)
-        certificates =
-            (listeners.map { ($0, true) } + secure.map { ($0, false) })
-            .compactMap { listener, isRenewable in
-                listener.tls.map { (listener.name, $0, isRenewable) }
-            }
+        certificates = (listeners + secure).compactMap { listener in
+            listener.tls.map { (listener.name, $0) }
+        }
     }
 
     private static func isDue(_ context: TLSContext) -> Bool {
@@ -76,16 +73,15 @@ final class SecurityWatch: Sendable {
             state.nextWarning = now.advanced(byMilliseconds: Self.dayMs)
             return true
         }
-        for (listener, tls, isRenewable) in certificates {
+        for (listener, tls) in certificates {
             // Without connections nobody else would notice a new file.
-            let context =
-                isRenewable && Self.isDue(tls.context) ? tls.renewed(now: now) : tls.context
+            let context = Self.isDue(tls.context) ? tls.renewed(now: now) : tls.context
             if warns { Self.warn(of: context, at: listener, log) }
             report(
                 context.secondsLeft(at: .now()) ?? 0 < 0
                     ? "the certificate of the listener \(listener) has expired" : nil,
                 about: "certificate of \(listener)",
-                advice: "Replace its key store\(isRenewable ? "" : ", and restart the node").")
+                advice: "Replace its key store.")
         }
     }
 

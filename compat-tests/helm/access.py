@@ -110,13 +110,13 @@ def tls_and_users_with_odd_passwords_from_outside(release):
         place = scrape["tlsConfig"]["serverName"], release.pods["strom-0"].port(scrape["port"])
         assert get(http.client.HTTPSConnection(*place, context=tls), scrape["path"]) == 200
 
-        def served():
-            with tls.wrap_socket(socket.create_connection((host, 9092)), server_hostname=host) as connection:
+        def served(port):
+            with tls.wrap_socket(socket.create_connection((host, port)), server_hostname=host) as connection:
                 return connection.getpeercert(binary_form=True)
 
         _, renewed = issue(release, objects["Certificate", "strom"], is_new=False)
         release.settle()
-        release.wait(lambda: served() == ssl.PEM_cert_to_DER_cert(renewed), "the new certificate is in use")
+        release.wait(lambda: served(9092) == served(9644) == ssl.PEM_cert_to_DER_cert(renewed), "the new certificate is in use")
 
         release.refuse("replicas remain on the brokers", brokers={"replicas": 2})
         release.refuse("a password of one line for bob", auth=auth | {"users": ["admin", "bob"]})

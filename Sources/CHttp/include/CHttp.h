@@ -48,6 +48,8 @@ enum { HTTP_LATER = 0, HTTP_END = -1, HTTP_BROKEN = -2 };
 typedef struct {
     /// A connection was opened (1) or closed (-1).
     void (*count)(void *context, int change);
+    /// A handshake is about to begin; it may call `http_replace_key`.
+    void (*renew)(void *context, http_server *server);
     /// The head is valid during the call.
     void *(*begin)(void *context, http_connection *connection, http_head head);
     /// Whether the body may come.
@@ -77,6 +79,9 @@ int http_load(const char **problem);
 http_server *http_start(int listener, unsigned connections, http_handler handler, void *context,
                         const char *key, const char *certificates, const char *priorities,
                         bool asks_for_certificate, const char **problem);
+
+/// Gives new connections another key and its certificates, both PEM; only `renew` may call it. False if GnuTLS refuses them.
+bool http_replace_key(http_server *server, const char *key, const char *certificates);
 
 /// Ends the suspended requests, and takes no more connections; when it returns nobody is being answered.
 void http_stop(http_server *server);

@@ -1,0 +1,44 @@
+import Admin
+import ClusterAlerts
+import Syscalls
+import TLS
+import Telemetry
+
+/// The certificate of the admin listener, which follows its files as those of Kafka's listeners do.
+final class AdminCertificate: Sendable {
+    private let tls: ListenerTLS
+    private let report: ListenerTLS.Observer
+    /// The key of the context that was last in force.
+    private let exported: Lock<(context: TLSContext, key: HttpIdentity.Key)>
+
+    /// Nil if the context has no key.
+    init?(_ tls: ListenerTLS, at listener: String, _ alerts: NodeAlerts, _ log: Log) {
+        let context = tls.context
+        guard let key = Self.key(of: context) else { return nil }
+        self.tls = tls
+        exported = Lock((context, key))
+        report = { SecurityChanges.report($0, at: listener, alerts, log) }
+        tls.observe(report)
+    }
+
+    func identity(_ priorities: TLSPriorities, asksForCertificate: Bool) -> HttpIdentity {
+        HttpIdentity(
+            priorities: priorities, asksForCertificate: asksForCertificate,
+            key: { [self] in currentKey() },
+            refuseKey: { [report] in report(TLSError(nil, "GnuTLS refuses them")) })
+    }
+
+    private func currentKey() -> HttpIdentity.Key {
+        let context = tls.renewed(now: .now())
+        return exported.withLock { exported in
+            if exported.context !== context {
+                exported = (context, Self.key(of: context) ?? exported.key)
+            }
+            return exported.key
+        }
+    }
+
+    private static func key(of context: TLSContext) -> HttpIdentity.Key? {
+        IssuedCertificate(of: context).map { .init(key: $0.key, certificates: $0.certificate) }
+    }
+}
