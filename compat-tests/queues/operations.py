@@ -2,6 +2,8 @@
 
 import contextlib
 import json
+import pathlib
+import signal
 import subprocess
 import tempfile
 
@@ -100,7 +102,16 @@ def test_a_paused_coordinator_does_not_delete_what_its_successor_has_stored(_):
         assert (told := queue.offsets())[queue.topic, 0]["StartOffset"] == 3, told
 
 
-def test_after_an_unclean_election_a_group_gets_the_new_records_at_offsets_that_it_had_finished(_):
+def test_after_each_unclean_election_a_group_gets_the_other_records_at_offsets_that_it_had_finished(_):
+    def elect(new, old):
+        old.end()
+        new.start()
+        until(lambda: partition(first, queue.topic)["LeaderId"] == new.node or strom(first, "topic", "elect", queue.topic, "--unclean") is None,
+              "an unclean election", 60)
+        queue.c = connect(to=leader([first, new], queue.topic).bootstrap)
+        queue.c.await_leaders(queue.topic)
+        return worker.reconnect(new.bootstrap)
+
     with Cluster.joined(1, SETTINGS) as cluster:
         first = cluster.nodes[0]
         queue = begun(first)
@@ -112,14 +123,26 @@ def test_after_an_unclean_election_a_group_gets_the_new_records_at_offsets_that_
         behind.end()
         queue.c = connect(to=leader([first, ahead], queue.topic).bootstrap)
         queue.put(3)
-        worker.reconnect(ahead.bootstrap).gets(counted(range(2, 8))).acknowledge((3, 7, ACCEPT))
-        ahead.end()
-        behind.start()
-        strom(first, "topic", "elect", queue.topic, "--unclean")
-        queue.c = connect(to=leader([first, behind], queue.topic).bootstrap)
+        worker.reconnect(ahead.bootstrap).gets(counted(range(2, 8))).acknowledge((3, 5, ACCEPT))
+        elect(behind, ahead)
+        queue.put(2)
+        worker.gets(counted([2, 5, 6])).acknowledge((2, 2, ACCEPT), (5, 6, ACCEPT))
+        # The first log is back, and its record 6 was never finished.
+        elect(ahead, behind).gets(counted(range(5, 8)))
+
+
+def test_a_group_gets_the_new_records_at_offsets_that_a_power_loss_has_freed(_):
+    with Node([*SETTINGS, "strom.durability=async"]) as node:
+        queue = Queue(to=node.bootstrap).put(2, 3)
+        queue.worker().gets(counted(range(5))).acknowledge((0, 4, ACCEPT)).leave()
+        node.end(signal.SIGKILL)
+        # The second batch was only in the page cache.
+        [segment] = pathlib.Path(node.data, f"{queue.topic}-0").glob("*.log")
+        stored = segment.read_bytes()
+        segment.write_bytes(stored[:12 + int.from_bytes(stored[8:12])])
+        queue.c = connect(to=node.start().bootstrap)
         queue.c.await_leaders(queue.topic)
-        queue.put(5)
-        worker.reconnect(behind.bootstrap).gets(counted([2, *range(5, 10)]))
+        queue.put(4).worker().gets(counted(range(2, 6)))
 
 
 def test_a_restored_cluster_delivers_the_records_that_waited(_):

@@ -1,3 +1,5 @@
+import LogEngine
+
 extension ShareState {
     /// Takes in a change; the records end in the same state in whatever order, and however often, changes come.
     mutating func merge(_ change: ShareState) {
@@ -6,6 +8,7 @@ extension ShareState {
         }
         startOffset = max(startOffset, change.startOffset)
         batches = Self.merge(batches, Self.combine(change.batches[...]), from: startOffset)
+        if change.epochs.latest != nil { epochs = change.epochs }
     }
 
     /// How many records of the batches are finished.

@@ -1,4 +1,5 @@
 package import Bytes
+package import LogEngine
 
 /// A partition as one share group consumes it (KIP-932).
 package struct SharePartitionKey: Hashable, Sendable {
@@ -48,6 +49,11 @@ package struct ShareState: Equatable, Sendable {
     package var deliveryCompleteCount: Int32
     /// A read gives them in order and without overlaps; a write names only those that changed.
     package var batches: [StateBatch]
+    /// The newest epochs of the log that the offsets belong to; empty if no leader has told them, or a write leaves them as they are.
+    package var epochs: EpochHistory = EpochHistory()
+
+    /// How many ``epochs`` are stored.
+    package static let mostEpochs: Int = 32
 
     package init(
         stateEpoch: Int32 = 0, startOffset: Int64 = -1, deliveryCompleteCount: Int32 = -1,

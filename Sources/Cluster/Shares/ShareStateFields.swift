@@ -1,4 +1,6 @@
 package import KafkaMessages
+import KafkaProtocol
+import LogEngine
 
 /// The fields that the share coordinator's requests, responses and records have in common.
 ///
@@ -10,6 +12,7 @@ package protocol ShareStateFields {
     var startOffset: Int64 { get set }
     var deliveryCompleteCount: Int32 { get set }
     var batches: [StateBatch] { get set }
+    var logEpochs: [EpochStart] { get set }
     var errorCode: Int16 { get set }
     var errorMessage: String? { get set }
 }
@@ -40,6 +43,11 @@ extension ShareStateFields {
         set { _ = newValue }
     }
 
+    package var logEpochs: [EpochStart] {
+        get { [] }
+        set { _ = newValue }
+    }
+
     package var errorCode: Int16 {
         get { 0 }
         set { _ = newValue }
@@ -57,13 +65,23 @@ extension ShareStateFields {
         startOffset = state.startOffset
         deliveryCompleteCount = state.deliveryCompleteCount
         batches = state.batches
+        logEpochs = state.epochs.entries.map { entry in
+            var start = EpochStart()
+            (start.epoch, start.startOffset) = (entry.epoch.rawValue, entry.startOffset.rawValue)
+            return start
+        }
     }
 
     var state: ShareState {
-        ShareState(
+        var state = ShareState(
             stateEpoch: stateEpoch, startOffset: startOffset,
             deliveryCompleteCount: deliveryCompleteCount,
             batches: batches)
+        for start in logEpochs.suffix(ShareState.mostEpochs) {
+            state.epochs.assign(
+                LeaderEpoch(rawValue: start.epoch), at: Offset(rawValue: start.startOffset))
+        }
+        return state
     }
 }
 

@@ -1,4 +1,5 @@
 import KafkaProtocol
+import LogEngine
 import Telemetry
 
 /// The share partitions that one partition of `__share_group_state` holds.
@@ -29,7 +30,9 @@ struct ShareStateTable {
     /// What the entry of its key is after a record, and by how many bytes the table grows.
     func effect(of record: ShareStateRecord, at offset: Offset) -> (entry: Entry?, growth: Int) {
         func size(_ entry: Entry?) -> Int {
-            entry.map { 256 + record.key.groupID.keptByteCount + 32 * $0.state.batches.count } ?? 0
+            guard let state = entry?.state else { return 0 }
+            return 256 + record.key.groupID.keptByteCount + 32 * state.batches.count
+                + 16 * state.epochs.entries.count
         }
         var entry = entries[record.key]
         let (before, fence) = (size(entry), max(entry?.fence ?? -1, record.leaderEpoch))

@@ -49,6 +49,7 @@ package struct ReadShareGroupStateResponse: ResponseMessage {
             package var stateEpoch: Int32 = 0
             package var startOffset: Int64 = 0
             package var stateBatches: [StateBatches] = []
+            package var logEpochs: [EpochStart] = []
 
             package init() {}
 
@@ -59,7 +60,13 @@ package struct ReadShareGroupStateResponse: ResponseMessage {
                 stateEpoch = reader.int32()
                 startOffset = reader.int64()
                 stateBatches = reader.structs(true, version)
-                reader.skipTags(true)
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: logEpochs = reader.structs(true, version)
+                    default: break
+                    }
+                }
             }
 
             @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -69,7 +76,12 @@ package struct ReadShareGroupStateResponse: ResponseMessage {
                 writer.int32(stateEpoch)
                 writer.int64(startOffset)
                 writer.structs(stateBatches, true, version)
-                writer.noTags(true)
+                var tags = writer.tags()
+                if !logEpochs.isEmpty {
+                    writer.begin(10000, &tags)
+                    writer.structs(logEpochs, true, version)
+                    writer.end(&tags)
+                }
             }
 
             /// What one of `stateBatches` holds.

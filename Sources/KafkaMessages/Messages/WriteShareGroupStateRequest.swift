@@ -54,6 +54,7 @@ package struct WriteShareGroupStateRequest: RequestMessage {
             /// In versions 1+.
             package var deliveryCompleteCount: Int32 = -1
             package var stateBatches: [StateBatches] = []
+            package var logEpochs: [EpochStart] = []
 
             package init() {}
 
@@ -66,7 +67,13 @@ package struct WriteShareGroupStateRequest: RequestMessage {
                     deliveryCompleteCount = reader.int32()
                 }
                 stateBatches = reader.structs(true, version)
-                reader.skipTags(true)
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: logEpochs = reader.structs(true, version)
+                    default: break
+                    }
+                }
             }
 
             @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -78,7 +85,12 @@ package struct WriteShareGroupStateRequest: RequestMessage {
                     writer.int32(deliveryCompleteCount)
                 }
                 writer.structs(stateBatches, true, version)
-                writer.noTags(true)
+                var tags = writer.tags()
+                if !logEpochs.isEmpty {
+                    writer.begin(10000, &tags)
+                    writer.structs(logEpochs, true, version)
+                    writer.end(&tags)
+                }
             }
 
             /// What one of `stateBatches` holds.

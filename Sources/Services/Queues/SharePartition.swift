@@ -165,11 +165,12 @@ package final class SharePartition: Sendable {
             }
         case .read(let check):
             store.read(key, leaderEpoch: leaderEpoch.rawValue) { [self] code, stored in
+                let epochs = epochsOfLog()
                 guard let logEnd = endOfLog(inEpoch: leaderEpoch.rawValue) else {
                     return close(now: surroundings.clock())
                 }
                 end(call, with: code) {
-                    $0.take(stored, check: check, logEnd: logEnd)
+                    $0.take(stored, check: check, logEnd: logEnd, epochs: epochs)
                     // The fetch may be over, and a later one would find a later end.
                     if $0.checks.done > 0, $0.rules.beginsAtEnd { $0.begin(at: firstEnd.rawValue) }
                 }
@@ -186,6 +187,15 @@ package final class SharePartition: Sendable {
                 end(call, with: $0)
             }
         }
+    }
+
+    /// They end with this leader's own; none while a leader of Apache Kafka could write the state without them.
+    private func epochsOfLog() -> EpochHistory {
+        guard broker?.image.clusterVersion ?? 0 >= 1 else { return EpochHistory() }
+        let end = replica.status.endOffset
+        var epochs = EpochHistory(replica.epochs) ?? EpochHistory()
+        epochs.assign(leaderEpoch, at: end)
+        return epochs
     }
 
     /// Nil if this broker's own epoch is over.

@@ -1,5 +1,6 @@
 import ClusterShares
 import KafkaProtocol
+import LogEngine
 import Syscalls
 
 /// The records in flight of a share partition, and how much of them its coordinator has, as a state machine.
@@ -7,7 +8,7 @@ import Syscalls
 /// It has one call to the coordinator under way at a time. The changes that gather meanwhile share the next write.
 struct SharePartitionState: Sendable {
     enum Call: Equatable, Sendable {
-        /// Asks whether the state is from before an unclean election.
+        /// Asks whether the state is from before an unclean election, in case it lacks the epochs of its log.
         case findCut
         case read(check: Int)
         case write(ShareState, revision: Int)
@@ -34,6 +35,8 @@ struct SharePartitionState: Sendable {
     private var stateEpoch: Int32 = 0
     /// From where on the log has other records than those that the stored state is about; nil until that is known.
     var cut: Int64?
+    /// The epochs of the log, until a write has stored them.
+    private var untoldEpochs: EpochHistory = EpochHistory()
     private var rewind: Int64?
     /// What a rewind has erased of the records before the cut.
     private var rescued: [StateBatch] = []
@@ -78,14 +81,15 @@ struct SharePartitionState: Sendable {
             call = .rewind(stateEpoch: stateEpoch, to: rewind)
         } else if checks.done < checks.wanted, !(mustWrite && wasRead) {
             (call, wasRead) = (.read(check: checks.wanted), true)
-        } else if mustWrite, let changes = inFlight?.takeChanges(stateEpoch: stateEpoch) {
+        } else if mustWrite, var changes = inFlight?.takeChanges(stateEpoch: stateEpoch) {
+            changes.epochs = untoldEpochs
             (call, wasRead) = (.write(changes, revision: revision), false)
         }
         if call != nil { nextCall = .distantFuture }
         return call
     }
 
-    /// Ends a call; a read that has succeeded goes on with ``take(_:check:logEnd:)``.
+    /// Ends a call; a read that has succeeded goes on with ``take(_:check:logEnd:epochs:)``.
     mutating func end(_ call: Call, with code: ErrorCode, now: Instant) {
         guard code == .none else {
             if case .write(let changes, _) = call { inFlight?.putBack(changes.batches) }
@@ -99,15 +103,15 @@ struct SharePartitionState: Sendable {
         defer { if !wasRead || self.revision == storedRevision { trouble = nil } }
         guard case .write(let changes, let revision) = call else { return }
         (storedRevision, storedStart) = (revision, changes.startOffset)
+        untoldEpochs = EpochHistory()
         deadLetters += changes.batches.filter { $0.state == .archiving }
     }
 
     /// Takes what a read has found.
     ///
-    /// A state that reaches beyond `logEnd` or the ``cut`` would hide new records, so it loses that part.
-    mutating func take(
-        _ stored: ShareState, check: Int, logEnd: Int64
-    ) {
+    /// A state that reaches beyond `logEnd` or the ``cut`` would hide new records, so it loses that part. `epochs` are
+    /// those of the log.
+    mutating func take(_ stored: ShareState, check: Int, logEnd: Int64, epochs: EpochHistory) {
         guard checks.done == 0 else {
             let starts = storedStart...(inFlight?.records.start ?? storedStart)
             if stored.stateEpoch != stateEpoch || !starts.contains(max(stored.startOffset, -1)) {
@@ -116,6 +120,8 @@ struct SharePartitionState: Sendable {
             return checks.done = check
         }
         stateEpoch = stored.stateEpoch
+        cut = epochs.divergence(from: stored.epochs)?.rawValue ?? cut
+        untoldEpochs = EpochHistory(epochs.entries.suffix(ShareState.mostEpochs)) ?? EpochHistory()
         let end = min(cut ?? .max, logEnd)
         guard stored.startOffset <= end, stored.batches.allSatisfy({ $0.lastOffset < end }) else {
             rescued = stored.batches.filter { $0.firstOffset < end }

@@ -1,5 +1,6 @@
 import ClusterShares
 import KafkaProtocol
+import LogEngine
 import Syscalls
 import Testing
 
@@ -8,11 +9,14 @@ import Testing
 @Suite struct SharePartitionStateTests {
     private let now = Instant.now()
 
-    private func read(_ stored: ShareState, into state: inout SharePartitionState) throws {
+    private func read(
+        _ stored: ShareState, into state: inout SharePartitionState,
+        epochs: EpochHistory = EpochHistory()
+    ) throws {
         let call = state.beginCall(now: now)
         try #require(call == .read(check: state.checks.wanted))
         state.end(try #require(call), with: .none, now: now)
-        state.take(stored, check: state.checks.wanted, logEnd: 100)
+        state.take(stored, check: state.checks.wanted, logEnd: 100, epochs: epochs)
     }
 
     /// One that has delivered the offsets 10 to 19, of which 12 is rejected.
@@ -70,5 +74,31 @@ import Testing
         var state = SharePartitionState(DeliveryRules())
         try read(ShareState(stateEpoch: 3, startOffset: 101), into: &state)
         #expect(state.beginCall(now: now) == .rewind(stateEpoch: 3, to: 100))
+    }
+
+    @Test func `a group that has read another log goes back to where the logs part`() throws {
+        var state = SharePartitionState(DeliveryRules())
+        var stored = ShareState(stateEpoch: 3, startOffset: 50)
+        stored.epochs = EpochHistory(starts: [0: 0, 1: 30])
+        try read(stored, into: &state, epochs: EpochHistory(starts: [0: 0, 2: 80]))
+        #expect(state.beginCall(now: now) == .rewind(stateEpoch: 3, to: 30))
+    }
+
+    @Test func `writes have the newest epochs of the log until one has succeeded`() throws {
+        var state = SharePartitionState(DeliveryRules())
+        let starts = Dictionary(uniqueKeysWithValues: (0..<40).map { (Int32($0), Int64($0)) })
+        try read(ShareState(), into: &state, epochs: EpochHistory(starts: starts))
+        state.begin(at: 70)
+        var told: [EpochHistory] = []
+        for (second, code) in [ErrorCode.coordinatorNotAvailable, .none, .none].enumerated() {
+            let time = now.advanced(byMilliseconds: Int64(second) * 1000)
+            state.inFlight?.touch()
+            guard let call = state.beginCall(now: time), case .write(let changes, _) = call
+            else { break }
+            told.append(changes.epochs)
+            state.end(call, with: code, now: time)
+        }
+        let newest = EpochHistory(starts: starts.filter { $0.key >= 8 })
+        #expect(told == [newest, newest, EpochHistory()])
     }
 }

@@ -16,6 +16,7 @@ package struct ShareSnapshotValue: TypedMessage {
     package var createTimestamp: Int64 = 0
     package var writeTimestamp: Int64 = 0
     package var stateBatches: [StateBatches] = []
+    package var logEpochs: [EpochStart] = []
 
     package init() {}
 
@@ -31,6 +32,7 @@ package struct ShareSnapshotValue: TypedMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: deliveryCompleteCount = reader.int32()
+            case 10000: logEpochs = reader.structs(true, version)
             default: break
             }
         }
@@ -48,6 +50,11 @@ package struct ShareSnapshotValue: TypedMessage {
         if deliveryCompleteCount != -1 {
             writer.begin(0, &tags)
             writer.int32(deliveryCompleteCount)
+            writer.end(&tags)
+        }
+        if !logEpochs.isEmpty {
+            writer.begin(10000, &tags)
+            writer.structs(logEpochs, true, version)
             writer.end(&tags)
         }
     }

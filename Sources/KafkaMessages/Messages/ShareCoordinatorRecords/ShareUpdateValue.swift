@@ -13,6 +13,7 @@ package struct ShareUpdateValue: TypedMessage {
     package var startOffset: Int64 = 0
     package var deliveryCompleteCount: Int32 = -1
     package var stateBatches: [StateBatches] = []
+    package var logEpochs: [EpochStart] = []
 
     package init() {}
 
@@ -25,6 +26,7 @@ package struct ShareUpdateValue: TypedMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: deliveryCompleteCount = reader.int32()
+            case 10000: logEpochs = reader.structs(true, version)
             default: break
             }
         }
@@ -39,6 +41,11 @@ package struct ShareUpdateValue: TypedMessage {
         if deliveryCompleteCount != -1 {
             writer.begin(0, &tags)
             writer.int32(deliveryCompleteCount)
+            writer.end(&tags)
+        }
+        if !logEpochs.isEmpty {
+            writer.begin(10000, &tags)
+            writer.structs(logEpochs, true, version)
             writer.end(&tags)
         }
     }
