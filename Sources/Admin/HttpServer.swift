@@ -8,8 +8,7 @@ package import Syscalls
     /// What each connection counts in the ledger.
     private let connectionBytes: Int
     private let identity: HttpIdentity?
-    /// The last key that the library was given.
-    private let offeredKey: Lock<HttpIdentity.Key?>
+    private let servedKey: Lock<HttpIdentity.Key?>
     private let running = Lock<Running?>(nil)
 
     /// The library's server; it locks by itself.
@@ -39,7 +38,7 @@ package import Syscalls
         self.routes = routes
         self.identity = identity
         let key = identity?.key()
-        offeredKey = Lock(key)
+        servedKey = Lock(key)
         connectionBytes = HttpCapacity.byteCount(ofConnectionWithTLS: identity != nil)
         var problem: UnsafePointer<CChar>? = nil
         // The server is stopped before this object goes.
@@ -67,10 +66,10 @@ package import Syscalls
     }
 
     private func renewKey(of server: OpaquePointer?) {
-        guard let identity, case let key = identity.key(),
-            offeredKey.withLock({ Swift.exchange(&$0, with: key) }) != key
+        guard let key = identity?.key(), servedKey.withLock({ $0 }) != key,
+            unsafe http_replace_key(server, key.key, key.certificates)
         else { return }
-        if unsafe !http_replace_key(server, key.key, key.certificates) { identity.refuseKey() }
+        servedKey.withLock { $0 = key }
     }
 
     /// The library holds each exchange from `begin` to `end`.

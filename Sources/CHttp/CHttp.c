@@ -169,6 +169,13 @@ static int handle(void *context, struct MHD_Connection *library, const char *url
 
 // MARK: Servers
 
+bool http_accepts_key(const char *key, const char *certificates) {
+    http_credentials *credentials = http_credentials_make(key, certificates);
+    bool is_made = credentials != NULL;
+    http_credentials_release(credentials);
+    return is_made;
+}
+
 bool http_replace_key(http_server *server, const char *key, const char *certificates) {
     http_credentials *credentials = http_credentials_make(key, certificates);
     if (!credentials) return false;

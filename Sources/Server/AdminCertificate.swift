@@ -7,7 +7,6 @@ import Telemetry
 /// The certificate of the admin listener, which follows its files as those of Kafka's listeners do.
 final class AdminCertificate: Sendable {
     private let tls: ListenerTLS
-    private let report: ListenerTLS.Observer
     /// The key of the context that was last in force.
     private let exported: Lock<(context: TLSContext, key: HttpIdentity.Key)>
 
@@ -17,15 +16,14 @@ final class AdminCertificate: Sendable {
         guard let key = Self.key(of: context) else { return nil }
         self.tls = tls
         exported = Lock((context, key))
-        report = { SecurityChanges.report($0, at: listener, alerts, log) }
-        tls.observe(report)
+        tls.observe { SecurityChanges.report($0, at: listener, alerts, log) }
+        tls.restrict { Self.key(of: $0)?.isUsable == true ? nil : "GnuTLS refuses them" }
     }
 
     func identity(_ priorities: TLSPriorities, asksForCertificate: Bool) -> HttpIdentity {
         HttpIdentity(
             priorities: priorities, asksForCertificate: asksForCertificate,
-            key: { [self] in currentKey() },
-            refuseKey: { [report] in report(TLSError(nil, "GnuTLS refuses them")) })
+            key: { [self] in currentKey() })
     }
 
     private func currentKey() -> HttpIdentity.Key {

@@ -18,6 +18,7 @@ package final class ListenerTLS: Sendable {
         var hasFailed = false
         var nextLook = Instant(nanoseconds: 0)
         var observer: Observer = { _ in }
+        var objection: @Sendable (TLSContext) -> String? = { _ in nil }
     }
 
     private let side: TLSContext.Side
@@ -43,6 +44,11 @@ package final class ListenerTLS: Sendable {
     /// Calls the observer for each change, once.
     package func observe(_ observer: @escaping Observer) {
         state.withLock { $0.observer = observer }
+    }
+
+    /// Treats new certificates as unusable if `objection` gives a reason.
+    package func restrict(by objection: @escaping @Sendable (TLSContext) -> String?) {
+        state.withLock { $0.objection = objection }
     }
 
     /// The certificates in force, after new files have been read if there are any.
@@ -89,8 +95,10 @@ package final class ListenerTLS: Sendable {
     private func read(_ wanted: TLSConfiguration) {
         var failure: TLSError?
         var context: TLSContext?
-        do {
-            context = try TLSContext(wanted, for: side)
+        do throws(TLSError) {
+            let new = try TLSContext(wanted, for: side)
+            if let reason = state.withLock({ $0.objection })(new) { throw TLSError(nil, reason) }
+            context = new
         } catch {
             failure = error
             context = guarded(state.withLock { $0.working }, as: wanted)

@@ -80,7 +80,10 @@ http_server *http_start(int listener, unsigned connections, http_handler handler
                         const char *key, const char *certificates, const char *priorities,
                         bool asks_for_certificate, const char **problem);
 
-/// Gives new connections another key and its certificates, both PEM; only `renew` may call it. False if GnuTLS refuses them.
+/// Whether GnuTLS can use a key and its certificates, both PEM; the library must be loaded.
+bool http_accepts_key(const char *key, const char *certificates);
+
+/// Gives new connections such a key; only `renew` may call it. False if the old one stays.
 bool http_replace_key(http_server *server, const char *key, const char *certificates);
 
 /// Ends the suspended requests, and takes no more connections; when it returns nobody is being answered.
