@@ -1,11 +1,12 @@
-"""Transactions whose markers an unclean election has lost."""
+"""Transactions and compaction after an unclean election has lost markers or records."""
 
 import signal
 import subprocess
+from pathlib import Path
 
 from confluent_kafka import KafkaException, Producer
 from copies import state
-from elections import SETTINGS, await_state, await_words, create, strom, write
+from elections import SETTINGS, await_state, await_words, create, holds, strom, write
 from lib.cluster import Cluster, Node, until
 from lib.strom import binary
 
@@ -28,6 +29,19 @@ def begin(producer: Producer, topic: str, value: str) -> None:
 
 def output(*words: str) -> str:
     return subprocess.run(words, capture_output=True, text=True, timeout=60, check=False).stdout
+
+
+def elect(node: Node, name: str, asked: Node) -> None:
+    def leads() -> bool:
+        output(binary(), "topic", "elect", name, "--unclean", "-b", asked.bootstrap)
+        return state(node, name)[0] == node.node
+
+    until(leads, "an unclean election", 60)
+
+
+def fills_a_segment(node: Node, name: str) -> bool:
+    """Whether the newest segment has several records, so that the node no longer rolls one for each."""
+    return max(Path(node.data, f"{name}-0").glob("*.log")).read_bytes().count(b"filler") > 20
 
 
 def lost_markers(_: int) -> None:
@@ -53,12 +67,7 @@ def lost_markers(_: int) -> None:
         second.end(signal.SIGKILL)
         await_state(first, name, -1, [])
         third.start()
-
-        def leads() -> bool:
-            output(binary(), "topic", "elect", name, "--unclean", "-b", first.bootstrap)
-            return state(third, name)[0] == third.node
-
-        until(leads, "an unclean election", 60)
+        elect(third, name, first)
         write(third, name, b"plain")
         until(lambda: committed() == ["plain"], "readers pass the transactions", 20)
         try:
@@ -75,3 +84,47 @@ def lost_markers(_: int) -> None:
         await_words([third], "aborted a transaction that was open at an unclean election")
         second.start()
         await_state(first, name, third.node, [second, third])
+
+
+def compacted_by_lost_records(_: int) -> None:
+    """A follower gets back what it has compacted away for a record, or for a commit, that an unclean election has lost."""
+    settings = [*SETTINGS, *ON_FIRST, "log.cleaner.backoff.ms=50", "log.initial.task.delay.ms=0", "auto.leader.rebalance.enable=false"]
+    with Cluster.joined(1, settings) as cluster:
+        first = cluster.nodes[0]
+        committing, plain = producer_at(first, "committing"), Producer({"bootstrap.servers": first.bootstrap, "log_level": 0})
+        second, third = cluster.join(settings), cluster.join(settings)
+        replaced, committed = names = create([second, third]), create([second, third])
+
+        def put(name: str, key: str, value: str) -> None:
+            plain.produce(name, value, key=key)
+            assert plain.flush(60) == 0
+
+        def is_compacted(name: str) -> bool:
+            put(name, "other", "filler")
+            return not holds(second, f"{name}-0", b"older")
+
+        for name in names:
+            await_state(first, name, second.node, [second, third])
+            strom("config", "set", "--topic", name, "cleanup.policy=compact", "min.cleanable.dirty.ratio=0", "segment.ms=1", "-b", first.bootstrap)
+            put(name, "newer", "older")
+            put(name, "kept", "kept")
+        # The third node gets the transaction's record and a closed segment behind it, but no marker.
+        begin(committing, committed, "newer")
+        until(lambda: put(committed, "other", "filler") or len(list(Path(second.data, f"{committed}-0").glob("*.log"))) > 3, "segments")
+        strom("config", "set", "--topic", committed, "segment.ms=3600000", "-b", first.bootstrap)
+        until(lambda: put(committed, "other", "filler") or fills_a_segment(second, committed), "a segment that stays open")
+        third.end()
+        for name in names:
+            await_state(first, name, second.node, [second])
+        committing.commit_transaction(60)
+        put(replaced, "newer", "newer")
+        for name in names:
+            until(lambda name=name: is_compacted(name), "compaction")
+        second.end()
+        third.start()
+        for name in names:
+            elect(third, name, first)
+        second.start()
+        for name in names:
+            await_state(first, name, third.node, [second, third])
+            assert holds(second, f"{name}-0", b"older"), name

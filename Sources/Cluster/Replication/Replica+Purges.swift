@@ -7,14 +7,13 @@ package import Syscalls
 /// A follower that has missed one copies the log anew. So that such a copy ends, nothing is purged that a running
 /// follower still needs.
 extension Replica {
-    /// Whether this follower must copy its log anew, because the leader has purged what it lacks.
+    /// Whether the leader has purged what this follower lacks, or the follower has compacted by a marker that is lost.
     ///
     /// A member of the in-sync set has all that can be purged.
-    func hasMissed(_ purge: PurgeMark, at offset: Offset) -> Bool {
-        guard purge.end > offset else { return false }
-        return state.withLock { state in
+    func mustCopyAnew(from purge: PurgeMark, at offset: Offset) -> Bool {
+        state.withLock { state in
             guard let log = state.log, log.startOffset < log.endOffset else { return false }
-            return !purge.allowsCopy(from: offset, with: log.purge)
+            return !purge.allowsCopy(from: offset, with: log.purge) || state.hasCompactedOpen(log)
         }
     }
 
@@ -33,6 +32,17 @@ extension Replica {
             let end = min(slowest ?? log.endOffset, log.endOffset, state.indexedEnd, state.tableEnd)
             // A copy that is still before the mark depends on its digest.
             return end < log.purge.end ? .zero : end
+        }
+    }
+}
+
+extension Replica.State {
+    /// Whether compaction has passed a transaction that is open again, because an unclean election took its marker.
+    fileprivate func hasCompactedOpen(_ log: PartitionLog) -> Bool {
+        guard let cleanedTo, uncleanEpoch != .none, !isTiered else { return false }
+        return log.producers.open.contains {
+            $0.firstOffset < cleanedTo
+                && log.epochs.epoch(at: $0.firstOffset) ?? .none < uncleanEpoch
         }
     }
 }

@@ -11,6 +11,8 @@ extension Replica {
     package enum Divergence: Sendable {
         /// The leader's log ends the epoch there.
         case epoch(EpochEnd)
+        /// The same, but the follower has compacted records away for those that it must remove. It copies all anew.
+        case compacted(EpochEnd)
         /// The leader has no records near the follower's end; its log starts there.
         case outOfRange(leaderStart: Offset)
         /// The leader has purged tombstones or markers that the follower lacks; its log starts there.
@@ -31,6 +33,20 @@ extension Replica {
         package let report: LogReport
     }
 
+    /// Where this follower parts from a leader whose log ends an epoch there.
+    func divergence(at leader: EpochEnd, from position: FetchPosition, as broker: Int32)
+        -> Divergence
+    {
+        state.withLock { state in
+            let cut = Divergence.epoch(leader)
+            guard state.cleanedTo ?? .zero > state.firstDifference(at: cut), !state.isTiered,
+                !state.inSync.members.contains(broker),
+                position.lastEpoch < state.uncleanEpoch || !state.mayHaveCompacted(cut)
+            else { return cut }
+            return .compacted(leader)
+        }
+    }
+
     /// Why the replica must not follow its leader; nil if it may.
     ///
     /// A topic with `unclean.leader.election.enable` has given up such records in advance.
@@ -42,7 +58,7 @@ extension Replica {
                 !state.configuration.uncleanLeaderElectionEnable,
                 case .following(let leader, _) = state.role
             else { return nil }
-            let start = max(state.end(after: divergence), log.startOffset)
+            let start = max(state.firstDifference(at: divergence), log.startOffset)
             guard start < state.highWatermark, !state.mayHaveCompacted(divergence) else {
                 return nil
             }
@@ -95,12 +111,14 @@ extension Replica {
         try changeEnd { state, log throws(LogError) in
             defer { if log.isInService { state.checkpointLimits = nil } }
             guard state.isStill(at: position) else { return }
-            let end = state.end(after: divergence)
-            if end < state.highWatermark, !divergence.isPurge { lost = end..<state.highWatermark }
+            let (end, first) = (state.end(after: divergence), state.firstDifference(at: divergence))
+            if first < state.highWatermark, !divergence.isPurge {
+                lost = first..<state.highWatermark
+            }
             do throws(LogError) {
                 switch divergence {
                 case .epoch: try log.truncate(to: end, now: now)
-                case .outOfRange, .purged: try log.restart(at: end, now: now)
+                case .outOfRange, .purged, .compacted: try log.restart(at: end, now: now)
                 case .tiered(_, let producers):
                     try log.restart(at: end, producers: producers, now: now)
                 }
@@ -152,10 +170,16 @@ extension Replica.State {
 
     /// Where the log ends after a truncation.
     fileprivate func end(after divergence: Replica.Divergence) -> Offset {
+        if case .compacted = divergence { return log?.startOffset ?? .zero }
+        return firstDifference(at: divergence)
+    }
+
+    /// From where on the leader lacks the records of this log.
+    fileprivate func firstDifference(at divergence: Replica.Divergence) -> Offset {
         switch divergence {
         case .outOfRange(let leaderStart), .purged(let leaderStart): return leaderStart
         case .tiered(let end, _): return end
-        case .epoch(let leader):
+        case .epoch(let leader), .compacted(let leader):
             let own = log?.epochs.endOffset(for: leader.epoch, logEnd: endOffset)
             guard let own else { return min(leader.endOffset, endOffset) }
             guard own.epoch == leader.epoch else { return min(own.startOffset, endOffset) }

@@ -131,13 +131,14 @@ extension ReplicaFetcher {
             let end = EpochEnd(
                 epoch: LeaderEpoch(rawValue: partition.divergingEpoch.epoch),
                 endOffset: Offset(rawValue: partition.divergingEpoch.endOffset))
-            truncate(key, followed, from: position, at: .epoch(end))
+            let divergence = followed.replica.divergence(at: end, from: position, as: context.node)
+            truncate(key, followed, from: position, at: divergence)
             return nil
         }
         let start = Offset(rawValue: partition.logStartOffset)
         let purge = PurgeMark(
             end: Offset(rawValue: partition.purge.endOffset), digest: partition.purge.digest)
-        guard !followed.replica.hasMissed(purge, at: position.offset) else {
+        guard !followed.replica.mustCopyAnew(from: purge, at: position.offset) else {
             if followed.replica.isInSync(context.node) {
                 backOff(key, followed)
             } else {
