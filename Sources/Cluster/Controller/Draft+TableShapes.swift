@@ -10,7 +10,11 @@ extension Draft {
         guard let wanted = shape(for: values) else { return }
         let names = ["strom.lake.mode", "strom.lake.history"]
         if let fixed = fixedShape(of: topic) {
-            guard wanted != fixed, wanted != shape(for: present) else { return }
+            // A new default of `cleanup.policy` can ask for another shape, by which other settings would be judged.
+            let changesTable = values.contains {
+                $0.key.hasPrefix(TopicSettings.lakeName) && present[$0.key] != $0.value
+            }
+            guard wanted != fixed, changesTable || wanted != shape(for: present) else { return }
             let histories: String = fixed.histories.map { $0.rawValue }.joined(separator: ",")
             let history: String = histories.isEmpty ? "no \(names[1])" : "\(names[1])=\(histories)"
             throw .conflict(

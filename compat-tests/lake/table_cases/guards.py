@@ -34,6 +34,17 @@ def harmful_settings_are_refused(_):
         strom(broker, "config", "set", "--topic", "t", "strom.lake=iceberg", "strom.lake.key=variant")
 
 
+def a_new_default_policy_opens_no_table_to_the_settings_of_another_shape(_):
+    with Broker(http(), seconds=60) as broker:
+        strom(broker, "config", "set", "--broker", "all", "log.cleanup.policy=compact")
+        create(broker, "t", *NEVER)
+        strom(broker, "lake", "flush", "t")
+        strom(broker, "config", "set", "--broker", "all", "log.cleanup.policy=delete")
+        assert "strom.lake.mode=upsert" in strom(broker, "config", "set", "--topic", "t", "strom.lake=iceberg,hudi", code=1)
+        strom(broker, "config", "set", "--topic", "t", "max.message.bytes=2000000")
+        strom(broker, "config", "set", "--topic", "t", "strom.lake.mode=upsert", "strom.lake.delete.lag.ms=1")
+
+
 def live_has_no_table_that_its_topic_does_not_fill(_):
     with Broker(http(), seconds=60) as broker:
         url = f"http://{broker.admin}"
@@ -115,7 +126,8 @@ def readers_find_fields_with_the_names_of_arrows_own(_):
 
 
 CASES = [
-    harmful_settings_are_refused, live_has_no_table_that_its_topic_does_not_fill, a_folder_that_is_away_stops_no_start_and_a_lost_tail_is_logged,
+    harmful_settings_are_refused, a_new_default_policy_opens_no_table_to_the_settings_of_another_shape,
+    live_has_no_table_that_its_topic_does_not_fill, a_folder_that_is_away_stops_no_start_and_a_lost_tail_is_logged,
     an_empty_folder_does_not_hide_the_tables_of_another_directory, bounds_do_not_hide_nan_from_duckdb,
     readers_find_the_feature_for_required_columns, readers_find_fields_with_the_names_of_arrows_own,
 ]
