@@ -40,7 +40,7 @@ extension Replica {
         }
     }
 
-    /// Keeps compaction from purging tombstones from an offset on; nil ends that.
+    /// Keeps compaction from purging tombstones from an offset on, and the tier from compacting there; nil ends that.
     package func holdTombstones(from offset: Offset?) {
         state.withLock { $0.indexedEnd = offset ?? Offset(rawValue: .max) }
     }

@@ -5,7 +5,6 @@ package final class FieldTerms {
     private let names: [[UInt8]]
     private let escapes: Unescaper = Unescaper()
     private var terms: [[UInt8]] = []
-    private var hasUnions: Bool = false
 
     /// Further values of one record are left out.
     private static let most: Int = 1000
@@ -13,13 +12,13 @@ package final class FieldTerms {
     /// `names` lead from the top of the JSON to the field.
     package init(_ names: [String]) { self.names = names.map { Array($0.utf8) } }
 
-    /// None if the bytes are no JSON; with `hasUnions`, an inner object of one member may be Avro's around a branch.
-    package func terms(in json: RawSpan, hasUnions: Bool) -> [[UInt8]] {
+    /// None if the bytes are no JSON.
+    package func terms(in json: RawSpan) -> [[UInt8]] {
         var scanner = JSONScanner(json)
         scanner.skipByteOrderMark()
         let whole = scanner.value()
         guard scanner.finish() else { return [] }
-        (terms, self.hasUnions) = ([], hasUnions)
+        terms = []
         collect(json.extracting(whole), step: 0)
         return terms
     }
@@ -33,16 +32,15 @@ package final class FieldTerms {
             } while scanner.hasMore(before: "]")
         } else if scanner.take("{") {
             guard !scanner.take("}") else { return }
-            var (count, value, found) = (0, 0..<0, 0..<0)
+            var found = 0..<0
             repeat {
                 let name = json.extracting(scanner.name())
-                (count, value) = (count + 1, scanner.value())
+                let value = scanner.value()
                 if step < names.count, escapes.test(name, { $0.equals(names[step]) }) {
                     found = value
                 }
             } while scanner.hasMore(before: "}")
-            if !found.isEmpty { return collect(json.extracting(found), step: step + 1) }
-            if hasUnions, count == 1, step > 0 { collect(json.extracting(value), step: step) }
+            if !found.isEmpty { collect(json.extracting(found), step: step + 1) }
         } else if step == names.count, !json.has("n", at: 0), terms.count < Self.most {
             let quotes = json.has("\"", at: 0) ? 1 : 0
             _ = escapes.test(json.extracting(quotes..<json.byteCount - quotes)) { text in

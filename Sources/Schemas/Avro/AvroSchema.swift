@@ -49,8 +49,11 @@ package struct AvroSchema: Schema {
     }
 
     package func codec(message: [Int]) throws(SchemaError) -> any Codec {
-        AvroCodec(types: types, root: root)
+        AvroCodec(types: types, root: root, namesBranches: true)
     }
+
+    /// A codec whose JSON never names the branch of a union, so that a field has one path in all records.
+    package var bareCodec: any Codec { AvroCodec(types: types, root: root, namesBranches: false) }
 
     /// The full name of a named type, and the name of a primitive one.
     package func recordName(message: [Int]) -> String? {
@@ -64,10 +67,11 @@ private struct AvroCodec: Codec {
     private let unions: [UnionChoice?]
     private let table: StepTable
 
-    init(types: [AvroType], root: Int) {
+    init(types: [AvroType], root: Int, namesBranches: Bool) {
         (self.types, self.root) = (types, root)
         unions = types.map { $0.kind == .union ? UnionChoice($0, in: types) : nil }
-        table = StepTable(types: types, unions: unions, root: root)
+        let named = namesBranches ? unions : unions.map { _ in nil }
+        table = StepTable(types: types, unions: named, root: root)
     }
 
     func decode(_ payload: RawSpan, into writer: inout JSONWriter) throws(DataError) {

@@ -14,14 +14,12 @@ struct PartitionMark: Equatable {
     var next: Offset
     var anchor: EpochEnd
     var purge: PurgeMark
-    /// Whether the run has begun in this process, and has not reached the log's end yet.
+    /// Whether the run has not reached the log's end yet, and its ``FirstPass`` lasts.
     var isFirstPass: Bool = false
 
     static let noAnchor: EpochEnd = EpochEnd(epoch: .none, endOffset: .zero)
 
     /// False if the log has lost records that the index has, or tombstones that it has not, or has older records again.
-    ///
-    /// A first pass has `delete.retention.ms` for what the tier has compacted, like any consumer.
     func continues(in log: StableRecords) -> Bool {
         log.hasAnchor == true && log.start >= start && log.purge.allowsCopy(from: next, with: purge)
             && (isFirstPass || next >= log.cleanedInTier)

@@ -145,7 +145,7 @@ struct TieredPartition: Sendable {
             }
             return TierCompaction(
                 work.log, pointer: pointer, configuration: view.configuration, now: now,
-                keepingFrom: view.heldStart
+                keepingFrom: min(view.heldStart, view.indexedEnd)
             ) { withWork { _, view in view.pointer?.startOffset } ?? .zero }
         }
     }

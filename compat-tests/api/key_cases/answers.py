@@ -117,6 +117,17 @@ def test_schemas_decode_values_and_fields_and_encode_keys(api):
     api.get("/topics/typed/keys/true", keyFormat="schema", status=400)
 
 
+def test_a_path_goes_through_unions_and_skips_no_field(api):
+    def record(name, **fields):
+        return {"type": "record", "name": name, "fields": [{"name": field, "type": kind} for field, kind in fields.items()]}
+
+    index = indexed(api, "owners", 1, "key,value.owner.id")
+    owners = [record("Firm", id="string"), record("Club", id="string"), record("Person", passport=record("Passport", id="string"))]
+    _, avro = register(api, "owners-value", record("Thing", owner=owners))
+    put(api, "owners", {name: avro + bytes([2 * branch]) + b"\x027" for branch, name in enumerate(("firm", "club", "person"))})
+    assert column(index.find("value.owner.id", 7), "key") == ["club", "firm"]
+
+
 def test_the_command_prints_values_and_fails_for_a_missing_key(api):
     index = indexed(api, "cli", 1, "key,headers.h")
     put(api, "cli", {"a": "1", "ab": "2", "b": "3"}, headers={"h": "x=y"})

@@ -6,19 +6,20 @@ import signal
 import tempfile
 from contextlib import contextmanager
 
-from lib.cluster import until
-from record_cases import column, create, read_all, served
+from lib.api import SERVED, Api
+from lib.cluster import Cluster, until
+from record_cases import column, create, read_all, register, served
 
 from . import command, index_of, indexed, metric, put, table
 
 VALUES = {f"k{n}": f"v{n}" for n in range(300)}
+QUICK = ["remote.log.manager.task.interval.ms=100", "log.cleaner.backoff.ms=100", "log.retention.check.interval.ms=100",
+         "log.initial.task.delay.ms=0"]
 
 
 @contextmanager
 def world():
-    with tempfile.TemporaryDirectory() as tier, served(
-            f"strom.tier=file://{tier}", "remote.log.manager.task.interval.ms=100", "log.cleaner.backoff.ms=100",
-            "log.retention.check.interval.ms=100", "log.initial.task.delay.ms=0") as api:
+    with tempfile.TemporaryDirectory() as tier, served(f"strom.tier=file://{tier}", *QUICK) as api:
         yield api
 
 
@@ -140,6 +141,30 @@ def test_records_in_the_tier_are_indexed_and_read(api):
     until(has_left_the_disk, "the upload", 60, pause=0.2)
     command(api, "config", "set", "--topic", "cold", "strom.index=key")
     assert index_of(api, "cold").get("k")["value"] == "x" * 5000
+
+
+def test_a_build_that_has_waited_keeps_no_key_whose_tombstone_the_tier_has_purged(_):
+    def is_purged():
+        put(api, "t", {"other": "{}"})
+        return "gone" not in column(read_all(api, "/topics/t/records"), "key")
+
+    with tempfile.TemporaryDirectory() as tier, Cluster.joined(
+            2, [*SERVED, *QUICK, f"strom.tier=file://{tier}", "strom.quorum.growth.enable=false"]) as cluster:
+        api, registry = Api(cluster.nodes[0]), cluster.nodes[1]
+        command(api, "topic", "create", "_schemas", "--replica-assignment", str(registry.node), "--config", "cleanup.policy=compact")
+        command(api, "topic", "create", "t", "--replica-assignment", str(api.broker.node), "--config", "cleanup.policy=compact")
+        _, avro = until(lambda: register(api, "t-value", '"int"'), "the registry")
+        put(api, "t", {"gone": {"n": 1}})
+        put(api, "t", {"avro": avro + b"\2"})
+        # The build enters the first record, and then waits for the second one's schema.
+        registry.end()
+        command(api, "config", "set", "--topic", "t", "strom.index=key,value.n", "remote.storage.enable=true", "segment.ms=100",
+                "delete.retention.ms=500", "min.cleanable.dirty.ratio=0")
+        until(lambda: metric(api, "records") > 0, "the first record")
+        put(api, "t", {"gone": None})
+        until(is_purged, "the purge", 120, pause=0.3)
+        registry.start()
+        assert index_of(api, "t").get("avro") and index_of(api, "t").get("gone") is None
 
 
 def test_one_look_up_reads_from_many_objects_of_the_tier(api):

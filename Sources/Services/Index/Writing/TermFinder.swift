@@ -57,7 +57,7 @@ final class TermFinder {
         let front = header ?? value.extracting(first: 32 + 5 * SchemaLimits.depth).array
         guard readsValues, let identifier = try? SchemaFrame.identifier(of: front, header: header)
         else {
-            return terms(of: record, json: value, hasUnions: false)
+            return terms(of: record, json: value)
         }
         if schemas[identifier] == nil {
             let known = registry.withLock { $0 }
@@ -70,17 +70,17 @@ final class TermFinder {
         guard let schema = schemas[identifier],
             let (frame, count) = try? SchemaFrame.read(
                 front, identifier, schema is ProtobufSchema ? .protobuf : .avro)
-        else { return terms(of: record, json: value.extracting(first: 0), hasUnions: false) }
+        else { return terms(of: record, json: value.extracting(first: 0)) }
         let payload = value.extracting(droppingFirst: header == nil ? count : 0)
         guard schema is AvroSchema || schema is ProtobufSchema else {
-            return terms(of: record, json: payload, hasUnions: false)
+            return terms(of: record, json: payload)
         }
         var writer = JSONWriter()
         writer.room = SchemaLimits.decodedSize
         do { try codec(of: schema, frame).decode(payload, into: &writer) } catch {
             writer.removeAll()
         }
-        return terms(of: record, json: writer.bytes, hasUnions: schema is AvroSchema)
+        return terms(of: record, json: writer.bytes)
     }
 
     /// Gets the schemas for the records of a run before `end`, and then calls `done`; throws why the last try has failed.
@@ -114,18 +114,18 @@ final class TermFinder {
 
     private func codec(of schema: any Schema, _ frame: SchemaFrame) throws -> any SchemaCore.Codec {
         if let known = codecs[frame.bytes] { return known }
-        let codec = try schema.codec(message: frame.message)
+        let codec = try (schema as? AvroSchema)?.bareCodec ?? schema.codec(message: frame.message)
         codecs.keep(codec, for: frame.bytes, cost: 1)
         return codec
     }
 
-    private func terms(of record: borrowing Record, json: RawSpan, hasUnions: Bool) -> [[UInt8]] {
+    private func terms(of record: borrowing Record, json: RawSpan) -> [[UInt8]] {
         var terms: [[UInt8]] = []
         for (field, source) in sources.enumerated() {
             let texts: [[UInt8]] =
                 switch source {
                 case .header(let name): Self.header(name, of: record).map { [$0] } ?? []
-                case .value(let finder): finder.terms(in: json, hasUnions: hasUnions)
+                case .value(let finder): finder.terms(in: json)
                 }
             for text in texts { terms.append(IndexKeys.term(text, ofField: field)) }
         }

@@ -22,6 +22,7 @@ final class TopicIndexer {
     private var turn: Int = 0
     private var sweep: Sweep = Sweep()
     private var cleanedInTier: [Int32: Offset] = [:]
+    private var firstPasses: [Int32: FirstPass] = [:]
 
     init(_ topic: TopicImage, _ marks: TopicMarks, _ work: IndexWork) {
         (self.topic, name, keys) = (topic.id, topic.name, IndexKeys(topic.id))
@@ -88,24 +89,38 @@ final class TopicIndexer {
         marks.litter += 1
     }
 
-    /// Adds a page of a partition; returns whether another one can follow at once.
-    private func follow(
-        _ partition: Int32, on broker: BrokerCore, into changes: inout IndexChanges,
-        _ wake: @escaping @Sendable () -> Void
-    ) -> Bool {
-        let old = marks.partitions[partition]
-        guard let replica = broker.replica(of: topic, partition),
-            let log = replica.stableRecords(since: old?.anchor ?? PartitionMark.noAnchor),
-            log.hasAnchor != nil
-        else { return false }
-        if old?.continues(in: log) == false {
+    /// The mark of the partition's run, which is a new one unless the log continues the last.
+    private func run(of partition: Int32, in log: StableRecords, of replica: Replica, now: Instant)
+        -> PartitionMark
+    {
+        if var mark = marks.partitions[partition] {
+            if mark.isFirstPass {
+                mark.isFirstPass =
+                    firstPasses[partition]?.lasts(
+                        cleanedInTier: log.cleanedInTier,
+                        retentionMs: replica.configuration.deleteRetentionMs, now: now) ?? false
+            }
+            guard !mark.continues(in: log) else { return mark }
             work.log.info(
                 "building an index again, because its log has changed",
                 ["partition": "\(name)-\(partition)"])
             work.count(.rebuilds, 1)
             abandon(partition)
         }
-        var mark = marks.partitions[partition] ?? marks.begin(partition, in: log)
+        firstPasses[partition] = FirstPass(cleanedInTier: log.cleanedInTier, now: now)
+        return marks.begin(partition, in: log)
+    }
+
+    /// Adds a page of a partition; returns whether another one can follow at once.
+    private func follow(
+        _ partition: Int32, on broker: BrokerCore, into changes: inout IndexChanges,
+        _ wake: @escaping @Sendable () -> Void
+    ) -> Bool {
+        let anchor = marks.partitions[partition]?.anchor ?? PartitionMark.noAnchor
+        guard let replica = broker.replica(of: topic, partition),
+            let log = replica.stableRecords(since: anchor), log.hasAnchor != nil
+        else { return false }
+        var mark = run(of: partition, in: log, of: replica, now: broker.clock())
         let cleaned = cleanedInTier.updateValue(log.cleanedInTier, forKey: partition) ?? .zero
         if log.start != mark.start || log.purge != mark.purge || cleaned != log.cleanedInTier {
             marks.litter += 1

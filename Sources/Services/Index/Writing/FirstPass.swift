@@ -1,0 +1,25 @@
+import KafkaProtocol
+import Syscalls
+
+/// The time in which a new run may read records that the tier has compacted.
+///
+/// The tier keeps a tombstone for `delete.retention.ms` after the compaction that removes the older values of its key. So
+/// the run has that long from the first compaction that ends while it reads, like any consumer.
+struct FirstPass {
+    private let cleanedInTier: Offset
+    /// When the tier had last compacted no further.
+    private var lastUnchanged: Instant
+
+    init(cleanedInTier: Offset, now: Instant) {
+        (self.cleanedInTier, lastUnchanged) = (cleanedInTier, now)
+    }
+
+    /// Whether the tier still has each tombstone for a value that the run has read.
+    mutating func lasts(cleanedInTier: Offset, retentionMs: Int64, now: Instant) -> Bool {
+        guard cleanedInTier == self.cleanedInTier else {
+            return now.milliseconds(since: lastUnchanged) < retentionMs
+        }
+        lastUnchanged = now
+        return true
+    }
+}
