@@ -102,7 +102,9 @@ def test_a_paused_coordinator_does_not_delete_what_its_successor_has_stored(_):
         assert (told := queue.offsets())[queue.topic, 0]["StartOffset"] == 3, told
 
 
-def test_after_each_unclean_election_a_group_gets_the_other_records_at_offsets_that_it_had_finished(_):
+@contextlib.contextmanager
+def parted(settings):
+    """A queue of eight records, of which 2, 6 and 7 are not finished; its second replica is down, and has only five."""
     def elect(new, old):
         old.end()
         new.start()
@@ -112,23 +114,44 @@ def test_after_each_unclean_election_a_group_gets_the_other_records_at_offsets_t
         queue.c.await_leaders(queue.topic)
         return worker.reconnect(new.bootstrap)
 
-    with Cluster.joined(1, SETTINGS) as cluster:
+    with Cluster.joined(1, settings) as cluster:
         first = cluster.nodes[0]
         queue = begun(first)
-        ahead, _ = cluster.join(SETTINGS), cluster.join(SETTINGS)
+        ahead, _ = cluster.join(settings), cluster.join(settings)
         await_copies(cluster, GROUPS, STATE)
-        behind = cluster.join(SETTINGS)
+        behind = cluster.join(settings)
         worker = queue.worker()
         move(first, queue.topic, ahead, behind)
         behind.end()
         queue.c = connect(to=leader([first, ahead], queue.topic).bootstrap)
         queue.put(3)
         worker.reconnect(ahead.bootstrap).gets(counted(range(2, 8))).acknowledge((3, 5, ACCEPT))
-        elect(behind, ahead)
+        yield queue, elect, ahead, behind
+
+
+def test_after_each_unclean_election_a_group_gets_the_other_records_at_offsets_that_it_had_finished(_):
+    with parted(SETTINGS) as (queue, elect, ahead, behind):
+        worker = elect(behind, ahead)
         queue.put(2)
         worker.gets(counted([2, 5, 6])).acknowledge((2, 2, ACCEPT), (5, 6, ACCEPT))
         # The first log is back, and its record 6 was never finished.
         elect(ahead, behind).gets(counted(range(5, 8)))
+
+
+def test_a_group_gets_the_records_of_an_unclean_leader_that_are_only_in_the_tier(_):
+    def has_left_the_disk():
+        logs.fill_up(queue.c, queue.topic)
+        return int(min(pathlib.Path(behind.data, f"{queue.topic}-0").glob("*.log")).stem) > 7
+
+    tier = ["remote.log.manager.task.interval.ms=100", "log.retention.check.interval.ms=100", "log.initial.task.delay.ms=0"]
+    with tempfile.TemporaryDirectory() as store, parted([*SETTINGS, *tier, f"strom.tier=file://{store}"]) as (queue, elect, ahead, behind):
+        worker = elect(behind, ahead)
+        queue.put(2)
+        strom(behind, "config", "set", "--topic", queue.topic, "remote.storage.enable=true", "segment.bytes=1048576", "local.retention.ms=1")
+        until(has_left_the_disk, "the uploads", 60, pause=0.3)
+        taken = {}
+        until(lambda: taken.update(worker.take()) or 6 in taken, "the new records")
+        assert sorted(taken)[:3] == [2, 5, 6], taken
 
 
 def test_a_group_gets_the_new_records_at_offsets_that_a_power_loss_has_freed(_):

@@ -27,9 +27,22 @@ extension Replica {
         }
     }
 
-    /// Where a table goes on in this log.
-    package func resumption(of position: LakeTable.Position) -> TableResumption {
-        state.withLock { $0.resumption(of: position) }
+    /// Where a table goes on in this log; after an unclean election that can take the epochs of the object store.
+    package func resumption(of position: LakeTable.Position) throws(ReplicaError) -> TableResumption
+    {
+        let (local, start, uncleanEpoch) = state.withLock {
+            ($0.resumption(of: position), $0.startOffset, $0.uncleanEpoch)
+        }
+        var found = local
+        let next = local.position.nextOffset
+        guard position.lastEpoch != .none, position.lastEpoch < uncleanEpoch, found.gapEnd == nil
+        else { return found }
+        _ = try firstDifferenceInTier(before: next) { epochs in
+            let earlier = TableResumption(of: position, in: epochs.entries, from: start)
+            if earlier.position.nextOffset < next { found = earlier }
+            return earlier.position.nextOffset
+        }
+        return found
     }
 
     private func position(among tables: LakeTables) -> LakeTable.Position {
@@ -53,8 +66,8 @@ extension Replica.State {
 
     /// The tier may copy the records before it.
     ///
-    /// Only the epochs on the disks show where a table must go on after an unclean election. So the new leader's records
-    /// stay out of the tier, and thus on all disks, until the table has found them.
+    /// Retention learns only from the epochs on the disks where a table must go on after an unclean election. So the new
+    /// leader's records stay out of the tier, and thus on all disks, until the table has found them.
     var copyLimit: Offset {
         let known = max(tablePosition.lastEpoch, tier?.pointer?.lastEpoch ?? .none)
         return known < uncleanEpoch && !isShortOfRoom

@@ -154,13 +154,25 @@ package struct TieredLog: Sendable {
         }
     }
 
+    /// The leader epochs of the page that lists an offset, or else of the segments behind the pages.
+    package func epochs(
+        around offset: Offset, in pointer: TierPointer, for reader: TierReader
+    ) throws(ReadPending) -> EpochHistory {
+        try list(holding: offset, in: manifest(pointer, for: reader), for: reader).epochs
+    }
+
+    private func list(
+        holding offset: Offset, in manifest: TierManifest, for reader: TierReader?
+    ) throws(ReadPending) -> TierManifest {
+        guard let page = manifest.page(holding: offset) else { return manifest }
+        return try contents(of: page, for: reader)
+    }
+
     private func place(
         of offset: Offset, in manifest: TierManifest, for reader: TierReader?
     ) throws(ReadPending) -> Place {
-        let list = try manifest.page(holding: offset).map { page throws(ReadPending) in
-            try contents(of: page, for: reader)
-        }
-        guard let segment = (list ?? manifest).segment(holding: offset) else {
+        let list = try list(holding: offset, in: manifest, for: reader)
+        guard let segment = list.segment(holding: offset) else {
             throw .failed(.damaged("the manifest has no segment with offset \(offset)"))
         }
         let details = try details(of: segment, for: reader)

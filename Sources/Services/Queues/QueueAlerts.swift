@@ -16,8 +16,9 @@ struct QueueAlerts: Sendable {
                 .failingQueue, subject: group,
                 problem:
                     "share group \(group) gets no records: its state cannot be stored (\(trouble.code))",
-                advice:
-                    "Check that __share_group_state has leaders and enough replicas in sync, and that the brokers have CLUSTER_ACTION."
+                advice: trouble.code == .kafkaStorageError
+                    ? "It must first be compared with the partition's records in the tier. Check the object store."
+                    : "Check that __share_group_state has leaders and enough replicas in sync, and that the brokers have CLUSTER_ACTION."
             )
         } else if let trouble = state.letterTrouble,
             now.milliseconds(since: trouble.since) >= Self.patienceMs

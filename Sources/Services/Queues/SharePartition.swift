@@ -55,6 +55,8 @@ package final class SharePartition: Sendable {
             -Self.byteCount(of: key) - shared.withLock { $0.enteredBytes }, in: .shares)
     }
 
+    private var log: LeaderLog { LeaderLog(replica: replica, leaderEpoch: leaderEpoch) }
+
     /// What one takes without records in flight.
     static func byteCount(of key: SharePartitionKey) -> Int { 768 + key.groupID.utf8.count }
 
@@ -160,20 +162,12 @@ package final class SharePartition: Sendable {
             store.lastLeaderEpoch(of: key) { [self] code, last in
                 // The epoch 0 also stands for a reset in any epoch.
                 let unclean = uncleanEpoch.rawValue
-                let cut = last < unclean ? endOfLog(inEpoch: last > 0 ? last : unclean - 1) : nil
+                let cut = last < unclean ? log.end(ofEpoch: last > 0 ? last : unclean - 1) : nil
                 end(call, with: code) { $0.cut = cut ?? .max }
             }
         case .read(let check):
             store.read(key, leaderEpoch: leaderEpoch.rawValue) { [self] code, stored in
-                let epochs = epochsOfLog()
-                guard let logEnd = endOfLog(inEpoch: leaderEpoch.rawValue) else {
-                    return close(now: surroundings.clock())
-                }
-                end(call, with: code) {
-                    $0.take(stored, check: check, logEnd: logEnd, epochs: epochs)
-                    // The fetch may be over, and a later one would find a later end.
-                    if $0.checks.done > 0, $0.rules.beginsAtEnd { $0.begin(at: firstEnd.rawValue) }
-                }
+                code == .none ? take(stored, check: check) : end(call, with: code)
             }
         case .write(let changes, _):
             store.write(changes, of: key, leaderEpoch: leaderEpoch.rawValue) { [self] in
@@ -189,20 +183,26 @@ package final class SharePartition: Sendable {
         }
     }
 
-    /// They end with this leader's own; none while a leader of Apache Kafka could write the state without them.
-    private func epochsOfLog() -> EpochHistory {
-        guard broker?.image.clusterVersion ?? 0 >= 1 else { return EpochHistory() }
-        let end = replica.status.endOffset
-        var epochs = EpochHistory(replica.epochs) ?? EpochHistory()
-        epochs.assign(leaderEpoch, at: end)
-        return epochs
-    }
-
-    /// Nil if this broker's own epoch is over.
-    private func endOfLog(inEpoch epoch: Int32) -> Int64? {
-        let end = try? replica.endOffset(
-            forEpoch: LeaderEpoch(rawValue: epoch), currentLeaderEpoch: leaderEpoch)
-        return end?.endOffset.rawValue
+    /// Ends a read that has succeeded.
+    private func take(_ stored: ShareState, check: Int) {
+        let call = SharePartitionState.Call.read(check: check)
+        let cut: Int64?
+        do throws(ReplicaError) {
+            cut = try withLock { $0.state.checks.done } == 0 ? log.cut(of: stored) : nil
+        } catch {
+            return end(call, with: .kafkaStorageError)
+        }
+        // A leader of Apache Kafka would move the offsets on, and leave the epochs behind.
+        let epochs = broker?.image.clusterVersion ?? 0 >= 1 ? log.epochs : EpochHistory()
+        guard let logEnd = log.end(ofEpoch: leaderEpoch.rawValue) else {
+            return close(now: surroundings.clock())
+        }
+        end(call, with: .none) {
+            $0.cut = cut ?? $0.cut
+            $0.take(stored, check: check, logEnd: logEnd, epochs: epochs)
+            // The fetch may be over, and a later one would find a later end.
+            if $0.checks.done > 0, $0.rules.beginsAtEnd { $0.begin(at: firstEnd.rawValue) }
+        }
     }
 
     private func end(

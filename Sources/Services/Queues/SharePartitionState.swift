@@ -120,7 +120,6 @@ struct SharePartitionState: Sendable {
             return checks.done = check
         }
         stateEpoch = stored.stateEpoch
-        cut = epochs.divergence(from: stored.epochs)?.rawValue ?? cut
         untoldEpochs = EpochHistory(epochs.entries.suffix(ShareState.mostEpochs)) ?? EpochHistory()
         let end = min(cut ?? .max, logEnd)
         guard stored.startOffset <= end, stored.batches.allSatisfy({ $0.lastOffset < end }) else {
@@ -138,6 +137,8 @@ struct SharePartitionState: Sendable {
             inFlight?.putBack(exchange(&rescued, with: []))
             inFlight?.touch()
         }
+        // A reset has removed the epochs.
+        if stored.epochs.latest == nil, epochs.latest != nil { inFlight?.touch() }
         deadLetters = stored.batches.filter {
             $0.state == .archiving && $0.firstOffset <= $0.lastOffset
         }

@@ -50,6 +50,16 @@ final class StoredLog: RemoteLog {
         }
     }
 
+    func epochs(
+        around offset: Offset, in pointer: TierPointer, for reader: TierReader
+    ) throws(ReplicaError) -> EpochHistory {
+        do throws(ReadPending) {
+            return try log.epochs(around: offset, in: pointer, for: reader)
+        } catch {
+            throw ReplicaError(error)
+        }
+    }
+
     func producers(
         atEndOf pointer: TierPointer, for reader: TierReader
     ) throws(ReplicaError) -> ProducerStates? {

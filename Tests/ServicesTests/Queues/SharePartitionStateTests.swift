@@ -76,12 +76,13 @@ import Testing
         #expect(state.beginCall(now: now) == .rewind(stateEpoch: 3, to: 100))
     }
 
-    @Test func `a group that has read another log goes back to where the logs part`() throws {
+    @Test func `a state without epochs gets them at once`() throws {
         var state = SharePartitionState(DeliveryRules())
-        var stored = ShareState(stateEpoch: 3, startOffset: 50)
-        stored.epochs = EpochHistory(starts: [0: 0, 1: 30])
-        try read(stored, into: &state, epochs: EpochHistory(starts: [0: 0, 2: 80]))
-        #expect(state.beginCall(now: now) == .rewind(stateEpoch: 3, to: 30))
+        var expected = ShareState(stateEpoch: 3, startOffset: 50, deliveryCompleteCount: 0)
+        let epochs = EpochHistory(starts: [0: 0, 2: 80])
+        try read(expected, into: &state, epochs: epochs)
+        expected.epochs = epochs
+        #expect(state.beginCall(now: now) == .write(expected, revision: 1))
     }
 
     @Test func `writes have the newest epochs of the log until one has succeeded`() throws {

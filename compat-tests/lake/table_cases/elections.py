@@ -1,6 +1,7 @@
 """Unclean elections swing a partition between two logs."""
 
 import json
+import pathlib
 import subprocess
 import tempfile
 
@@ -13,19 +14,57 @@ from .judges import CLUSTER, status, strom
 from .package import NEVER
 
 
-def records_that_an_election_brings_back_get_one_row(_):
+class Swing:
     """Broker 1 commits, and brokers 2 and 3 lead partition 1 in turns without meeting."""
-    def produce(values):
-        subprocess.run([binary(), "produce", "t", "--partition", "1", "-b", first.bootstrap], input="\n".join(values), text=True, check=True)
 
-    def partition():
-        return strom(first, "topic", "describe", "t")[0]["partitions"][1]
+    def __init__(self, cluster):
+        self.nodes, self.first = dict(enumerate(cluster.nodes, 1)), cluster.nodes[0]
+        until(lambda: strom(self.first, "topic", "create", "t", "--replica-assignment", "1:2,2:3", *(
+            word for line in (*NEVER, "strom.lake.value=string", "min.insync.replicas=1") for word in ("--config", line)
+        )), "the topic")
 
-    def elect(number):
-        nodes[5 - number].end()
-        nodes[number].start()
-        until(lambda: partition()["leader"] == number or strom(first, "topic", "elect", "t", "--unclean") is None, "an unclean election", 60)
+    def produce(self, values):
+        subprocess.run([binary(), "produce", "t", "--partition", "1", "-b", self.first.bootstrap], input="\n".join(values), text=True, check=True)
 
+    def partition(self):
+        return strom(self.first, "topic", "describe", "t")[0]["partitions"][1]
+
+    def leave_behind(self):
+        until(lambda: len(self.partition()["inSync"]) == 2, "both replicas have the records")
+        self.nodes[3].end()
+        until(lambda: self.partition()["inSync"] == [2], "one replica")
+
+    def elect(self, number):
+        self.nodes[5 - number].end()
+        self.nodes[number].start()
+        until(lambda: self.partition()["leader"] == number or strom(self.first, "topic", "elect", "t", "--unclean") is None,
+              "an unclean election", 60)
+
+
+def records_of_an_unclean_leader_get_rows_from_the_tier(_):
+    def has_left_the_disk():
+        swing.produce("-")
+        return int(min(pathlib.Path(swing.nodes[3].data, "t-1").glob("*.log")).stem) > 5
+
+    tier = ["remote.log.manager.task.interval.ms=100", "log.retention.check.interval.ms=100", "log.initial.task.delay.ms=0"]
+    with tempfile.TemporaryDirectory() as folder, Cluster.configured(3, [f"strom.tier=file://{folder}", *tier, *CLUSTER]) as cluster:
+        swing = Swing(cluster)
+        swing.produce("ab")
+        swing.leave_behind()
+        swing.produce("cde")
+        until(lambda: strom(swing.first, "lake", "flush", "t"), "a commit", 60)
+        # The tier does not wait for a table that is off, nor on a full disk.
+        strom(swing.first, "config", "delete", "--topic", "t", "strom.lake")
+        swing.elect(3)
+        swing.produce("UVWX")
+        strom(swing.first, "config", "set", "--topic", "t", "remote.storage.enable=true", "segment.ms=1", "local.retention.ms=1")
+        until(has_left_the_disk, "the uploads", 60, pause=0.2)
+        strom(swing.first, "config", "set", "--topic", "t", "strom.lake=iceberg")
+        values = until(lambda: lake.read(f"http://{swing.first.admin}", "t")["value"].to_pylist(), "a commit", 60)
+        assert "".join(sorted(values)).lstrip("-") == "UVWXabcde", values
+
+
+def records_that_an_election_brings_back_get_one_row(_):
     def gets(values, offset):
         """`live` commits them, and a follower finds them behind its stored position."""
         batches = until(lambda: [list(lake.follow(url, "t", start=lake.Position.from_properties(stored), wait=False))], "a commit", 60)[0]
@@ -37,16 +76,11 @@ def records_that_an_election_brings_back_get_one_row(_):
         assert json.loads(summary["strom.offsets"])["1"] == offset, summary
 
     with tempfile.TemporaryDirectory() as folder, Cluster.configured(3, [f"strom.lake.store=file://{folder}", *CLUSTER]) as cluster:
-        nodes, stored = dict(enumerate(cluster.nodes, 1)), {}
-        first, url = nodes[1], f"http://{nodes[1].admin}"
-        until(lambda: strom(first, "topic", "create", "t", "--replica-assignment", "1:2,2:3", *(
-            word for line in (*NEVER, "strom.lake.value=string", "min.insync.replicas=1") for word in ("--config", line)
-        )), "the topic")
+        swing, stored = Swing(cluster), {}
+        first, url, produce, elect = swing.first, f"http://{swing.first.admin}", swing.produce, swing.elect
         produce("ab")
         gets("ab", 2)
-        until(lambda: len(partition()["inSync"]) == 2, "both replicas have the records")
-        nodes[3].end()
-        until(lambda: partition()["inSync"] == [2], "one replica")
+        swing.leave_behind()
         # Nothing commits these three before the election.
         strom(first, "config", "delete", "--topic", "t", "strom.lake")
         produce("cde")

@@ -31,6 +31,11 @@ package protocol RemoteLog: AnyObject, Sendable {
         for reader: TierReader, expandingTo limit: Int, taking memory: Decompression.Memory
     ) throws(ReplicaError) -> TimedOffset?
 
+    /// The leader epochs of some segments, of which one holds `offset`.
+    func epochs(
+        around offset: Offset, in pointer: TierPointer, for reader: TierReader
+    ) throws(ReplicaError) -> EpochHistory
+
     /// What is known of the producers at the end, where a new follower begins; nil if all records have expired.
     func producers(
         atEndOf pointer: TierPointer, for reader: TierReader

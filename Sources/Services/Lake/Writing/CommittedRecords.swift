@@ -53,9 +53,11 @@ struct CommittedRecords {
     /// Begins at the first record of this log that the table lacks; no pair of epoch and offset comes twice.
     init(behind order: PartitionOrder, of topic: Uuid, on broker: BrokerCore) throws(LakeFault) {
         try self.init(order, of: topic, on: broker)
-        let (last, resumption) = (position.lastEpoch, replica.resumption(of: position))
+        let last = position.lastEpoch
         let known: EpochEnd?
+        let resumption: TableResumption
         do throws(ReplicaError) {
+            resumption = try replica.resumption(of: position)
             known = try replica.endOffset(forEpoch: last, currentLeaderEpoch: epoch)
         } catch {
             throw LakeFault(error)
@@ -171,6 +173,7 @@ extension LakeFault {
         switch error {
         case .tier(let reason): self = .lasting("the tier does not give its records: \(reason)")
         case .log(let error): self = .lasting("its log cannot be read: \(error)")
+        case .awaitsTier: self = .passing("its epochs are being read from the tier")
         default: self = .passing("its leader has changed")
         }
     }
