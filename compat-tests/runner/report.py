@@ -14,6 +14,8 @@ ROUTINE = re.compile(r"\[\d+/\d+\] |◇ |✔ |PASS ")
 # Swift Testing colours its marks also in a file.
 COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 SHOWN_LINES = 300
+# So many of a failed part are repeated behind the table, for those who see only the end of the output.
+REPEATED_LINES = 12
 
 
 class Result(Enum):
@@ -67,5 +69,8 @@ def table(outcomes: Sequence[Outcome], seconds: float) -> str:
         lines.append(row(each.part, each.result.value, each.skips, *times))
     skips, cpu_seconds = sum(each.skips for each in outcomes), sum(each.cpu_seconds for each in outcomes)
     lines.append(row("all", "", skips, 0, round(seconds), round(cpu_seconds)))
+    for each in outcomes:
+        if each.result not in (Result.PASSED, Result.NOT_RUN):
+            lines += ["", str(each._replace(details=each.details[-REPEATED_LINES:]))]
     passed = sum(each.result is Result.PASSED for each in outcomes)
     return "\n".join([*lines, "", f"parts: {passed} passed, {len(outcomes) - passed} failed"])

@@ -35,7 +35,8 @@ class ScheduleTests(unittest.TestCase):
         results = [outcomes[name].result for name in ("build", "tests", "more", "other")]
         self.assertEqual(results, [Result.FAILED, Result.NOT_RUN, Result.NOT_RUN, Result.PASSED])
         self.assertIn("no such type", str(outcomes["build"]))
-        self.assertTrue(table(list(outcomes.values()), 1).endswith("parts: 1 passed, 3 failed"))
+        end = table(list(outcomes.values()), 1).partition("\nall ")[2]
+        self.assertRegex(end, r"(?s)no such type\n.*== build: FAILED.*\n\nparts: 1 passed, 3 failed$")
 
     def test_kinds_decide_what_runs_side_by_side(self) -> None:
         meet = 'touch $HERE/{}.on; until [ "$(ls $HERE/*.on | wc -l)" = 3 ]; do sleep 0.05; done'
