@@ -43,7 +43,8 @@ package final class CommitWaits: Sendable {
             if now < wait.deadline, wait.goal?.watch(tell: core.transactions.driver) == true {
                 return true
             }
-            wait.then(wait.goal?.isReached ?? true)
+            // After a pause of this process, old fetches can commit records of an epoch that has long been over.
+            wait.then(wait.goal.map { now < wait.deadline && $0.isReached } ?? true)
             return false
         }
         if !open.isEmpty { waits.withLock { $0.insert(contentsOf: open, at: 0) } }
