@@ -75,7 +75,7 @@ final class Pusher {
 
     /// Returns false if it is to be tried again before the interval is over.
     private func pushOwn() -> Bool {
-        guard let nextPiece = page() else { return true }
+        guard let nextPiece = page() else { return false }
         let now = Timestamp.now()
         while let piece = nextPiece() {
             outbox.account.enter(piece.capacity)
