@@ -23,4 +23,8 @@ def install():
     if not installer:
         sys.exit(f"this test needs {', '.join(PROGRAMS)} in the PATH, or micromamba or conda to install them")
     options = ["--quiet", "--yes", "--prefix", PLACE, "--override-channels", "--channel", "conda-forge"]
-    subprocess.run([installer, "create", *options, *PACKAGES], check=True)
+    # A download can fail once.
+    for attempts_left in reversed(range(3)):
+        shutil.rmtree(PLACE, ignore_errors=True)
+        if subprocess.run([installer, "create", *options, *PACKAGES], check=not attempts_left).returncode == 0:
+            return

@@ -51,6 +51,7 @@ def replicated(cluster):
     worker = queue.worker().reconnect(first.bootstrap)
     queue.c = connect(to=first.bootstrap)
     queue.c.await_leaders(topic)
+    until(lambda: queue.settings()["share.auto.offset.reset"] == "earliest", "the leader knows the group's setting")
     return queue, worker
 
 
