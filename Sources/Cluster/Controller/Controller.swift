@@ -76,6 +76,9 @@ package final class Controller: Sendable {
     /// The epoch of the metadata log in which this controller decides; nil if another one does.
     package var epoch: LeaderEpoch? { state.withLock { $0.epoch } }
 
+    /// All that it has decided, committed or not.
+    package var latestImage: MetadataImage { state.withLock { $0.image } }
+
     /// Begins to decide in an epoch.
     ///
     /// `image` holds all records of the metadata log.

@@ -107,9 +107,10 @@ package final class ClusterGrowth: Sendable {
                 of: state.node.memberships.latest, followers: followers,
                 controllers: Dictionary(uniqueKeysWithValues: controllers))
         }
-        guard let next, core.settings.configuration(in: core.image).quorum.growsAlone else {
-            return
-        }
+        // A removal counts before the broker's image has the setting that came with it.
+        guard let next,
+            core.settings.configuration(in: core.controller.latestImage).quorum.growsAlone
+        else { return }
         // A change that is refused, because another one is under way, is tried again in the next round.
         core.quorum.receive(next) { [weak self] reply in
             // The next one follows at once, because two voters need both.
@@ -128,9 +129,8 @@ package final class ClusterGrowth: Sendable {
     /// Sets whether the quorum grows by itself; nil for the default.
     func setGrowth(_ isEnabled: Bool?) {
         let name = QuorumConfiguration.growth
-        guard core.image.overrides(of: .allBrokers)[name] != isEnabled.map({ "\($0)" }) else {
-            return
-        }
+        let present = core.controller.latestImage.overrides(of: .allBrokers)[name]
+        guard present != isEnabled.map({ "\($0)" }) else { return }
         let change = ConfigChange(
             name, isEnabled == nil ? .delete : .set, isEnabled.map { "\($0)" })
         // If that is refused, another node decides, and the change of the voters fails too.
