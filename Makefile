@@ -122,11 +122,11 @@ fuzz: $(PROGRAM) ## Tests the release build with hostile connections.
 
 bench: release ## Measures the main workloads in about ten minutes (PAGE=docs/manual/performance.md updates that page).
 	compat-tests/setup
-	benchmarks/run $(if $(PAGE),--page $(PAGE)) $(ARGS)
+	STROM=$(or $(STROM),.build/release/strom) benchmarks/run $(if $(PAGE),--page $(PAGE)) $(ARGS)
 
 bench-full: release ## Measures all workloads in HOURS (3) (ARGS=--resume continues an interrupted run).
 	compat-tests/setup
-	benchmarks/run --pace full --hours $(or $(HOURS),3) $(ARGS)
+	STROM=$(or $(STROM),.build/release/strom) benchmarks/run --pace full --hours $(or $(HOURS),3) $(ARGS)
 
 bench-build:
 	$(SWIFT) build -c release --package-path benchmarks
