@@ -1,5 +1,3 @@
-import Glibc
-
 /// A value behind a pthread mutex.
 ///
 /// A lock is a leaf: while it is held no other lock is taken, nothing is sent, and the only I/O is
@@ -8,27 +6,21 @@ import Glibc
 /// see.
 ///
 /// It is `Sendable` because the value is reached only while the mutex is held.
-@safe package final class Lock<Value: ~Copyable>: @unchecked Sendable {
-    private let mutex = UnsafeMutablePointer<pthread_mutex_t>.allocate(capacity: 1)
+@safe @usableFromInline package final class Lock<Value: ~Copyable>: @unchecked Sendable {
+    @usableFromInline let mutex: PosixMutex = PosixMutex()
     /// The mutex guarantees exclusive access, so Swift's runtime check is turned off.
-    @exclusivity(unchecked) private var value: Value
+    @exclusivity(unchecked) @usableFromInline var value: Value
 
     package init(_ value: consuming sending Value) {
         unsafe self.value = value
-        unsafe pthread_mutex_init(mutex, nil)
-    }
-
-    deinit {
-        unsafe pthread_mutex_destroy(mutex)
-        unsafe mutex.deallocate()
     }
 
     /// Runs `body` with the value while no other thread has it.
-    package func withLock<Result, Failure: Error>(
+    @inlinable package func withLock<Result, Failure: Error>(
         _ body: (inout sending Value) throws(Failure) -> sending Result
     ) throws(Failure) -> sending Result {
-        unsafe pthread_mutex_lock(mutex)
-        defer { unsafe pthread_mutex_unlock(mutex) }
+        mutex.lock()
+        defer { mutex.unlock() }
         return try unsafe body(&value)
     }
 }

@@ -3,15 +3,14 @@ import Glibc
 /// A ``Lock`` with a condition variable, on which threads can wait for the value to change.
 ///
 /// It is `Sendable` because the value is reached only while the mutex is held.
-@safe package final class Monitor<Value>: @unchecked Sendable {
-    private let mutex = UnsafeMutablePointer<pthread_mutex_t>.allocate(capacity: 1)
+@safe @usableFromInline package final class Monitor<Value>: @unchecked Sendable {
+    @usableFromInline let mutex: PosixMutex = PosixMutex()
     private let condition = UnsafeMutablePointer<pthread_cond_t>.allocate(capacity: 1)
     /// The mutex guarantees exclusive access, so Swift's runtime check is turned off.
-    @exclusivity(unchecked) private var value: Value
+    @exclusivity(unchecked) @usableFromInline var value: Value
 
     package init(_ value: consuming sending Value) {
         unsafe self.value = value
-        unsafe pthread_mutex_init(mutex, nil)
         var attributes = pthread_condattr_t()
         unsafe pthread_condattr_init(&attributes)
         unsafe pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC)
@@ -21,17 +20,15 @@ import Glibc
 
     deinit {
         unsafe pthread_cond_destroy(condition)
-        unsafe pthread_mutex_destroy(mutex)
         unsafe condition.deallocate()
-        unsafe mutex.deallocate()
     }
 
     /// Runs `body` with the value while no other thread has it, and wakes nobody.
-    package func withLock<Result>(
+    @inlinable package func withLock<Result>(
         _ body: (inout sending Value) -> sending Result
     ) -> sending Result {
-        unsafe pthread_mutex_lock(mutex)
-        defer { unsafe pthread_mutex_unlock(mutex) }
+        mutex.lock()
+        defer { mutex.unlock() }
         return unsafe body(&value)
     }
 
@@ -39,11 +36,11 @@ import Glibc
     package func wait<Result>(
         for body: (inout sending Value) -> sending Result?
     ) -> sending Result {
-        unsafe pthread_mutex_lock(mutex)
-        defer { unsafe pthread_mutex_unlock(mutex) }
+        mutex.lock()
+        defer { mutex.unlock() }
         while true {
             if let result = unsafe body(&value) { return result }
-            unsafe pthread_cond_wait(condition, mutex)
+            unsafe pthread_cond_wait(condition, mutex.address)
         }
     }
 
@@ -56,11 +53,11 @@ import Glibc
         let deadline = Instant.now().advanced(byMilliseconds: milliseconds).nanoseconds
         var time = timespec(
             tv_sec: Int(deadline / 1_000_000_000), tv_nsec: Int(deadline % 1_000_000_000))
-        unsafe pthread_mutex_lock(mutex)
-        defer { unsafe pthread_mutex_unlock(mutex) }
+        mutex.lock()
+        defer { mutex.unlock() }
         while true {
             if let result = unsafe body(&value) { return result }
-            guard unsafe pthread_cond_timedwait(condition, mutex, &time) == 0 else {
+            guard unsafe pthread_cond_timedwait(condition, mutex.address, &time) == 0 else {
                 return unsafe body(&value)
             }
         }

@@ -30,6 +30,15 @@ package final class SyncQueue: Sendable {
         case atWorkAndDelayed(milliseconds: Int64, queue: Int)
     }
 
+    /// Where a log keeps its status, so that the queue need not look it up.
+    ///
+    /// It is `Sendable` because only the log's one queue uses it, with its lock held.
+    package final class Ticket: @unchecked Sendable {
+        fileprivate var status: Status?
+
+        package init() {}
+    }
+
     /// A log whose sync is delayed.
     fileprivate struct DelayedLog {
         let log: any Syncable
@@ -56,7 +65,6 @@ package final class SyncQueue: Sendable {
         var queues: [DiskQueue]
         /// The delayed logs; an entry is stale if its log was added again without a delay.
         var idle: [DelayedLog] = []
-        var statuses: [ObjectIdentifier: Status] = [:]
         /// Threads that wait until no other thread has a log.
         var pausingThreads = 0
         var isStopping = false
@@ -96,11 +104,11 @@ package final class SyncQueue: Sendable {
     package func add(_ log: any Syncable, wakes: Bool = true) {
         let queue = queue(of: log)
         let isNew = state.withLock { state in
-            switch state.statuses[ObjectIdentifier(log)] {
+            switch log.syncTicket.status {
             case .waiting, .atWorkAndWaiting:
                 return false
             case .atWork, .atWorkAndDelayed:
-                state.statuses[ObjectIdentifier(log)] = .atWorkAndWaiting(queue: queue)
+                log.syncTicket.status = .atWorkAndWaiting(queue: queue)
                 return false
             case .idle, nil:
                 return state.enlist(log, in: queue)
@@ -140,11 +148,11 @@ package final class SyncQueue: Sendable {
     package func add(_ log: any Syncable, afterMs milliseconds: Int64) {
         let queue = queue(of: log)
         state.withLock { state in
-            switch state.statuses[ObjectIdentifier(log)] {
+            switch log.syncTicket.status {
             case .idle, .waiting, .atWorkAndWaiting, .atWorkAndDelayed:
                 return
             case .atWork:
-                state.statuses[ObjectIdentifier(log)] = .atWorkAndDelayed(
+                log.syncTicket.status = .atWorkAndDelayed(
                     milliseconds: milliseconds, queue: queue)
             case nil:
                 state.rest(log, milliseconds: milliseconds, in: queue)
@@ -172,7 +180,7 @@ package final class SyncQueue: Sendable {
             state.idle = []
             var mustWake = false
             for var rest in idle {
-                guard case .idle = state.statuses[ObjectIdentifier(rest.log)] else { continue }
+                guard case .idle = rest.log.syncTicket.status else { continue }
                 let end = rest.end ?? now.advanced(byMilliseconds: rest.milliseconds)
                 rest.end = end
                 if end <= now {
@@ -303,6 +311,7 @@ package final class SyncQueue: Sendable {
             }
             finish(log)
         }
+        for index in growths.indices { growths[index].startWriteBackIfDue() }
         return rest
     }
 
@@ -349,7 +358,7 @@ extension SyncQueue.State {
         let count = (queues[queue].waiting.count + sharers - 1) / sharers
         let share = Array(queues[queue].waiting.prefix(count))
         queues[queue].waiting.removeFirst(count)
-        for log in share { statuses[ObjectIdentifier(log)] = .atWork }
+        for log in share { log.syncTicket.status = .atWork }
         return share
     }
 
@@ -357,14 +366,14 @@ extension SyncQueue.State {
     ///
     /// - Returns: whether it was to be synced; nil if a thread has it.
     fileprivate mutating func takeAway(_ log: any Syncable) -> Bool? {
-        let status = statuses[ObjectIdentifier(log)]
+        let status = log.syncTicket.status
         switch status {
         case .atWork, .atWorkAndWaiting, .atWorkAndDelayed: return nil
         case .waiting, .idle, nil: break
         }
         for queue in queues.indices { queues[queue].waiting.removeAll { $0 === log } }
         idle.removeAll { $0.log === log }
-        statuses[ObjectIdentifier(log)] = .atWork
+        log.syncTicket.status = .atWork
         return status != nil
     }
 
@@ -372,7 +381,7 @@ extension SyncQueue.State {
     ///
     /// - Returns: the queue whose thread must be woken for it, if any.
     fileprivate mutating func giveBack(_ log: any Syncable) -> Int? {
-        switch statuses.removeValue(forKey: ObjectIdentifier(log)) {
+        switch log.syncTicket.status.take() {
         case .atWorkAndWaiting(let queue): return enlist(log, in: queue) ? queue : nil
         case .atWorkAndDelayed(let milliseconds, let queue):
             rest(log, milliseconds: milliseconds, in: queue)
@@ -385,13 +394,13 @@ extension SyncQueue.State {
     ///
     /// - Returns: whether a thread is to be woken for it.
     fileprivate mutating func enlist(_ log: any Syncable, in queue: Int) -> Bool {
-        statuses[ObjectIdentifier(log)] = .waiting
+        log.syncTicket.status = .waiting
         queues[queue].waiting.append(log)
         return queues[queue].idleThreads > 0 && !queues[queue].isTaken
     }
 
     fileprivate mutating func rest(_ log: any Syncable, milliseconds: Int64, in queue: Int) {
-        statuses[ObjectIdentifier(log)] = .idle
+        log.syncTicket.status = .idle
         idle.append(SyncQueue.DelayedLog(log: log, milliseconds: milliseconds, queue: queue))
     }
 }

@@ -9,6 +9,9 @@ package protocol Syncable: AnyObject, Sendable {
     /// The disk that it is on; nil for the first one of the queue. Any thread may ask.
     var syncedDisk: (any Disk)? { get }
 
+    /// Its status in the queue; it must always be the same object.
+    var syncTicket: SyncQueue.Ticket { get }
+
     /// What there is to sync now; nil where there is nothing, or the log is out of service.
     func takeSyncWork() -> SyncWork?
 
@@ -27,8 +30,8 @@ package struct SyncWork: Sendable {
     package let end: Offset
     /// The log's truncation count when the work was taken; the result is ignored if the log was truncated since.
     package let generation: Int
-    /// The files that may be dirty, oldest first.
-    package let files: [any DiskFile]
+    /// Empty if there is a ``growth``, which names its file without an array.
+    private let dirtyFiles: [any DiskFile]
     /// The directories in which names have changed, in the order in which they are to be synced.
     package let directories: [String]
     /// The disk with these directories; nil for that of the queue.
@@ -45,9 +48,12 @@ package struct SyncWork: Sendable {
         self.disk = disk
         self.end = end
         self.generation = generation
-        self.files = files
+        dirtyFiles = files
         self.directories = directories
     }
+
+    /// The files that may be dirty, oldest first.
+    package var files: [any DiskFile] { growth.map { [$0.file] } ?? dirtyFiles }
 
     /// Returns the bytes that a journal may take; a log that has moved may still be in the queue of its former disk.
     func growth(for journal: Journal) -> SegmentGrowth? { disk === journal.disk ? growth : nil }

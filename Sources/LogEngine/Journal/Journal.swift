@@ -93,6 +93,7 @@ package final class Journal: Sendable {
     package let damage: JournalDamage?
     /// So many bytes at the end of a segment with a key must be read, since the start may not have found their entries.
     let doubtedBytes: Int
+    package let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
     let disk: any Disk
     private let limits: Limits
     private let log: Log

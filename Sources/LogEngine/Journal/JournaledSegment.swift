@@ -194,4 +194,9 @@ struct SegmentGrowth: Sendable {
     let segment: JournaledSegment
     let file: any DiskFile
     let range: Range<Int>
+
+    /// Lets the kernel write the segment after each MiB, since producers wait for the disk while a large sync has it.
+    func startWriteBackIfDue() {
+        if range.lowerBound >> 20 != range.upperBound >> 20 { try? file.startWriteBack() }
+    }
 }

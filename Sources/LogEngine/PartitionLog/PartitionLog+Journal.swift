@@ -40,24 +40,22 @@ extension PartitionLog {
         return true
     }
 
-    /// Adds the journaled segment to a sync's work, and offers its new bytes to the journal if nothing else is
-    /// unsynced.
-    func addJournal(to work: inout SyncWork, isWanted: Bool) {
-        guard let segment = link.segment else { return }
-        // A growth names its segment itself, which saves an array for each small sync.
-        defer { if work.growth == nil { work.journaled = [segment] } }
-        guard segment.baseOffset == active?.baseOffset, let activeSize = active?.size else {
-            return
-        }
+    /// Returns the new bytes that a sync may give to the journal, if nothing else is unsynced.
+    func takeGrowth(isWanted: Bool) throws(Errno) -> SegmentGrowth? {
+        guard let segment = link.segment, segment.baseOffset == active?.baseOffset,
+            let activeSize = active?.size
+        else { return nil }
         let size = held.isEmpty ? activeSize : held.position
         link.syncingSize = size
         guard isWanted, let start = link.durableSize, start < size,
-            journal?.takes(size - start) == true, work.files.count == 1, work.directories.isEmpty,
-            unsynced.first?.baseOffset == segment.baseOffset, !segment.hasFailed
-        else { return }
-        work.growth = SegmentGrowth(segment: segment, file: work.files[0], range: start..<size)
+            journal?.takes(size - start) == true, newFiles.isEmpty, newNames.isEmpty,
+            unsynced.count == 1, unsynced[0].baseOffset == segment.baseOffset, !segment.hasFailed
+        else { return nil }
+        let file: any DiskFile =
+            if let writer = unsynced[0].writer { writer } else { try unsynced[0].file.opened() }
         link.isGrowing = true
         link.isInUse = configuration.durability == .sync
+        return SegmentGrowth(segment: segment, file: file, range: start..<size)
     }
 
     /// Gives the active segment a key, unless it has one or a closed segment still needs its entries.

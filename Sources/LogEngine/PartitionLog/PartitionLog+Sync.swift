@@ -18,8 +18,9 @@ extension PartitionLog {
         let usesJournal = prepareJournal(forSyncOf: countSync())
         if !usesJournal { writeAhead() }
         do throws(Errno) {
+            let growth: SegmentGrowth? = try takeGrowth(isWanted: usesJournal)
             var dirty: [any DiskFile] = []
-            for segment in unsynced { dirty.append(try segment.file.opened()) }
+            for segment in unsynced where growth == nil { dirty.append(try segment.file.opened()) }
             for index in unsynced.indices { unsynced[index].wasCut = false }
             workFiles = newFiles.count
             workNames = newNames.count
@@ -29,7 +30,8 @@ extension PartitionLog {
                 end: writtenEnd, generation: generation,
                 files: newFiles.isEmpty ? dirty : newFiles + dirty,
                 directories: directories, of: disk)
-            addJournal(to: &work, isWanted: usesJournal)
+            if growth == nil, let segment = link.segment { work.journaled = [segment] }
+            work.growth = growth
             return work
         } catch {
             // Dirty files are kept open, so this is a shortage that passes; it is tried again.

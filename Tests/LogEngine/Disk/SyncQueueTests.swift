@@ -6,6 +6,7 @@ import Testing
 
 /// A log in so far as the queue sees it: files that grow, and what it was told.
 private final class FakeLog: Syncable {
+    let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
     struct State {
         var end: Int64 = 0
         var files: [any DiskFile] = []
@@ -50,6 +51,7 @@ private final class FakeLog: Syncable {
 
 /// A log whose sync does not return until it is released.
 private final class HangingLog: Syncable {
+    let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
     let state = Monitor((hasBegun: false, isReleased: false))
 
     func takeSyncWork() -> SyncWork? {

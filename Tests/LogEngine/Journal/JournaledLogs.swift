@@ -10,6 +10,7 @@ import Syscalls
 final class JournaledLogs {
     /// A log as the queue knows it.
     final class Member: Syncable, @unchecked Sendable {
+        let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
         let log: PartitionLog
         var failure: Errno?
 

@@ -30,6 +30,7 @@ final class SeededJournal {
 
     /// Hands a work that was taken before to the queue.
     private final class TakenWork: Syncable {
+        let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
         let work: SyncWork
         let failure = Lock<Errno?>(nil)
 
