@@ -39,6 +39,7 @@ extension ApiTable {
             needs: [.write(.transactionalID), .write(.topic), .clusterAction]),
         Row(AddOffsetsToTxn.self, needs: [.write(.transactionalID), .read(.group)]),
         Row(EndTxn.self, needs: [.write(.transactionalID)]),
+        Row(PrepareTxn.self, needs: [.write(.transactionalID), .twoPhaseCommit]),
         Row(WriteTxnMarkers.self, needs: [.alter(.cluster), .clusterAction]),
         Row(TxnOffsetCommit.self, needs: [.write(.transactionalID), .read(.group), .read(.topic)]),
         Row(DescribeAcls.self, needs: [.describe(.cluster)]),

@@ -14,8 +14,10 @@ from key_cases import index_of
 from lib.api import Api
 from lib.cluster import until
 from lib.commands import strom
+from lib.lake import catalog
 from model import Lineage, Path, Record, meaning
 from record_cases import column, create, read_all, write
+from row_cases import read
 
 VERSIONS = 4
 MAX_INDEXED_FIELDS = 8
@@ -56,6 +58,9 @@ class Topic:
                     yield from self.check_index(paths)
                 yield from self.check_conditions(paths, paths if version != early else [])
         strom(self.api.broker, "lake", "verify", self.name)
+        stored = catalog(self.api.broker).load_table(f"strom.{self.name}").scan().to_arrow().sort_by("__offset")
+        if repr(read(self.api, self.name, *stored.column_names).to_pylist()) != repr(stored.to_pylist()):
+            yield "the rows in Arrow are not those of the table"
 
     def status(self) -> dict[str, Any]:
         return json.loads(strom(self.api.broker, "lake", "status", self.name, "--json"))[0]

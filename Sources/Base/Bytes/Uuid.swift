@@ -32,6 +32,10 @@ import Encoding
 }
 
 extension Uuid: Comparable {
+    @inlinable package static func == (left: Uuid, right: Uuid) -> Bool {
+        left.high == right.high && left.low == right.low
+    }
+
     @inlinable package static func < (left: Uuid, right: Uuid) -> Bool {
         (left.high, left.low) < (right.high, right.low)
     }

@@ -56,6 +56,8 @@ package struct NodeAlert: Sendable, Equatable {
         case failingQueue
         /// The state of a share group with members is lost, or cannot be initialized.
         case missingShareState
+        /// A prepared transaction has been waiting for its commit for a long time.
+        case forgottenTransaction
     }
 
     package let kind: Kind

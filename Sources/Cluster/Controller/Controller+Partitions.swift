@@ -1,4 +1,5 @@
 package import ClusterMetadata
+import Configuration
 import KafkaProtocol
 package import Syscalls
 
@@ -61,6 +62,11 @@ extension Draft {
         let added = try addedPartitions(growth, to: topic)
         guard topic.name != SchemasTopic.name || !SchemasTopic.isOwn(in: image) else {
             throw .policyViolation("The schema registry needs _schemas to have one partition.")
+        }
+        guard !TopicSettings.keepsChanges(image.overrides(of: .topic(topic.name))) else {
+            throw .policyViolation(
+                "With more partitions, keys would move away from their old rows, which strom.changes keeps."
+            )
         }
         guard added <= room else {
             throw .policyViolation("Excessively large number of partitions per request.")

@@ -38,11 +38,16 @@ extension Draft {
 
     /// Refuses an index while a broker of the previous version, which answers no look-up, may come to lead.
     ///
-    /// A format of keys waits likewise, because an older broker would look up other bytes.
+    /// The later settings for keys and rows wait likewise, because an older broker would ignore them.
     func checkIndex(_ values: [String: String]) throws(SettingError) {
-        if values[KeyFormat.setting] != nil { try checkUpgraded(for: KeyFormat.setting, to: 2) }
-        guard IndexedField.list(values[IndexedField.setting] ?? "") != nil else { return }
-        try checkUpgraded(for: IndexedField.setting)
+        let later: [String] = [
+            KeyFormat.setting, TopicSettings.changesName, TopicSettings.deletesName,
+            TopicSettings.definitionName,
+        ]
+        for name in later where values[name] != nil { try checkUpgraded(for: name, to: 2) }
+        guard let fields = IndexedField.list(values[IndexedField.setting] ?? "") else { return }
+        try checkUpgraded(
+            for: IndexedField.setting, to: fields.contains { $0.path[0] == "key" } ? 2 : 1)
     }
 
     /// Refuses new replicas on a broker that is leaving.

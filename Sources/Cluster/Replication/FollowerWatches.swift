@@ -9,7 +9,7 @@ import Syscalls
 struct FollowerWatches {
     /// Counts every change that could affect the response to a follower's fetch.
     let changes: ChangeCount = ChangeCount()
-    private var loops: [LoopWatch] = []
+    private var loops: LoopWatches = LoopWatches()
     /// The lowest high watermark that one of the followers knows and wants to see raised.
     private var highWatermark: Offset = Offset(rawValue: .max)
 
@@ -19,7 +19,7 @@ struct FollowerWatches {
     mutating func add(_ watch: LoopWatch, after version: Int, above known: Offset) -> Bool {
         guard changes.value == version else { return false }
         highWatermark = min(highWatermark, known)
-        if !loops.contains(watch) { loops.append(watch) }
+        loops.insert(watch)
         return true
     }
 
@@ -27,9 +27,8 @@ struct FollowerWatches {
     mutating func take() -> [LoopWatch] {
         changes.note()
         guard !loops.isEmpty else { return [] }
-        defer { loops = [] }
         highWatermark = Offset(rawValue: .max)
-        return loops
+        return loops.take()
     }
 
     /// Counts a new high watermark, and takes the loops if a follower waits for it.

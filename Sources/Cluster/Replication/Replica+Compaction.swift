@@ -91,6 +91,35 @@ extension Replica: LogHolder {
         }
     }
 
+    /// No record from this offset on has made this broker or the object store remove an older one.
+    package var compactedEnd: Offset {
+        state.withLock { state in
+            let own: Offset = state.log.map { min($0.horizon.end, $0.closedEnd) } ?? .zero
+            return max(state.tier?.pointer?.cleanedTo ?? .zero, min(own, state.lastStableOffset))
+        }
+    }
+
+    /// The same for all replicas from which this log may have been copied; it may wait for the disk.
+    ///
+    /// Their segments end elsewhere, but none of them has compacted a record within `min.compaction.lag.ms`.
+    package func compactedEndOfSources(now: Timestamp) -> Offset {
+        let (known, horizon) = state.withLock { state in
+            (
+                max(state.cleanedTo ?? .zero, state.tier?.pointer?.cleanedTo ?? .zero),
+                state.log?.horizon.end ?? .zero
+            )
+        }
+        guard horizon > known else { return known }
+        let time = Timestamp(rawValue: max(0, now.rawValue - configuration.minCompactionLagMs + 1))
+        let young: FoundOffset? = try? offset(for: .timestamp(time), replicaID: Self.debuggingID)
+        return max(known, min(horizon, young?.offset ?? horizon))
+    }
+
+    /// The size of the log or of its part in the object store, whichever is larger.
+    package var estimatedByteCount: Int64 {
+        state.withLock { max(Int64($0.log?.size ?? 0), $0.tier?.pointer?.byteCount ?? 0) }
+    }
+
     /// How far the log was compacted; nil where it never was.
     package var cleanedTo: Offset? { state.withLock { $0.cleanedTo } }
 }

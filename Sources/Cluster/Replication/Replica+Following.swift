@@ -142,7 +142,7 @@ extension Replica.State {
         in batches: RawSpan, below leaderHighWatermark: Offset
     ) throws(ReplicaError) {
         // A follower that keeps up gets its records before they are committed, and so before they are compacted.
-        guard let log, endOffset < leaderHighWatermark, log.lacksRecords(in: batches)
+        guard let log, endOffset < leaderHighWatermark, batches.lacksRecords(from: log.endOffset)
         else { return }
         log.horizon.raise(to: CompactionHorizon(end: leaderHighWatermark, epoch: leaderEpoch))
         do throws(LogError) {

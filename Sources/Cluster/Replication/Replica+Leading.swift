@@ -69,7 +69,7 @@ extension Replica {
         let (appended, loops, sync) = try appending { state throws(ReplicaError) in
             let appended = try append(&state)
             return (
-                appended, state.advance() + state.takeFollowerWatchers(), state.takeSyncRequest()
+                appended, state.advance().and(state.takeFollowerWatchers()), state.takeSyncRequest()
             )
         }
         request(sync)
@@ -119,7 +119,7 @@ extension Replica {
             let failure = state.writeHeld()
             let loops =
                 state.isOnline
-                ? state.advance() + state.takeFollowerWatchers() : state.takeWatchers()
+                ? state.advance().and(state.takeFollowerWatchers()) : state.takeWatchers()
             return (loops, state.takeSyncRequest(), failure)
         }
         request(sync, wakes: false)

@@ -90,6 +90,7 @@ extension Replica.State {
         _ epoch: LeaderEpoch, under leader: Int32, on broker: Int32
     ) -> Replica.EpochBeginning {
         precondition(epoch >= leaderEpoch, "the leader epoch of a replica goes back")
+        if isLeading { lastLed = EpochEnd(epoch: leaderEpoch, endOffset: highWatermark) }
         let missed = leader == broker ? missedRecords : nil
         guard leader != broker || missed != nil else { return .init(loops: lead(in: epoch)) }
         role = .following(leader: leader, epoch: epoch)

@@ -22,13 +22,33 @@ extension Replica {
         }
     }
 
+    /// Returns whether a batch that was appended here is still to be committed, and if so arranges to wake the loop.
+    ///
+    /// - Throws: why this broker will not commit it.
+    package func awaitsCommit(of batch: AppendedBatch, tell mailbox: Mailbox<LoopEvent>)
+        throws(ReplicaError) -> Bool
+    {
+        try state.withLock { state throws(ReplicaError) in
+            let isCurrent: Bool = state.isLeading && state.leaderEpoch == batch.leaderEpoch
+            if isCurrent, state.highWatermark >= batch.end { return false }
+            if let last = state.lastLed, last.epoch == batch.leaderEpoch,
+                last.endOffset >= batch.end
+            {
+                return false
+            }
+            try state.checkLeading()
+            guard isCurrent else { throw .notLeader(leader: -1, epoch: state.leaderEpoch) }
+            state.watch(mailbox)
+            return true
+        }
+    }
+
     /// As ``watch(before:tell:)``, for the last stable offset: records of a transaction that is open
     /// wake nobody, its marker does.
     package func watch(stableBefore goal: Offset, tell mailbox: Mailbox<LoopEvent>) -> Bool {
         state.withLock { state in
             guard state.isOnline, state.lastStableOffset < goal else { return false }
-            let watch = LoopWatch(mailbox)
-            if !state.stableWatchers.contains(watch) { state.stableWatchers.append(watch) }
+            state.stableWatchers.insert(LoopWatch(mailbox))
             state.stableGoal = min(state.stableGoal, goal)
             return true
         }
@@ -145,7 +165,6 @@ extension Replica.State {
 
     /// Puts a loop on the list, once.
     mutating func watch(_ mailbox: Mailbox<LoopEvent>) {
-        let watch = LoopWatch(mailbox)
-        if !watchers.contains(watch) { watchers.append(watch) }
+        watchers.insert(LoopWatch(mailbox))
     }
 }

@@ -35,6 +35,7 @@ package final class Replica: Sendable {
     package let topicID: Uuid
     package let partition: TopicPartition
     package let syncs: SyncQueue
+    package let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
     package let state: Lock<State>
     /// Changes with everything that a follower may be told.
     package let changeCount: ChangeCount
@@ -63,6 +64,8 @@ package final class Replica: Sendable {
         /// A checkpoint is writing to the log's directory, without the lock.
         package var isBeingWritten = false
         var role = Role.following(leader: -1, epoch: .none)
+        /// The last epoch that this broker has led to its end, and what it had committed by then.
+        var lastLed: EpochEnd?
         var configuration: TopicConfiguration
         /// Who must have a record before it is committed; nobody for the metadata log, where Raft decides.
         package var inSync = InSyncSet()
@@ -112,10 +115,10 @@ package final class Replica: Sendable {
         var cleanedTo: Offset?
         /// Why the last round of compaction failed; nil where it did not.
         var compactionFailure: LogError?
-        /// The loops that are told of the next advance; each at most once.
-        var watchers: [LoopWatch] = []
-        /// The loops that are told when the last stable offset has reached the goal; each once.
-        var stableWatchers: [LoopWatch] = []
+        /// The loops that are told of the next advance.
+        var watchers: LoopWatches = LoopWatches()
+        /// The loops that are told when the last stable offset has reached the goal.
+        var stableWatchers: LoopWatches = LoopWatches()
         var stableGoal = Offset(rawValue: .max)
         var followerWatches: FollowerWatches = FollowerWatches()
         /// Until a truncation is done: the highest recovery point and start that the checkpoints may have.
@@ -316,7 +319,7 @@ extension Replica.State {
         progress.commit(written: written)
         log?.advanced(highWatermark: end)
         let followers: [LoopWatch] = followerWatches.take(highWatermark: end)
-        return followers.isEmpty ? takeAdvanced() : takeAdvanced() + followers
+        return takeAdvanced().and(followers)
     }
 
     /// Raises the high watermark, which never passes the end of a log that is in service.
@@ -334,8 +337,7 @@ extension Replica.State {
         guard stableWatchers.isEmpty || lastStableOffset < stableGoal else {
             return takeClientWatchers()
         }
-        defer { watchers = [] }
-        return watchers
+        return watchers.take()
     }
 
     /// The loops to tell that something other than the high watermark has changed: all readers look again.
@@ -347,11 +349,9 @@ extension Replica.State {
     /// The loops with requests that wait for anything but records to copy; they wait no more.
     mutating func takeClientWatchers() -> [LoopWatch] {
         guard !watchers.isEmpty || !stableWatchers.isEmpty else { return [] }
-        let taken = watchers + stableWatchers.filter { !watchers.contains($0) }
-        watchers = []
-        stableWatchers = []
+        for watch in stableWatchers.take() { watchers.insert(watch) }
         stableGoal = Offset(rawValue: .max)
-        return taken
+        return watchers.take()
     }
 
     /// Refuses where the log cannot be used.

@@ -1,4 +1,5 @@
 package import Bytes
+import ClusterMetadata
 import EventLoop
 import KafkaProtocol
 import LogEngine
@@ -11,7 +12,7 @@ package final class Replicas: Sendable {
     private let usageChanges = ChangeCount()
 
     private struct Table {
-        var byTopic: [Uuid: [Int32: Replica]] = [:]
+        var replicas: PartitionTable<Replica> = PartitionTable()
         /// All of them in ascending order; nil where that is not known.
         var inOrder: [Replica]?
         /// Nil where it is not known.
@@ -38,7 +39,7 @@ package final class Replicas: Sendable {
 
     /// The replica of a partition, if this broker holds one.
     package func replica(of topic: Uuid, _ partition: Int32) -> Replica? {
-        table.withLock { $0.byTopic[topic]?[partition] }
+        table.withLock { $0.replicas[PartitionKey(topic: topic, partition: partition)] }
     }
 
     /// All of them, by topic and partition in ascending order.
@@ -47,7 +48,7 @@ package final class Replicas: Sendable {
     package var all: [Replica] {
         let (known, version) = table.withLock { table in
             (
-                table.inOrder ?? table.byTopic.values.flatMap(\.values),
+                table.inOrder ?? table.replicas.entries.map(\.value),
                 table.inOrder == nil ? table.version : nil
             )
         }
@@ -87,31 +88,27 @@ package final class Replicas: Sendable {
 
     /// How many there are.
     package var count: Int {
-        table.withLock { table in table.byTopic.values.reduce(0) { $0 + $1.count } }
+        table.withLock { $0.replicas.entries.count }
     }
 
     /// Adds a replica, in the place of an earlier one of its partition.
     package func add(_ replica: Replica) {
         replica.reportUsage(to: usageChanges)
         table.withLock { table in
-            table.byTopic[replica.topicID, default: [:]][replica.partition.partition.rawValue] =
-                replica
+            table.replicas[PartitionKey(replica)] = replica
             table.noteChange()
         }
     }
 
     /// The replicas of a topic, in no order.
     package func all(of topic: Uuid) -> [Replica] {
-        table.withLock { table in table.byTopic[topic].map { Array($0.values) } ?? [] }
+        table.withLock { $0.replicas.values(of: topic) }
     }
 
     package func remove(_ replica: Replica) {
         table.withLock { table in
             table.noteChange()
-            table.byTopic[replica.topicID]?[replica.partition.partition.rawValue] = nil
-            if table.byTopic[replica.topicID]?.isEmpty == true {
-                table.byTopic[replica.topicID] = nil
-            }
+            table.replicas[PartitionKey(replica)] = nil
         }
     }
 }

@@ -62,6 +62,7 @@ extension Transaction {
     /// No record needs to say so, because every coordinator that reads the log decides the same.
     mutating func abortIfOpen(version: Int16) {
         guard state == .ongoing else { return }
+        preparedTime = nil
         // A producer that has used up its epochs needs another id, which it gets with the timeout.
         if (try? fence(version: version, fresh: nil, now: updateTime)) == nil { timeoutMs = 1 }
     }
@@ -78,7 +79,7 @@ extension Transaction {
 
     /// Whether the open transaction has exceeded its timeout.
     func isOverdue(_ now: Instant) -> Bool {
-        guard state == .ongoing, let deadline else { return false }
+        guard state == .ongoing, preparedTime == nil, let deadline else { return false }
         return now > deadline
     }
 
@@ -114,6 +115,7 @@ extension Transaction {
         }
         previousProducerID = producerID
         self.clientVersion = clientVersion
+        preparedTime = nil
         state = commits ? .prepareCommit : .prepareAbort
         updateTime = now
         // Without partitions there are no markers to write.

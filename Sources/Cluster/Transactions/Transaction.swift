@@ -28,6 +28,8 @@ package struct Transaction: Sendable, Equatable {
     package internal(set) var startTime: Timestamp?
     /// When the open transaction times out; it is not stored in the log.
     var deadline: Instant?
+    /// When the open transaction was prepared for a two-phase commit, after which it never times out.
+    package internal(set) var preparedTime: Timestamp?
     /// When anything changed last: an idle id is forgotten after a while.
     package internal(set) var updateTime: Timestamp
     /// The `transaction.version` that the producer uses; from 2 on, each transaction has its own epoch.

@@ -144,7 +144,7 @@ extension Endpoint {
         let description = Endpoint("GET", "/openapi.json") { _ in
             .json(try ApiDescription.document(version: version))
         }
-        return records + KeyCalls.endpoints + administration
+        return records + tables + KeyCalls.endpoints + administration
             + SessionCalls.endpoints(version: version, revoke: revoke) + [description]
     }
 }

@@ -225,9 +225,12 @@ static const unsigned char file75[] = {
 #embed "openapi/storage.json"
 };
 static const unsigned char file76[] = {
-#embed "openapi/topics.json"
+#embed "openapi/tables.json"
 };
 static const unsigned char file77[] = {
+#embed "openapi/topics.json"
+};
+static const unsigned char file78[] = {
 #embed "openapi/transactions.json"
 };
 static const asset all[] = {
@@ -306,6 +309,7 @@ static const asset all[] = {
     {"openapi/records.json", file73, sizeof file73},
     {"openapi/session.json", file74, sizeof file74},
     {"openapi/storage.json", file75, sizeof file75},
-    {"openapi/topics.json", file76, sizeof file76},
-    {"openapi/transactions.json", file77, sizeof file77},
+    {"openapi/tables.json", file76, sizeof file76},
+    {"openapi/topics.json", file77, sizeof file77},
+    {"openapi/transactions.json", file78, sizeof file78},
 };

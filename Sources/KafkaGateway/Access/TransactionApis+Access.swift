@@ -78,6 +78,19 @@ extension EndTxn {
 
 extension EndTxnResponse: CodedResponse {}
 
+extension PrepareTxn {
+    static func authorize(_ request: inout PrepareTxnRequest, _ access: Access) -> Refusal<
+        PrepareTxnResponse
+    >? {
+        let id: String = request.transactionalId
+        let isAllowed: Bool =
+            access.allows(.write(.transactionalID), id) && access.allows(.twoPhaseCommit, id)
+        return Refusal(isAllowed ? nil : .transactionalIdAuthorizationFailed)
+    }
+}
+
+extension PrepareTxnResponse: CodedResponse {}
+
 extension WriteTxnMarkers {
     /// Coordinators write markers, and so do operators that end a hanging transaction.
     package static func authorize(

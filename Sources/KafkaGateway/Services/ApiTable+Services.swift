@@ -11,6 +11,7 @@ extension ApiTable {
         Row(ReportLoad.self, needs: [.clusterAction]),
         Row(DescribeBalance.self, needs: [.describe(.cluster)]),
         Row(LookUpKeys.self, needs: [.read(.topic)]),
+        Row(DescribeTable.self, needs: [.read(.topic)]),
         Row(AskRegistry.self, needs: [.clusterAction]),
         Row(
             AskLake.self,

@@ -1,3 +1,4 @@
+import ClusterMetadata
 import ClusterReplication
 import Configuration
 import EventLoop
@@ -72,13 +73,15 @@ final class CopiedPartitions {
             unwatched = Array(partitions.indices)
             unsent = partitions.indices.filter { partitions[$0].unsent != nil }
         }
+        var next: Int = 0
         for ((target, replica), start) in zip(zip(named, replicas), starts) {
             let id = PartitionID(topic: target.topic, partition: target.partition)
             var copied = Copied(target: target, replica: replica)
             if start >= 0 { copied.start = Offset(rawValue: start) }
             let change = replica?.changeCount ?? ChangeCount()
             if !outside.isEmpty { outside.remove(id) }
-            if let place = places[id] {
+            if let place = place(of: id, near: next) {
+                next = place + 1
                 // A follower that cannot take a start must not be answered at once again and again.
                 copied.start = partitions[place].start ?? copied.start
                 partitions[place] = copied
@@ -91,6 +94,14 @@ final class CopiedPartitions {
                 seen.append(-1)
             }
         }
+    }
+
+    /// A follower names its partitions in the same order each time, so a busy one's are found without hashing.
+    private func place(of id: PartitionID, near start: Int) -> Int? {
+        partitions.indices[start...].prefix(8).first {
+            partitions[$0].target.partition == id.partition
+                && partitions[$0].target.topic == id.topic
+        } ?? places[id]
     }
 
     private func remove(_ id: PartitionID) {
@@ -246,11 +257,17 @@ final class CopiedPartitions {
 }
 
 extension LoopContext {
-    /// The replica of a partition that this broker leads.
-    func replica(of target: FetchTarget) -> Replica? {
-        guard case .success(let topic) = find(target.topic),
-            case .here(let replica) = route(topic, target.partition)
-        else { return nil }
-        return replica
+    /// The replica of each partition that this broker leads; neighbours share the search for their topic.
+    func replicas(of targets: [FetchTarget]) -> [Replica?] {
+        var topic: TopicImage?
+        return targets.indices.map { index in
+            if index == 0 || targets[index - 1].topic != targets[index].topic {
+                topic = try? find(targets[index].topic).get()
+            }
+            guard case .here(let replica) = route(topic, targets[index].partition) else {
+                return nil
+            }
+            return replica
+        }
     }
 }

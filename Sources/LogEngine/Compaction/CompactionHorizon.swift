@@ -45,11 +45,16 @@ extension PartitionLog {
         CompactionHorizon(end: end, epoch: epochs.epoch(at: end.advanced(by: -1)) ?? .none)
     }
 
-    /// Whether compaction has removed records from these batches, or between the end of this log and them.
-    package func lacksRecords(in batches: RawSpan) -> Bool {
+    /// The end of the closed segments, beyond which this log is never compacted.
+    package var closedEnd: Offset { active?.baseOffset ?? endOffset }
+}
+
+extension RawSpan {
+    /// Whether compaction has removed records from these batches, or between `start` and them.
+    package func lacksRecords(from start: Offset) -> Bool {
         var position: Int = 0
-        var next: Offset = endOffset
-        while position < batches.byteCount, let header = RecordBatchHeader(batches, at: position),
+        var next: Offset = start
+        while position < byteCount, let header = RecordBatchHeader(self, at: position),
             header.byteCount >= RecordBatchHeader.byteCount, header.hasPossibleOffsets
         {
             if header.baseOffset > next || header.recordCount <= header.lastOffsetDelta {

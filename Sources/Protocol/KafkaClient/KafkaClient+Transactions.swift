@@ -1,4 +1,4 @@
-import KafkaMessages
+package import KafkaMessages
 package import KafkaProtocol
 
 /// A transactional id as its coordinator lists it (KIP-664).
@@ -148,6 +148,18 @@ extension KafkaClient {
     ) throws(ClientError) -> Result {
         try retrying { () throws(ClientError) in
             try body(try coordinator(of: .transaction, id))
+        }
+    }
+
+    /// Sends a request to the coordinator of a transactional id, and throws the error whose `code` the answer has.
+    package func ask<Request: RequestMessage>(
+        _ request: Request, ofCoordinatorOf id: String, atMost version: Int16 = .max,
+        code: (Request.Response) -> Int16
+    ) throws(ClientError) -> Request.Response {
+        try withCoordinator(ofTransaction: id) { broker throws(ClientError) in
+            let response = try ask(request, of: .broker(broker), atMost: version)
+            try check(code(response), "transactional ID \(id)", nil)
+            return response
         }
     }
 

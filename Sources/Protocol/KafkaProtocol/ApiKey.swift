@@ -54,7 +54,8 @@ extension ApiKey: CustomStringConvertible {
         (.locateNodes, "LocateNodes"), (.describeNode, "DescribeNode"),
         (.askRegistry, "AskRegistry"), (.alterLakeTable, "AlterLakeTable"),
         (.askLake, "AskLake"), (.actForClient, "ActForClient"),
-        (.describeHistory, "DescribeHistory"),
+        (.describeHistory, "DescribeHistory"), (.describeTable, "DescribeTable"),
+        (.prepareTxn, "PrepareTxn"),
         (.reportLoad, "ReportLoad"), (.describeBalance, "DescribeBalance"),
         (.lookUpKeys, "LookUpKeys"), (.describeDiagnostics, "DescribeDiagnostics"),
     ]
@@ -261,6 +262,8 @@ extension ApiKey {
     package static let askLake = ApiKey(rawValue: 10_067)
     package static let actForClient = ApiKey(rawValue: 10_068)
     package static let describeHistory = ApiKey(rawValue: 10_069)
+    package static let describeTable = ApiKey(rawValue: 10_070)
+    package static let prepareTxn = ApiKey(rawValue: 10_071)
     package static let lookUpKeys = ApiKey(rawValue: 10_063)
     package static let describeDiagnostics: ApiKey = ApiKey(rawValue: 10_064)
 }

@@ -53,6 +53,9 @@ extension LookUpKeysRequest {
     /// How many keys a request may name or list.
     package static let maxKeys: Int = 1000
 
+    /// Whether it asks for the changes of a partition, and not for keys.
+    package var asksForChanges: Bool { changesTo >= 0 }
+
     /// How long it may wait for the index or the tier.
     package var waitMs: Int64 { Int64(min(max(timeoutMs, 0), 30_000)) }
 }

@@ -9,6 +9,7 @@ import Security
 /// | 0, topic | ``TopicMarks`` |
 /// | 1, topic, 0, the record's key | an ``IndexEntry`` for each partition that has the key |
 /// | 1, topic, 1, term, the record's key | none; it is there while one of those entries has the term |
+/// | 1, topic, 2, partition, run, offset, kind | a link of the ``ChangeLog`` |
 ///
 /// A long key is shortened. The identity of a key is a term too, so its postings are the spellings of that key.
 struct IndexKeys {
@@ -41,6 +42,8 @@ struct IndexKeys {
     }
 
     func postings(of term: [UInt8]) -> [UInt8] { prefix + [1] + term }
+
+    var links: [UInt8] { prefix + [2] }
 
     /// Encodes a field with one of its values, so that no term is a prefix of another; a value over 64 bytes is hashed.
     static func term(_ text: [UInt8], ofField field: Int) -> [UInt8] {

@@ -82,7 +82,9 @@ final class RunningIndex: Sendable {
         _ request: LookUpKeysRequest, _ done: @escaping @Sendable (LookUpKeysResponse) -> Void
     ) {
         // The numbers estimate what the request, each partition and each key take in memory.
-        let texts = request.term.count + request.from.count + request.field.utf8.count
+        let texts =
+            request.moreTerms.reduce(request.term.count) { $0 + 48 + $1.term.count }
+            + request.from.count + request.field.utf8.count
         let size = request.keys.reduce(1024 + texts + 64 * request.partitions.count) {
             (sum: Int, key) in
             key.spellings.reduce(sum + 64 + key.key.count + key.identity.count) {
@@ -112,7 +114,7 @@ final class RunningIndex: Sendable {
         -> LookUpKeysResponse
     {
         var lookup = Lookup(request)
-        if let problem = try await markers.wait(for: request, during: time) {
+        if !lookup.hasMarkers, let problem = try await markers.wait(for: request, during: time) {
             return lookup.refusal(.requestTimedOut, problem)
         }
         lookup.hasMarkers = true

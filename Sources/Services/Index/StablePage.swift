@@ -28,6 +28,13 @@ struct StablePage {
         guard page.bytes.count == result.slice?.count ?? 0 else { throw Self.changed }
     }
 
+    /// Whether compaction has removed records from it.
+    var lacksRecords: Bool {
+        let bytes: [UInt8] = page.bytes
+        guard !bytes.isEmpty else { return true }
+        return unsafe bytes.span.bytes.lacksRecords(from: range.lowerBound)
+    }
+
     /// Passes the committed records to `take` until it refuses one, and returns where to go on.
     func read(_ take: (borrowing Record, RecordBatchHeader, Offset) -> Bool) throws(ReadError)
         -> Offset

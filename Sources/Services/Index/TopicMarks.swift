@@ -19,6 +19,8 @@ struct PartitionMark: Equatable {
     var isFirstPass: Bool = false
     /// The records whose terms may be out of date; a *review* reads them again, while their entries stay in use.
     var unreviewed: Range<Offset> = Offset.zero..<Offset.zero
+    /// The ``ChangeLog`` is complete from this offset on.
+    var firstChange: Offset = .zero
 
     static let noAnchor: ReaderPosition = ReaderPosition(.zero, in: .none, lossCount: 0)
 
@@ -51,8 +53,9 @@ struct PartitionMark: Equatable {
 
 /// The progress of a topic's index; every batch of entries ends with it, so both agree after any crash.
 struct TopicMarks: Equatable {
-    /// The value of `strom.index`.
+    /// The value of `strom.index`, and ``changesSuffix`` if the topic has `strom.changes`.
     var setting: String
+    let keepsChanges: Bool
     let fields: [IndexedField]
     var partitions: [Int32: PartitionMark] = [:]
     private var runs: Int32 = 0
@@ -63,16 +66,24 @@ struct TopicMarks: Equatable {
     /// Whether the last review concerns the identities of keys, and not only fields.
     private(set) var reviewsKeys: Bool = false
 
-    /// The version of the store's layout; a store with a higher one is built again.
+    /// The version of the store's layout; a store with an unknown one is built again.
     ///
     /// Version 1 lacks identities, long keys and typed terms, so it gets a review.
-    private static let format: UInt8 = 2
+    private static let format: UInt8 = 3
+    static let changesSuffix: String = ", with old rows"
 
     /// Creates the marks of an empty index; nil if the setting asks for no index.
     init?(setting: String) {
-        guard let fields = IndexedField.list(setting) else { return nil }
+        keepsChanges = setting.hasSuffix(Self.changesSuffix)
+        let list: String = String(setting.dropLast(keepsChanges ? Self.changesSuffix.count : 0))
+        guard let fields = IndexedField.list(list) else { return nil }
         self.setting = setting
         self.fields = fields
+    }
+
+    /// Whether both ask for the same entries.
+    func hasLayout(of other: TopicMarks) -> Bool {
+        fields == other.fields && keepsChanges == other.keepsChanges
     }
 
     /// Returns the mark of a new run from the log's start.
@@ -92,7 +103,7 @@ struct TopicMarks: Equatable {
     init?(_ bytes: [UInt8]) {
         var reader = ByteReader(unsafe bytes.span.bytes)
         let format = reader.read(UInt8.self)
-        guard 1...Self.format ~= format else { return nil }
+        guard format == 1 || format == Self.format else { return nil }
         let count = Int(reader.read(UInt16.self))
         let setting = String(decoding: reader.readBytes(count).array, as: UTF8.self)
         self.init(setting: setting)
@@ -102,7 +113,7 @@ struct TopicMarks: Equatable {
         }
         var numbers: ArraySlice<Int64> = []
         while reader.remaining >= 8, !reader.failed { numbers.append(reader.read(Int64.self)) }
-        guard numbers.count % (format > 1 ? 10 : 8) == 3 else { return nil }
+        guard numbers.count % (format > 1 ? 11 : 8) == 3 else { return nil }
         func small() -> Int32 { Int32(truncatingIfNeeded: numbers.removeFirst()) }
         func offset() -> Offset { Offset(rawValue: numbers.removeFirst()) }
         runs = small()
@@ -122,6 +133,7 @@ struct TopicMarks: Equatable {
             let (from, end): (Offset, Offset) = format > 1 ? (offset(), offset()) : (.zero, .zero)
             guard start <= next, from <= end else { return nil }
             mark.unreviewed = from..<end
+            if format > 1 { mark.firstChange = offset() }
             partitions[mark.partition] = mark
         }
         if format == 1 { beginReview(ofKeys: true) }
@@ -135,7 +147,7 @@ struct TopicMarks: Equatable {
                 first, Int64(mark.run), mark.start.rawValue, mark.next.rawValue,
                 Int64(mark.anchor.lastEpoch.rawValue), mark.anchor.nextOffset.rawValue,
                 mark.purge.end.rawValue, mark.purge.digest, mark.unreviewed.lowerBound.rawValue,
-                mark.unreviewed.upperBound.rawValue,
+                mark.unreviewed.upperBound.rawValue, mark.firstChange.rawValue,
             ]
         }
         var bytes = [Self.format]

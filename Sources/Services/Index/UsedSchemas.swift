@@ -36,6 +36,14 @@ struct UsedSchemas: Equatable {
 
     func missingCount(of part: RecordPart) -> Int { part == .key ? missingKeys : missingValues }
 
+    /// How many schemas of the registry keys have named.
+    var keySchemaCount: Int {
+        Set(
+            meanings.filter { $0.part == .key && !$0.name.isEmpty && $1 != Self.missing }.keys.map(
+                \.name)
+        ).count
+    }
+
     mutating func note(_ meaning: Int64, of use: Use) {
         let old = meanings.updateValue(meaning, forKey: use)
         let change = (meaning == Self.missing ? 1 : 0) - (old == Self.missing ? 1 : 0)

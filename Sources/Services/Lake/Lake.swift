@@ -30,6 +30,7 @@ final class Lake: Sendable {
     let verifications = Semaphore(permits: 1)
     let awaited = AwaitedBrokers()
     let indexes: IndexStores
+    let fileOffsets: FileOffsets = FileOffsets()
     /// Nil if the store is a folder.
     let cache: ObjectCache?
     /// How many bytes of rows a job may hold.

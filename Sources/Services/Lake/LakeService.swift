@@ -79,6 +79,13 @@ package final class LakeService: Service {
         try lake(on: broker).store
     }
 
+    /// Loads the current snapshot of a table for a reader of rows; it waits for the store.
+    package func snapshot(of table: LakeTable, on broker: BrokerCore) throws(LakeError)
+        -> TableSnapshot
+    {
+        try TableSnapshot(of: table, in: lake(on: broker))
+    }
+
     /// Commits every record of a topic that is stable now, whichever broker commits its table.
     ///
     /// A table gets at most one such commit a second. `done` is called at most once, on any thread, and must not

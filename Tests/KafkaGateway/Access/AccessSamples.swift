@@ -182,6 +182,7 @@ extension AccessSample {
             request.topics = [topic]
         },
         AccessSample(EndTxn.self) { $0.transactionalId = "x" },
+        AccessSample(PrepareTxn.self) { $0.transactionalId = "x" },
         AccessSample(DescribeTransactions.self) { $0.transactionalIds = ["x"] },
         AccessSample(WriteTxnMarkers.self) { request in
             var marker = WriteTxnMarkersRequest.Markers()
@@ -249,6 +250,7 @@ extension AccessSample {
         AccessSample(LocateNodes.self), AccessSample(AskRegistry.self),
         AccessSample(ReportLoad.self), AccessSample(DescribeBalance.self),
         AccessSample(AlterLakeTable.self), AccessSample(AskLake.self) { $0.table = "t" },
+        AccessSample(DescribeTable.self) { $0.topic = "t" },
         AccessSample(LookUpKeys.self) { $0.topic = "t" },
         AccessSample(AlterUserScramCredentials.self) { request in
             request.deletions = [.init()]

@@ -33,9 +33,10 @@ extension BrokerSettings {
     /// Refuses what needs a restart, a listener's prefix, or a broker of its own.
     private static func checkMayChange(_ name: String, reach: Reach) throws(SettingError) {
         guard let setting = row(name) else {
-            let ofTopics = [
-                IndexedField.setting, KeyFormat.setting, BalanceConfiguration.pinSetting,
-            ]
+            let ofTopics =
+                [
+                    IndexedField.setting, KeyFormat.setting, BalanceConfiguration.pinSetting,
+                ] + TopicSettings.engines.map(\.name)
             guard name.hasPrefix(TopicSettings.lakeName) || ofTopics.contains(name) else { return }
             let advice = TopicSettings.row(name) == nil ? "" : "; set it on each topic"
             throw .conflict([name], "brokers have no setting \(name)\(advice)")

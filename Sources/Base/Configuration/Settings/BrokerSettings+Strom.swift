@@ -32,6 +32,10 @@ extension BrokerSettings {
             "Addresses of the metrics and health pages and of strom.admin.services, such as HTTP://localhost:9644, with commas between them. HTTPS encrypts them, with the certificates of ssl.keystore.location. An empty value turns them off."
         ),
         Setting(
+            "strom.admin.advertised.url", .string, "",
+            "URL at which clients reach this broker's HTTP API, such as https://broker-1.example.com:9644. With it, Flink and Spark read each partition from its leader."
+        ),
+        Setting(
             "strom.admin.services", .string, "metrics",
             "What strom.admin.listener serves: a list of metrics, registry, catalog, api and console, or all. Metrics and health are always served, and console includes api."
         ),

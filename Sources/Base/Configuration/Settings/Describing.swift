@@ -43,7 +43,10 @@ private func describe(
         let own = overrides[setting.name].map { text in
             Candidate(name: setting.name, text: text, isConverted: false, source: source)
         }
-        let all = (own.map { [$0] } ?? []) + candidates(setting.synonyms, in: broker)
+        let implied = TopicSettings.implied(setting.name, by: overrides).map { text in
+            Candidate(name: setting.name, text: text, isConverted: false, source: .fallback)
+        }
+        let all = [own, implied].compactMap { $0 } + candidates(setting.synonyms, in: broker)
         return ResolvedSetting(setting, candidates: all, fallback: setting.fallback)
     }
 }

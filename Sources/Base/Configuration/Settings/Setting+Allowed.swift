@@ -78,7 +78,7 @@ extension Setting {
         case .login: "a login module with its options in JAAS format"
         case .offsetReset: "earliest, latest or by_duration:PnDTnHnMn.nS"
         case .indexedFields:
-            "a list of key and up to \(IndexedField.maxFields) of value.FIELD and headers.NAME"
+            "a list of key and up to \(IndexedField.maxFields) of key.FIELD, value.FIELD and headers.NAME"
         case .partitionTerms:
             "none, or a list of up to \(PartitionTerm.maxTerms) of COLUMN, year(COLUMN), month(COLUMN), "
                 + "day(COLUMN), hour(COLUMN), bucket(N, COLUMN) and truncate(N, COLUMN)"

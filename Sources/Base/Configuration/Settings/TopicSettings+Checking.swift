@@ -56,6 +56,7 @@ extension TopicSettings {
             "min.compaction.lag.ms", topic.minCompactionLagMs, "max.compaction.lag.ms",
             topic.maxCompactionLagMs, topic.minCompactionLagMs <= topic.maxCompactionLagMs)
         try check(topic.validation)
+        try checkChanges(overrides, topic)
         try checkLake(overrides, replacing: previous ?? [:], broker: broker)
         if topic.remoteStorageEnable {
             try checkTiering(topic, isOffered: broker.isTieringEnabled)

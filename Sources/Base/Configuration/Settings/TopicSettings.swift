@@ -4,7 +4,10 @@
 package enum TopicSettings {
     /// All rows, in Kafka's order.
     package static let all: [Setting] =
-        [segments, retention, messages, validation, replication, tiering, lake, queues, lookups]
+        [
+            segments, retention, messages, validation, replication, tiering, lake, queues, lookups,
+            engines,
+        ]
         .flatMap { $0 }
 
     static let lookups: [Setting] = [

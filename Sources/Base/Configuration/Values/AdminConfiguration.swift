@@ -25,6 +25,8 @@ package struct AdminConfiguration: Sendable, Equatable {
     package var takesClearPasswords = false
     /// Whether the API and the console refuse changes.
     package var isReadOnly: Bool = false
+    /// Where clients reach this broker's API, without a slash at the end; empty if that is not known.
+    package var advertisedURL: String = ""
     /// The fields of records that the API and the console hide.
     package var masks: [FieldMask] = []
 
@@ -37,7 +39,22 @@ package struct AdminConfiguration: Sendable, Equatable {
         hosts = try Self.hosts(values.text("strom.admin.hosts") ?? "")
         isReadOnly = values.flag("strom.api.read.only")
         masks = try Self.masks(values.text("strom.api.masked.fields") ?? "")
+        advertisedURL = try Self.url(values.text("strom.admin.advertised.url") ?? "")
         try readUsers(values)
+    }
+
+    private static func url(_ text: String) throws(SettingError) -> String {
+        let parts = text.split(separator: "/")
+        guard !text.isEmpty else { return "" }
+        guard parts.count > 1, ["http:", "https:"].contains(parts[0].lowercased()),
+            !text.contains(where: { $0.isWhitespace || ",@?#".contains($0) })
+        else {
+            throw .badValue(
+                "strom.admin.advertised.url",
+                value: text.contains { $0 == "@" } ? "[hidden]" : text,
+                allowed: "one URL without a login, such as https://broker-1.example.com:9644")
+        }
+        return parts[0].lowercased() + "//" + parts.dropFirst().joined(separator: "/")
     }
 
     /// Whether it serves more than metrics and health.

@@ -1,16 +1,16 @@
-/// An item of `strom.index` other than `key`: `value.PATH` or `headers.NAME`.
+/// An item of `strom.index` other than `key`: `key.PATH`, `value.PATH` or `headers.NAME`.
 package struct IndexedField: Sendable, Equatable {
     /// The topic's setting.
     package static let setting: String = "strom.index"
     static let maxFields: Int = 8
 
-    /// `value` or `headers`, and the names behind it.
+    /// `key`, `value` or `headers`, and the names behind it.
     package let path: [String]
 
     /// Nil for a text that names no single field.
     package init?(_ text: String) {
         guard !text.contains(":"), let path = FieldMask(text)?.path, path.count > 1,
-            path[0] != "key", !path.contains("*")
+            !path.contains("*")
         else { return nil }
         self.path = path
     }

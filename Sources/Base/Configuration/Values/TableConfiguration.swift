@@ -28,14 +28,19 @@ package final class TableConfiguration: Sendable, Equatable {
     /// Reads a topic's overrides; nil without `strom.lake`.
     ///
     /// A value that cannot be read is passed over.
-    package init?(overrides: [String: String]) {
+    package convenience init?(overrides: [String: String]) {
+        guard overrides[TopicSettings.lakeName] != nil else { return nil }
+        self.init(assuming: overrides)
+        guard !formats.isEmpty else { return nil }
+    }
+
+    /// The settings that a topic's table has, or would have; without `strom.lake` there are no ``formats``.
+    package init(assuming overrides: [String: String]) {
         func text(_ name: String) -> String {
             guard let row = TopicSettings.row(name) else { return "" }
             return overrides[name].flatMap { try? row.check($0) } ?? row.fallback ?? ""
         }
-        guard overrides[TopicSettings.lakeName] != nil else { return nil }
         formats = listItems(text(TopicSettings.lakeName))
-        guard !formats.isEmpty else { return nil }
         value = text("strom.lake.value")
         key = text("strom.lake.key")
         mode = text("strom.lake.mode")

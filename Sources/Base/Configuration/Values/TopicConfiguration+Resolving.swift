@@ -7,7 +7,9 @@ extension TopicConfiguration {
         table = TableConfiguration(overrides: overrides)
         closing = overrides[Self.closingName].flatMap { Int64($0) }
         for setting in TopicSettings.all {
-            let own = overrides[setting.name].map { [$0] } ?? []
+            let own =
+                (overrides[setting.name] ?? TopicSettings.implied(setting.name, by: overrides)).map
+            { [$0] } ?? []
             let inherited = TopicSettings.inherited(setting, from: broker).lazy.map(\.text)
             for text in own + inherited where set(setting.name, to: text) {
                 break
@@ -49,6 +51,7 @@ extension TopicConfiguration {
         case "confluent.value.subject.name.strategy":
             validation.valueStrategy = .init(className: text)
         case "strom.payload.validation": validation.checksPayloads = boolean(text) ?? false
+        case TopicSettings.deletesName: refusesDeletes = text == "refuse"
         case "min.insync.replicas": minInsyncReplicas = number(text)
         case "strom.durability": durability = .init(rawValue: text) ?? .sync
         case "errors.deadletterqueue.group.enable": takesDeadLetters = boolean(text) ?? false

@@ -33,6 +33,7 @@ package struct TopicConfiguration: Sendable, Equatable {
     package var validation = SchemaValidation()
     /// Whether share groups may write their dead letters to it.
     package var takesDeadLetters: Bool = false
+    package var refusesDeletes: Bool = false
 
     package var minInsyncReplicas = 1
     package var durability = Durability.sync

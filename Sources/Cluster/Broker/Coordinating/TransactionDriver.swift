@@ -6,6 +6,7 @@ import Configuration
 import EventLoop
 import KafkaMessages
 package import Syscalls
+import Telemetry
 
 /// Ends the transactions that are decided or overdue, and forgets old ones.
 package final class TransactionDriver: Sendable {
@@ -60,6 +61,7 @@ package final class TransactionDriver: Sendable {
             PeriodicTask(everyMs: core.configuration.transactions.abortCheckIntervalMs) {
                 [self] round in
                 abortOverdueTransactions(now: round.now, wallTime: round.wallTime)
+                reportForgotten(at: round.wallTime)
             },
             PeriodicTask(everyMs: core.configuration.transactions.idExpirationCheckIntervalMs) {
                 [self] round in
@@ -81,6 +83,28 @@ package final class TransactionDriver: Sendable {
             partition.abortOverdue(
                 nextProducerID: { producerIDs.nextProducerID(now: wallTime) }, now: now,
                 wallTime: wallTime)
+        }
+    }
+
+    /// Raises an alert for each transaction that was prepared over 15 minutes ago, since nothing else will end it.
+    private func reportForgotten(at now: Timestamp) {
+        let latest: Int64 = now.rawValue - 900_000
+        let found = core.transactions.all.flatMap { partition in
+            (try? partition.list { $1.preparedTime?.rawValue ?? .max < latest }) ?? []
+        }
+        let ids: Set<String> = Set(found.map(\.id))
+        for alert in core.alerts.all(of: .forgottenTransaction) where !ids.contains(alert.subject) {
+            core.alerts.clear(.forgottenTransaction, subject: alert.subject)
+        }
+        for id in ids {
+            core.alerts.raise(
+                NodeAlert(
+                    .forgottenTransaction, subject: id,
+                    problem:
+                        "the transaction \(id) was prepared over 15 minutes ago, and holds up readers, tables and tiering",
+                    advice:
+                        "Restore its job from the last checkpoint. If the job is gone for good, `strom txn abort ID` discards its records."
+                ))
         }
     }
 

@@ -9,6 +9,7 @@ import Syscalls
 /// then no new log may use the old name: after a power loss it could be mistaken for the old log, which the checkpoints
 /// still list. Nor are the old files deleted yet, because they could reappear without their topic id.
 final class Retirements: Sendable {
+    let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
     private let disk: any Disk
     private let retired: RetiredDirectories
     private let state = Lock(State())

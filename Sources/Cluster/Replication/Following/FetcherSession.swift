@@ -14,9 +14,9 @@ struct FetcherSession: Sendable {
     /// The number of the next request; 0 begins a session.
     private var epoch: Int32 = 0
     /// From where each partition is fetched.
-    private var positions: [PartitionKey: Replica.FetchPosition] = [:]
-    /// What the leader does not know yet.
-    private var changed: Set<PartitionKey> = []
+    private var positions: PartitionTable<Replica.FetchPosition> = PartitionTable()
+    /// What the leader does not know yet; a partition may be listed twice, or have no position any more.
+    private var changed: [PartitionKey] = []
     private var forgotten: Set<PartitionKey> = []
     /// Partitions that are left out for now, and from where they will be fetched.
     private(set) var withheld: Set<PartitionKey> = []
@@ -34,11 +34,13 @@ struct FetcherSession: Sendable {
         guard positions[key] != position else { return }
         positions[key] = position
         if position == nil {
-            changed.remove(key)
             forgotten.insert(key)
         } else {
-            changed.insert(key)
-            forgotten.remove(key)
+            changed.append(key)
+            if changed.count > 2 * positions.entries.count {
+                changed = Set(changed).filter { positions[$0] != nil }
+            }
+            if !forgotten.isEmpty { forgotten.remove(key) }
         }
     }
 
@@ -47,9 +49,9 @@ struct FetcherSession: Sendable {
     /// - Returns: whether that changes what is fetched.
     mutating func withhold(_ keys: Set<PartitionKey>) -> Bool {
         guard keys != withheld else { return false }
-        let stopped = positions.filter { keys.contains($0.key) }
+        let stopped = positions.entries.filter { keys.contains($0.key) }
         let resumed = withheldPositions.filter { !keys.contains($0.key) }
-        for key in stopped.keys { set(nil, for: key) }
+        for (key, _) in stopped { set(nil, for: key) }
         withheld = keys
         withheldPositions = withheldPositions.filter { keys.contains($0.key) }
         for (key, position) in stopped { set(position, for: key) }
@@ -61,7 +63,7 @@ struct FetcherSession: Sendable {
     mutating func reset() {
         id = 0
         epoch = 0
-        changed = Set(positions.keys)
+        changed = positions.entries.map(\.key)
         forgotten = []
     }
 
@@ -84,7 +86,7 @@ struct FetcherSession: Sendable {
             topic.partitions = [key.partition]
             return topic
         }
-        changed = []
+        changed.removeAll(keepingCapacity: true)
         forgotten = []
         return request
     }
@@ -98,11 +100,14 @@ struct FetcherSession: Sendable {
 
     private func topics(_ settings: ReplicationConfiguration) -> [FetchRequest.Topics] {
         var topics: [FetchRequest.Topics] = []
-        for key in changed.sorted() {
+        let keys: [PartitionKey] = changed.sorted()
+        for (index, key) in keys.enumerated() where index == 0 || keys[index - 1] < key {
             guard let position = positions[key] else { continue }
             if topics.last?.topicId != key.topic {
                 var topic = FetchRequest.Topics()
                 topic.topicId = key.topic
+                topic.partitions.reserveCapacity(
+                    keys[index...].prefix { $0.topic == key.topic }.count)
                 topics.append(topic)
             }
             var partition = FetchRequest.Topics.Partitions()

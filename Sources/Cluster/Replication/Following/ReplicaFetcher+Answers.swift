@@ -49,6 +49,7 @@ extension ReplicaFetcher {
             state.session.answered(id: reply.response.sessionId)
         }
         var appended: [(PartitionKey, Followed, Offset)] = []
+        appended.reserveCapacity(reply.response.responses.reduce(0) { $0 + $1.partitions.count })
         for topic in reply.response.responses {
             for partition in topic.partitions {
                 let key = PartitionKey(topic: topic.topicId, partition: partition.partitionIndex)

@@ -48,7 +48,7 @@ extension ReplicaFetcher.State {
         let standsStill: Bool =
             lastRequest == audit.request && request == nil && !isReading && !awaitsDisk
             && pausedUntil ?? now <= now
-        return partitions.filter { key, _ in
+        return Dictionary(uniqueKeysWithValues: partitions.entries).filter { key, _ in
             guard session.position(of: key) == nil else { return standsStill }
             // A pause that has ended since the last audit may only wait for its timer.
             if let end = paused[key], audit.time.map({ end > $0 }) ?? true { return false }

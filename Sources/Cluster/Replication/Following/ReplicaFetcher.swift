@@ -24,15 +24,14 @@ final class ReplicaFetcher: Sendable {
     let state = Lock(State())
 
     struct State {
-        var partitions: [PartitionKey: Followed] = [:]
+        var partitions: PartitionTable<Followed> = PartitionTable()
         var session = FetcherSession()
         /// This broker's incarnation for which the leader has heard of the partitions.
         var brokerEpoch: Int64 = -1
         /// The request that waits for its response.
         var request: Int?
         var lastRequest = 0
-        /// The partitions whose records are not on the disk yet, and the offsets that have to be.
-        var unstored: [PartitionKey: Offset] = [:]
+        var unstored: UnstoredEnds = UnstoredEnds()
         /// When to check these partitions again, because a log that fails sends no notification.
         var checksStoredAt: Instant?
         /// Partitions that are not fetched before these times.
@@ -93,7 +92,7 @@ final class ReplicaFetcher: Sendable {
         let hasOthers = state.withLock { state in
             state.partitions[key] = nil
             state.partitionFailures.forget(key)
-            state.unstored[key] = nil
+            state.unstored.forget(key)
             state.paused[key] = nil
             state.session.set(nil, for: key)
             return !state.partitions.isEmpty
@@ -127,7 +126,7 @@ final class ReplicaFetcher: Sendable {
         state.withLock { state in
             state.isStopped = true
             state.request = nil
-            state.partitions = [:]
+            state.partitions = PartitionTable()
         }
     }
 
@@ -175,8 +174,8 @@ final class ReplicaFetcher: Sendable {
         let unstored = state.withLock { state -> [(PartitionKey, Offset, Replica)] in
             guard let due = state.checksStoredAt, due <= now else { return [] }
             state.checksStoredAt =
-                state.unstored.isEmpty ? nil : now.advanced(byMilliseconds: Self.storedCheckMs)
-            return state.unstored.compactMap { key, end in
+                state.unstored.count == 0 ? nil : now.advanced(byMilliseconds: Self.storedCheckMs)
+            return state.unstored.all.compactMap { key, end in
                 state.partitions[key].map { (key, end, $0.replica) }
             }
         }
@@ -239,7 +238,10 @@ extension ReplicaFetcher.State {
             ?? false
     }
 
-    var awaitsDisk: Bool { unstored.keys.contains { !session.withheld.contains($0) } }
+    var awaitsDisk: Bool {
+        unstored.count > session.withheld.count
+            || unstored.count > session.withheld.count { unstored[$0] != nil }
+    }
 
     fileprivate var mayFetch: Bool {
         !isStopped && request == nil && !isReading && !awaitsDisk && !session.isEmpty

@@ -29,7 +29,8 @@ extension TransactionRecord {
             return
         }
         var value = ByteWriter(capacity: 128)
-        let isFlexible = version > 0 || transaction.clientVersion > 0
+        let isFlexible =
+            version > 0 || transaction.clientVersion > 0 || transaction.preparedTime != nil
         value.writeVersioned(transaction.logValue, version: isFlexible ? 1 : 0)
         batch.append(timestamp: now.rawValue, key: key.buffer.bytes, value: value.buffer.bytes)
     }
@@ -48,6 +49,7 @@ extension Transaction {
         value.transactionLastUpdateTimestampMs = updateTime.rawValue
         value.transactionStartTimestampMs = startTime?.rawValue ?? -1
         value.clientTransactionVersion = clientVersion
+        value.preparedTimestampMs = preparedTime?.rawValue ?? -1
         return value
     }
 
@@ -108,6 +110,9 @@ extension Transaction {
         let start = value.transactionStartTimestampMs
         startTime = start < 0 ? nil : Timestamp(rawValue: start)
         clientVersion = value.clientTransactionVersion
+        if value.preparedTimestampMs >= 0 {
+            preparedTime = Timestamp(rawValue: value.preparedTimestampMs)
+        }
         for topic in value.transactionPartitions ?? [] {
             for index in topic.partitionIds {
                 partitions.insert(

@@ -76,6 +76,21 @@ extension TransactionsPartition {
         }
     }
 
+    /// PrepareTxn: lifts the timeout of the open transaction, and returns the producer for which EndTxn commits it.
+    package func prepare(_ id: String, now: Timestamp) throws(TransactionError) -> Recorded<
+        ProducerIdentity
+    > {
+        try state.withLock { state throws(TransactionError) in
+            var known: Known = try state.transaction(of: id)
+            guard known.transaction.state == .ongoing else { throw .invalidState }
+            if known.transaction.preparedTime == nil {
+                known.transaction.preparedTime = now
+                known.goal = try put(known.transaction, of: id, in: &state, now: now)
+            }
+            return Recorded(value: known.transaction.identity, goal: known.goal)
+        }
+    }
+
     /// EndTxn: decides the outcome of a transaction (T-10, T-11).
     ///
     /// Once the result's `goal` is committed, the outcome is final and the marker driver sends the markers.

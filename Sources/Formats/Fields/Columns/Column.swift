@@ -40,6 +40,12 @@ package struct Column: Equatable, Sendable {
     /// The number of columns that a file has for it.
     package var leafCount: Int { kind.isNested ? parts.leafCount : kind == .variant ? 2 : 1 }
 
+    /// The names among its keys, without the Protobuf numbers.
+    package var sourceNames: [String] {
+        keys.enumerated().filter { $0.offset == 0 || !$0.element.contains(UInt8(ascii: "#")) }
+            .map { String(decoding: $0.element, as: UTF8.self) }
+    }
+
     package var field: Field { Field(id: id, name: name, type: type) }
 
     private var type: ColumnType {

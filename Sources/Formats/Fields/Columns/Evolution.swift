@@ -22,7 +22,7 @@ package struct Evolution {
     /// The maximum number of keys that a column remembers, which bounds the table's metadata.
     ///
     /// Fields with further keys find the column by their aliases.
-    private static let maxKeys: Int = 32
+    package static let maxKeys: Int = 32
     /// The maximum length of a column's name in Unicode scalars, not counting a suffix such as `__2`.
     private static let maxNameLength: Int = 200
 

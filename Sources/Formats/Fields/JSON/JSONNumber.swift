@@ -112,3 +112,21 @@ extension UInt128 {
         return result
     }
 }
+
+extension Int128 {
+    /// The number of a JSON text times ten to the power of `scale`, rounded down; nil if the text is no number.
+    ///
+    /// A number of more than 38 digits becomes the greatest or the least value.
+    package static func floor(of text: RawSpan, scale: Int) -> (value: Int128, isExact: Bool)? {
+        var scanner = JSONScanner(text)
+        guard let number = try? JSONNumber(&scanner), scanner.finish() else { return nil }
+        let shift: Int = number.exponent + scale
+        let factor: UInt128 = .ten(toThe: Swift.min(abs(shift), 38))
+        guard shift < 0 || number.digits < .ten(toThe: 38) / factor else {
+            return (number.isNegative ? .min : .max, false)
+        }
+        let isExact: Bool = !number.isCut && (shift >= 0 || number.digits % factor == 0)
+        let size: Int128 = Int128(shift < 0 ? number.digits / factor : number.digits * factor)
+        return (number.isNegative ? -size - (isExact ? 0 : 1) : size, isExact)
+    }
+}

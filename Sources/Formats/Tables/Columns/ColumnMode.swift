@@ -17,6 +17,9 @@ package enum ColumnMode: String, CaseIterable, Sendable {
     case schema
     /// Without an id, decoded by a version of the topic's subject; see `VersionChoice`.
     case latest
+
+    /// Whether it decodes by schemas.
+    package var usesSchemas: Bool { self == .auto || self == .schema || self == .latest }
 }
 
 /// The modes of a topic.

@@ -29,7 +29,7 @@ package struct RowPlace: Equatable, Sendable {
     }
 
     /// Nil if there is no timestamp, or it lies beyond the year 9999.
-    fileprivate var microseconds: Int64? {
+    package var microseconds: Int64? {
         timestamp >= 0 && timestamp < 253_402_300_800_000 ? timestamp &* 1_000 : nil
     }
 }

@@ -2,10 +2,10 @@ internal import Bytes
 internal import KafkaProtocol
 
 /// Values as a ``ColumnBuffer`` holds them.
-struct PlainValues: ~Escapable {
-    let bytes: RawSpan
+package struct PlainValues: ~Escapable {
+    package let bytes: RawSpan
     /// See ``ColumnType/width``.
-    let width: Int
+    package let width: Int
 
     @_lifetime(copy bytes)
     init(_ bytes: RawSpan, width: Int) {
@@ -14,12 +14,12 @@ struct PlainValues: ~Escapable {
     }
 
     /// Where the value ends that begins at `start`.
-    @inline(__always) func end(ofValueAt start: Int) -> Int {
+    @inline(__always) package func end(ofValueAt start: Int) -> Int {
         start + (width > 0 ? width : 4 + Int(bytes.integer(at: start, as: UInt32.self).byteSwapped))
     }
 
     /// The integer, or the digits of the decimal, that begins at `start`.
-    @inline(__always) func integer(at start: Int) -> Int128 {
+    @inline(__always) package func integer(at start: Int) -> Int128 {
         if width == 4 { return Int128(bytes.integer(at: start, as: Int32.self).byteSwapped) }
         if width == 8 { return Int128(bytes.integer(at: start, as: Int64.self).byteSwapped) }
         var value = Int128(bytes.integer(at: start, as: Int8.self))
@@ -30,7 +30,7 @@ struct PlainValues: ~Escapable {
     }
 
     /// The `float` or `double` that begins at `start`.
-    @inline(__always) func floating(at start: Int) -> Double {
+    @inline(__always) package func floating(at start: Int) -> Double {
         width == 4
             ? Double(Float(bitPattern: bytes.integer(at: start, as: UInt32.self).byteSwapped))
             : Double(bitPattern: bytes.integer(at: start, as: UInt64.self).byteSwapped)

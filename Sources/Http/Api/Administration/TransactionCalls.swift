@@ -1,7 +1,9 @@
 import Administration
 import ClusterBroker
+import ClusterMetadata
 import Encoding
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
 import Syscalls
 
@@ -12,6 +14,12 @@ enum TransactionCalls {
             Endpoint("GET", "/transactions", query: ["state"]) { .json(try list($0)) },
             Endpoint("GET", "/transactions/{id}", query: ["name"]) { .json(try describe($0)) },
             Endpoint("POST", "/transactions/{id}/abort", query: ["name"]) { .json(try abort($0)) },
+            Endpoint("POST", "/transactions/{id}/prepare", query: ["name"], lane: .writes) {
+                .json(try prepare($0))
+            },
+            Endpoint("POST", "/transactions/{id}/commit", query: ["name"], lane: .writes) {
+                .json(try commit($0))
+            },
             Endpoint("GET", "/hanging-transactions", query: ["topic", "maxTimeoutMs"]) {
                 .json(try hanging($0))
             },
@@ -39,6 +47,47 @@ enum TransactionCalls {
         let id = try call.subject()
         let state = try ApiError.failing(with: 409) { try call.client.abortTransaction(of: id) }
         return .object([("aborted", state == nil ? .null : .string(id))])
+    }
+
+    private static func prepare(_ call: ApiCall) throws -> JSON {
+        guard call.broker.image.clusterVersion >= 2 else {
+            throw ApiError(409, "a transaction can be prepared only after `strom cluster upgrade`")
+        }
+        var request: PrepareTxnRequest = PrepareTxnRequest()
+        request.transactionalId = try call.subject()
+        let response = try ask(request, about: request.transactionalId, call) { $0.errorCode }
+        return .object([
+            ("producerId", JSON(response.producerId)),
+            ("producerEpoch", JSON(response.producerEpoch)),
+        ])
+    }
+
+    private static func commit(_ call: ApiCall) throws -> JSON {
+        let body = try call.object("producerId", "producerEpoch")
+        var request: EndTxnRequest = EndTxnRequest()
+        request.transactionalId = try call.subject()
+        request.producerId = try body["producerId"].integer(from: 0)
+        request.producerEpoch = Int16(
+            try body["producerEpoch"].integer(from: 0, to: Int64(Int16.max)))
+        request.committed = true
+        _ = try ask(request, about: request.transactionalId, call) { $0.errorCode }
+        return .object([("committed", .string(request.transactionalId))])
+    }
+
+    /// Asks the coordinator about a transaction that must still be there.
+    private static func ask<Request: RequestMessage>(
+        _ request: Request, about id: String, _ call: ApiCall, code: (Request.Response) -> Int16
+    ) throws -> Request.Response {
+        let gone: [ErrorCode?] = [
+            .invalidTxnState, .producerFenced, .invalidProducerEpoch, .invalidProducerIdMapping,
+        ]
+        do { return try call.client.ask(request, ofCoordinatorOf: id, code: code) } catch {
+            guard gone.contains(error.answeredCode) else { throw error }
+            throw ApiError(
+                410,
+                "the transaction of \(id) is gone: it was never begun or was aborted, or its ID has expired or was used again"
+            )
+        }
     }
 
     private static func hanging(_ call: ApiCall) throws -> JSON {

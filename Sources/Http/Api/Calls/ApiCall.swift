@@ -3,6 +3,7 @@ import Configuration
 import Encoding
 import KafkaClient
 import KafkaProtocol
+import SchemaService
 import Security
 import Syscalls
 import Telemetry
@@ -20,7 +21,7 @@ final class ApiCall {
     let broker: BrokerCore
     let log: Log
     private let memory: ApiMemory
-    private let workers: ApiWorkers
+    let workers: ApiWorkers
     private var heldBytes: Int = 0
     private var wasAbandoned: Bool = false
     private var nextCheck: Instant = .now()
@@ -73,6 +74,22 @@ final class ApiCall {
     func beginWaiting() -> Bool {
         needsThread = !mayWait
         return mayWait
+    }
+
+    /// Waits for the answer of the registry to what `ask` starts; nil if none comes in time.
+    func answerOfRegistry<Answer: Sendable>(
+        _ ask: (RegistryService, @escaping @Sendable (Answer) -> Void) -> Void
+    ) -> Answer? {
+        guard let registry = broker.service(RegistryService.self) else { return nil }
+        let slot = Monitor<Answer?>(nil)
+        ask(registry) { answer in
+            slot.withLock { $0 = answer }
+            slot.wakeAll()
+        }
+        for _ in 0...RegistryService.maxAnswerMs / 100 where !isAbandoned {
+            if let answer = slot.wait(milliseconds: 100, for: { $0 }) { return answer }
+        }
+        return nil
     }
 
     /// Throws unless the caller may read a topic.

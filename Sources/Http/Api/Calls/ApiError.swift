@@ -3,7 +3,9 @@ import ClusterBroker
 import Encoding
 import KafkaClient
 import KafkaProtocol
+import LakeService
 import RecordScanning
+import SchemaClient
 import Syscalls
 
 /// Why a call fails, as an HTTP status with a message and advice.
@@ -37,6 +39,9 @@ struct ApiError: Error {
             self.init(503, index.description, advice: "Try again later.")
             progress = .object([("indexed", JSON(index.indexed)), ("total", JSON(index.total))])
             headers = [("Retry-After", "1")]
+        case let error as RegistryError: self.init(error.status, error.description)
+        case let error as LakeError:
+            self.init(503, "the lake table cannot be read: \(error.reason)", advice: Self.retry)
         case let error as ClientError:
             let (status, advice) = error.answeredCode.map(Self.meaning) ?? Self.meaning(of: error)
             self.init(status, error.message, advice: advice)

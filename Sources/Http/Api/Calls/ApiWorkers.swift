@@ -12,6 +12,7 @@ final class ApiWorkers: Sendable {
         /// How many calls of each lane run or wait.
         var calls: [Int] = Endpoint.Lane.allCases.map { _ in 0 }
         var scans: ScanTurns<@Sendable () -> Void> = ScanTurns()
+        var polls: Int = 0
         var isStopping: Bool = false
     }
 
@@ -19,6 +20,7 @@ final class ApiWorkers: Sendable {
     private let queues: [WorkQueue] = [
         queue("strom-api", threads: 16), queue("strom-scan", threads: 16),
         queue("strom-produce", threads: 16), queue("strom-keys", threads: 16),
+        queue("strom-rows", threads: maxPolls + 8),
     ]
     /// The pool for streams, which has a thread for each.
     let streams: WorkQueue
@@ -27,6 +29,8 @@ final class ApiWorkers: Sendable {
     /// The principal of each stream.
     private let followers: Lock<[Principal]> = Lock([])
     private let state: Monitor<State> = Monitor(State())
+
+    private static let maxPolls: Int = 32
 
     /// Creates pools in which the streams and one lane together cannot take all `slots` that the listener gives the
     /// API.
@@ -76,6 +80,17 @@ final class ApiWorkers: Sendable {
             queues[Endpoint.Lane.scans.rawValue].add(scan)
         }
     }
+
+    /// Returns whether another call may wait for rows; half of their lane stays free for those that have some.
+    func beginPoll() -> Bool {
+        state.withLock { state in
+            guard state.polls < min(Self.maxPolls, maxInLane / 2) else { return false }
+            state.polls += 1
+            return true
+        }
+    }
+
+    func endPoll() { state.withLock { $0.polls -= 1 } }
 
     /// Counts a new stream, or throws 429.
     ///

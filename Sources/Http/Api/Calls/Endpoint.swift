@@ -6,7 +6,7 @@ import ClusterBroker
 struct Endpoint: Sendable {
     /// The thread pool of an endpoint; the pools are separate so that long calls do not delay short ones.
     enum Lane: Int, CaseIterable {
-        case calls, scans, writes, lookups
+        case calls, scans, writes, lookups, rows
     }
 
     let method: String

@@ -67,17 +67,8 @@ final class OwnRegistry: RegistryTransport {
     }
 
     private func ask(_ request: RegistryRequest) -> RegistryResponse {
-        let slot = Monitor<RegistryResponse?>(nil)
-        call.broker.service(RegistryService.self)?.answer(
-            request, rights, on: call.broker
-        ) { answer in
-            slot.withLock { $0 = answer }
-            slot.wakeAll()
-        }
-        for _ in 0...RegistryService.maxAnswerMs / 100 where !call.isAbandoned {
-            if let answer = slot.wait(milliseconds: 100, for: { $0 }) { return answer }
-        }
-        return .refusal(status: 503, "no answer came in time")
+        call.answerOfRegistry { $0.answer(request, rights, on: call.broker, $1) }
+            ?? .refusal(status: 503, "no answer came in time")
     }
 
     private static func request(_ method: String, _ path: String, _ body: JSON?) -> RegistryRequest
@@ -92,14 +83,6 @@ final class OwnRegistry: RegistryTransport {
         return RegistryRequest(
             method: method, segments: route.split(separator: "/").map { String($0).percentDecoded },
             query: query, body: Array((body?.text ?? "").utf8))
-    }
-}
-
-extension ApiError {
-    /// Converts an error from encoding a key or a value.
-    init(encoding error: any Error) {
-        self =
-            (error as? RegistryError).map { ApiError($0.status, $0.description) } ?? ApiError(error)
     }
 }
 

@@ -201,8 +201,7 @@ extension Fetch {
 
         /// Watches for the next append: a broker reads beyond the high watermark, for which consumers wait.
         private func watchAppends(in loop: LoopContext) {
-            for target in step.targets {
-                guard let replica = loop.replica(of: target) else { continue }
+            for case let replica? in loop.replicas(of: step.targets) {
                 let watch: LoopWatch = LoopWatch(loop.mailbox, of: replica)
                 while !replica.watch(
                     forFollower: watch, after: replica.changeCount.value,

@@ -64,12 +64,12 @@ struct FollowerFetch: Waiting {
         let forgotten = request.forgottenTopicsData.flatMap { topic in
             topic.partitions.map { (RequestedTopic.id(topic.topicId), $0) }
         }
-        let replicas = named.map { context.loop.replica(of: $0) }
+        let replicas = context.loop.replicas(of: named)
         let starts = request.topics.lazy.flatMap { $0.partitions }.map { $0.logStartOffset }
         copied.change(named, ledAs: replicas, from: starts, without: forgotten)
         context.note(named, ledAs: replicas, of: request, storedBy: follower)
-        for target in copied.takeIdle(at: context.loop.now) {
-            guard let replica = context.loop.replica(of: target) else { continue }
+        let idle: [FetchTarget] = copied.takeIdle(at: context.loop.now)
+        for case (let target, let replica?) in zip(idle, context.loop.replicas(of: idle)) {
             context.note(target, of: replica, storedBy: follower)
         }
         var fetch = FollowerFetch(request, by: follower, copied, in: context)
@@ -110,9 +110,8 @@ struct FollowerFetch: Waiting {
     private func answer(_ reading: CopiedPartitions.Reading) -> Reply {
         var answer = FetchAnswer(context)
         answer.response.sessionId = Self.sessionID
-        for (target, part) in reading.parts + copied.takeUnsent() {
-            answer.add(part, of: target, limits)
-        }
+        for (target, part) in reading.parts { answer.add(part, of: target, limits) }
+        for (target, part) in copied.takeUnsent() { answer.add(part, of: target, limits) }
         copied.endRequest()
         return context.reply(answer.response, slices: answer.slices)
     }

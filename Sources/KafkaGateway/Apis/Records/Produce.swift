@@ -143,9 +143,8 @@ extension Produce {
         /// The records that the answer names as being to blame.
         private var namedCount = 0
         private var response = ProduceResponse()
+        /// The batches whose outcome is not known yet.
         private var goals: [Goal] = []
-        /// Whether the loop has said which replicas have moved.
-        private var knowsMoves = false
 
         /// Records that are to become durable, and their position in the response.
         private struct Goal {
@@ -153,8 +152,6 @@ extension Produce {
             let batch: AppendedBatch
             let topic: Int
             let partition: Int
-            var isOpen = true
-            var hasMoved = false
         }
 
         init(_ request: ProduceRequest, on terms: Produce.Terms, in context: RequestContext) {
@@ -167,14 +164,14 @@ extension Produce {
 
         var deadline: Instant { timeout.deadline }
 
-        /// It includes the goals that are reached, so that the loop enters the request only once.
-        var watched: [ObjectIdentifier] { goals.map { ObjectIdentifier($0.replica) } }
+        /// The answer needs all batches, so it watches only the last; the others are mostly committed before that.
+        var watched: [ObjectIdentifier] { goals.last.map { [ObjectIdentifier($0.replica)] } ?? [] }
 
         var isAwaitedAtStop: Bool { true }
 
         var allowsPipelining: Bool { true }
 
-        var keptByteCount: Int { goals.count * Self.goalByteCount }
+        var keptByteCount: Int { count * Self.goalByteCount }
 
         /// About what a partition takes while its Produce waits.
         private static let goalByteCount = 256
@@ -190,23 +187,18 @@ extension Produce {
             return finish(in: context.loop).map(Outcome.reply) ?? .wait(self)
         }
 
-        mutating func noteMove(of place: Int) {
-            goals[place].hasMoved = true
-            knowsMoves = true
-        }
-
         mutating func finish(in loop: LoopContext) -> Reply? {
             let end = timeout.end(in: loop)
-            var isDone = true
-            for index in goals.indices where goals[index].isOpen {
-                if goals[index].hasMoved || !knowsMoves || end != .nothing {
-                    goals[index].hasMoved = false
-                    goals[index].isOpen = isOpen(goals[index], after: end, in: loop)
-                }
-                if goals[index].isOpen { isDone = false }
+            if end != .nothing {
+                let all: [Goal] = goals
+                goals = all.filter { isOpen($0, after: end, in: loop) }
             }
-            knowsMoves = false
-            return isDone ? reply() : nil
+            while let last = goals.popLast() {
+                guard isOpen(last, after: end, in: loop) else { continue }
+                goals.append(last)
+                return nil
+            }
+            return reply()
         }
 
         /// Whether the records are waited for.
@@ -215,17 +207,15 @@ extension Produce {
         private mutating func isOpen(
             _ goal: Goal, after end: RequestDeadline.End, in loop: LoopContext
         ) -> Bool {
-            guard goal.replica.watch(before: goal.batch.end, tell: loop.mailbox) else {
-                let epoch = goal.batch.leaderEpoch
-                if !goal.replica.hasCommitted(goal.batch.end, inEpoch: epoch),
-                    let obstacle = goal.replica.obstacle(inEpoch: epoch)
-                {
-                    fail(goal, obstacle.code)
+            do throws(ReplicaError) {
+                guard try goal.replica.awaitsCommit(of: goal.batch, tell: loop.mailbox) else {
+                    return false
                 }
-                return false
+                guard end.covers(goal.replica) else { return true }
+                fail(goal, .requestTimedOut)
+            } catch {
+                fail(goal, error.code)
             }
-            guard end.covers(goal.replica) else { return true }
-            fail(goal, .requestTimedOut)
             return false
         }
 
@@ -241,6 +231,7 @@ extension Produce {
 // MARK: - Appending
 
 extension Produce.Pending {
+    typealias Admission = ProducedBatch.Admission
     typealias Entry = ProduceResponse.Responses.PartitionResponses
 
     /// Appends what the request has for a topic, partition by partition: one that refuses keeps no
@@ -256,10 +247,11 @@ extension Produce.Pending {
         }
         let found = context.loop.find(RequestedTopic(asked, version: context.version))
         var place = Produce.Place(number: count, topic: response.responses.count - 1, partition: 0)
+        var admission: Admission?
         for partition in asked.partitionData {
             let entry = add(
                 partition, of: asked, to: found, at: place,
-                deferred == nil ? .unjudged : .behindOthers, frame: &frame)
+                deferred == nil ? .unjudged : .behindOthers, &admission, frame: &frame)
             response.responses[place.topic].partitionResponses.append(entry)
             place.number += 1
             place.partition += 1
@@ -276,9 +268,10 @@ extension Produce.Pending {
             unsafe bytes.append(copy.span.bytes)
             var frame = bytes.mutableBytes
             let standing = SchemaCheck.judged(batch.refusal(in: context))
+            var admission: Admission?
             let entry = add(
                 batch.partition, of: batch.named, to: .success(batch.topic), at: batch.place,
-                standing, frame: &frame)
+                standing, &admission, frame: &frame)
             response.responses[batch.place.topic].partitionResponses[batch.place.partition] = entry
         }
     }
@@ -286,7 +279,7 @@ extension Produce.Pending {
     private mutating func add(
         _ asked: ProduceRequest.TopicData.PartitionData, of named: ProduceRequest.TopicData,
         to found: Result<TopicImage, UnknownTopic>, at place: Produce.Place,
-        _ schemas: SchemaCheck, frame: inout MutableRawSpan
+        _ schemas: SchemaCheck, _ known: inout Admission?, frame: inout MutableRawSpan
     ) -> Entry {
         var entry = Entry()
         entry.index = asked.index
@@ -294,9 +287,11 @@ extension Produce.Pending {
             let terms = terms[place.number]
             if case .refused(let refusal) = terms { throw refusal }
             let replica = try Produce.replica(of: found, asked.index, context)
+            let admission: Admission = known ?? Admission(replica.configuration, in: context)
+            known = admission
             do throws(ProduceRefusal) {
                 let batch = try ProducedBatch.append(
-                    asked.records, in: &frame, to: replica, acks: acks, on: terms,
+                    asked.records, in: &frame, to: replica, by: admission, acks: acks, on: terms,
                     schemas: schemas, context
                 ) { header in
                     SequencedBatch(header, of: named, found, partition: asked.index)

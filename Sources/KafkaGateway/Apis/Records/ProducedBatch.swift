@@ -8,31 +8,42 @@ import Syscalls
 
 /// Takes one batch of a Produce request from the network buffer into the partition's log.
 enum ProducedBatch {
+    /// What a topic asks of its batches; a request reads it once for all partitions.
+    struct Admission {
+        fileprivate let rules: BatchRules
+        fileprivate let validation: SchemaValidation?
+
+        init(_ topic: TopicConfiguration, in context: RequestContext) {
+            rules = BatchRules(topic, in: context)
+            validation = topic.validation.isOn ? topic.validation : nil
+        }
+    }
+
     /// Checks the batch by the rules of its topic, and appends it; the caller notes the append.
     ///
     /// The batch is appended directly from the request's frame, unless the topic requires another codec. If the log has
     /// no state for the producer, `judge` decides whether the append is repeated with that producer admitted, or
     /// refused.
     static func append(
-        _ records: Records, in frame: inout MutableRawSpan, to replica: Replica, acks: Int16,
+        _ records: Records, in frame: inout MutableRawSpan, to replica: Replica,
+        by admission: Admission, acks: Int16,
         on terms: Produce.BatchTerms, schemas: SchemaCheck, _ context: RequestContext,
         judge: (RecordBatchHeader) -> RefusedBatches.Verdict
     ) throws(ProduceRefusal) -> AppendedBatch {
         guard case .inFrame(let range) = records else {
             throw ProduceRefusal(RecordBatchError.missing)
         }
-        let configuration = replica.configuration
-        let rules = BatchRules(configuration, in: context)
         let memory = context.loop.memory
         var known: KnownSchemas?
-        if configuration.validation.isOn {
-            known = try schemas.known(to: replica, configuration.validation, in: context.loop)
+        if let validation = admission.validation {
+            known = try schemas.known(to: replica, validation, in: context.loop)
         }
         var rewritten = ByteBuffer()
         let header: RecordBatchHeader
         do throws(RecordBatchError) {
             header = try RecordBatch.admit(
-                &frame, at: range, by: rules, of: known, now: context.loop.wallTime.rawValue,
+                &frame, at: range, by: admission.rules, of: known,
+                now: context.loop.wallTime.rawValue,
                 taking: { memory.expand(to: $0) }, rewriteInto: &rewritten)
         } catch {
             throw ProduceRefusal(error)
@@ -76,6 +87,7 @@ extension BatchRules {
         maxBatchBytes = topic.maxMessageBytes
         allowsZstd = context.version >= 7
         requiresKeys = topic.cleanupPolicy.contains(.compact)
+        requiresValues = topic.refusesDeletes
         timestampType = topic.messageTimestampType == .createTime ? .createTime : .logAppendTime
         timestampBeforeMaxMs = topic.messageTimestampBeforeMaxMs
         timestampAfterMaxMs = topic.messageTimestampAfterMaxMs

@@ -105,7 +105,8 @@ struct Get: ParsableCommand {
             throw ValidationError("--key-schema-id needs --key-format schema.")
         }
         if let by, IndexedField(by.key) == nil {
-            throw ValidationError("--by takes value.FIELD=VALUE or headers.NAME=VALUE.")
+            throw ValidationError(
+                "--by takes key.FIELD=VALUE, value.FIELD=VALUE or headers.NAME=VALUE.")
         }
         _ = try printer()
     }

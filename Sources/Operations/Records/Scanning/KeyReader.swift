@@ -1,4 +1,5 @@
 import Administration
+import Configuration
 package import KafkaClient
 package import KafkaMessages
 import KafkaProtocol
@@ -133,10 +134,7 @@ package final class KeyReader {
             while !rest.isEmpty {
                 for found in try findFirst(of: rest, listing, orElse: { _ in [] }) {
                     rest.removeFirst()
-                    // A key with several spellings appears at the place of its newest record.
-                    guard let record = found.current,
-                        record.key.map(WantedKey.shortened) ?? found.key == found.key,
-                        try isOpen(found)
+                    guard let record = found.listedRecord, try isOpen(found)
                     else { continue }
                     guard left > 0, byteCount < Self.pageBytes else { return found.key }
                     left = left - 1
@@ -148,6 +146,61 @@ package final class KeyReader {
             listing.from = listed.count == count ? listed[count - 1] + [0] : [0]
         }
         return listing.from
+    }
+
+    /// Shows the current records that have each of some values in an indexed field, with the index of the value.
+    ///
+    /// Values share their requests, unless one alone has too many records for a listing.
+    package func find(_ values: [String], in field: String, _ show: (Int, FoundKey) throws -> Void)
+        throws
+    {
+        var rest: ArraySlice<String> = values[...]
+        var listing: LookUpKeysRequest = request
+        listing.field = field
+        listing.limit = Int32(LookUpKeysRequest.maxKeys)
+        while let first = rest.first {
+            listing.term = Array(first.utf8)
+            listing.moreTerms = rest.dropFirst().map { value in
+                var more = LookUpKeysRequest.MoreTerms()
+                more.term = Array(value.utf8)
+                return more
+            }
+            let lists: [LookUpKeysResponse] = try answers(to: listing)
+            let count: Int = lists.reduce(rest.count) { min($0, max(Int($1.listedTerms), 0)) }
+            try find(
+                listed: lists.flatMap(\.keys).filter { 0..<count ~= Int($0.termIndex) }, by: listing
+            ) {
+                try show(rest.startIndex + $0, $1)
+            }
+            var cursor: [UInt8]? = count == 0 ? [] : nil
+            while let start = cursor {
+                let search: KeySearch = try KeySearch(field: field, text: first, .plain(.text))
+                cursor = try page(search, at: start, limit: LookUpKeysRequest.maxKeys) {
+                    try show(rest.startIndex, $0)
+                }
+            }
+            rest.removeFirst(max(count, 1))
+        }
+    }
+
+    /// Looks up the candidates for several terms; more than one leader may have listed a key.
+    private func find(
+        listed: [LookUpKeysResponse.Keys], by listing: LookUpKeysRequest,
+        _ show: (Int, FoundKey) throws -> Void
+    ) throws {
+        var seen: [Int32: Set<[UInt8]>] = [:]
+        var rest: ArraySlice<WantedKey> = []
+        for candidate in listed
+        where seen[candidate.termIndex, default: []].insert(candidate.key).inserted {
+            rest.append(WantedKey(shortened: candidate.key))
+            rest[rest.count - 1].termIndex = candidate.termIndex
+        }
+        while !rest.isEmpty {
+            for found in try findFirst(of: rest, listing, orElse: { _ in [] }) {
+                let term: Int = Int(rest.removeFirst().termIndex)
+                if found.listedRecord != nil { try show(term, found) }
+            }
+        }
     }
 
     private func firstKey(withPrefix prefix: [UInt8], from start: [UInt8]) throws -> [UInt8]? {
@@ -281,6 +334,13 @@ extension KafkaClient {
             }
             return answers
         }
+    }
+}
+
+extension FoundKey {
+    /// Its current record in a listing, where a key with several spellings appears under that of its newest record.
+    fileprivate var listedRecord: LookUpKeysResponse.Hits? {
+        current.flatMap { $0.key.map(WantedKey.shortened) ?? key == key ? $0 : nil }
     }
 }
 

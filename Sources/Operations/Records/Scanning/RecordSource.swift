@@ -85,8 +85,19 @@ package struct RecordSource {
         _ fetched: borrowing FetchedRecords, _ range: Range<Offset>,
         _ body: (RecordPlace, borrowing Record) throws -> Bool
     ) throws -> Offset {
+        try fetched.read(range, marks: isolation == .readUncommitted, reserving: memory, body)
+    }
+}
+
+extension FetchedRecords {
+    /// Passes the records in a range to a body that may throw, and reserves memory before a batch is decompressed.
+    @discardableResult
+    package func read(
+        _ range: Range<Offset>, marks: Bool = false, reserving memory: ReservedMemory,
+        _ body: (RecordPlace, borrowing Record) throws -> Bool
+    ) throws -> Offset {
         var failure: (any Error)?
-        let next = try fetched.forEachRecord(in: range, marks: isolation == .readUncommitted) {
+        let next = try forEachRecord(in: range, marks: marks) {
             size in
             do { try memory.need(size, for: .expanded) } catch { failure = error }
             return failure == nil

@@ -1,14 +1,14 @@
 import Avro
 import Fields
-import Filtering
+package import Filtering
 import Protobuf
-import SchemaClient
+package import SchemaClient
 import SchemaCore
 import SchemaFormats
 
 extension MaskPaths {
     /// Learns the renamed fields and the unions of a subject's versions.
-    mutating func learn(_ versions: [CompiledSchema]) {
+    package mutating func learn(_ versions: [CompiledSchema]) {
         guard !versions.isEmpty else { return }
         learn(synonyms: Lineage(versions: versions.map(\.schema), own: 0).synonyms)
         var branches: Set<Branch> = []

@@ -104,5 +104,7 @@ extension ApiFacts {
         ApiFacts(key: 10067, name: "AskLake", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
         ApiFacts(key: 10068, name: "ActForClient", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker, .controller]),
         ApiFacts(key: 10069, name: "DescribeHistory", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
+        ApiFacts(key: 10070, name: "DescribeTable", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
+        ApiFacts(key: 10071, name: "PrepareTxn", versions: 0...0, advertised: 0...0, flexibleFrom: 0, listeners: [.broker]),
     ]
 }

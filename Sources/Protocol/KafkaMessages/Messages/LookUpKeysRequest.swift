@@ -18,6 +18,10 @@ package struct LookUpKeysRequest: RequestMessage {
     package var from: [UInt8] = []
     package var limit: Int32 = 0
     package var listsLongKeys: Bool = false
+    package var moreTerms: [MoreTerms] = []
+    package var changesFrom: Int64 = -1
+    package var changesTo: Int64 = -1
+    package var snapshotOffset: Int64 = -1
 
     package init() {}
 
@@ -34,6 +38,10 @@ package struct LookUpKeysRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0: listsLongKeys = reader.bool()
+            case 1: moreTerms = reader.structs(true, version)
+            case 2: changesFrom = reader.int64()
+            case 3: changesTo = reader.int64()
+            case 4: snapshotOffset = reader.int64()
             default: break
             }
         }
@@ -54,6 +62,26 @@ package struct LookUpKeysRequest: RequestMessage {
             writer.bool(listsLongKeys)
             writer.end(&tags)
         }
+        if !moreTerms.isEmpty {
+            writer.begin(1, &tags)
+            writer.structs(moreTerms, true, version)
+            writer.end(&tags)
+        }
+        if changesFrom != -1 {
+            writer.begin(2, &tags)
+            writer.int64(changesFrom)
+            writer.end(&tags)
+        }
+        if changesTo != -1 {
+            writer.begin(3, &tags)
+            writer.int64(changesTo)
+            writer.end(&tags)
+        }
+        if snapshotOffset != -1 {
+            writer.begin(4, &tags)
+            writer.int64(snapshotOffset)
+            writer.end(&tags)
+        }
     }
 
     /// What one of `keys` holds.
@@ -61,6 +89,7 @@ package struct LookUpKeysRequest: RequestMessage {
         package var key: [UInt8] = []
         package var identity: [UInt8] = []
         package var spellings: [Spellings] = []
+        package var termIndex: Int32 = 0
 
         package init() {}
 
@@ -71,6 +100,7 @@ package struct LookUpKeysRequest: RequestMessage {
                 switch tag {
                 case 0: identity = reader.bytes(true)
                 case 1: spellings = reader.structs(true, version)
+                case 2: termIndex = reader.int32()
                 default: break
                 }
             }
@@ -87,6 +117,11 @@ package struct LookUpKeysRequest: RequestMessage {
             if !spellings.isEmpty {
                 writer.begin(1, &tags)
                 writer.structs(spellings, true, version)
+                writer.end(&tags)
+            }
+            if termIndex != 0 {
+                writer.begin(2, &tags)
+                writer.int32(termIndex)
                 writer.end(&tags)
             }
         }
@@ -106,6 +141,23 @@ package struct LookUpKeysRequest: RequestMessage {
                 writer.bytes(key, true)
                 writer.noTags(true)
             }
+        }
+    }
+
+    /// What one of `moreTerms` holds.
+    package struct MoreTerms: Fields {
+        package var term: [UInt8] = []
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            term = reader.bytes(true)
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.bytes(term, true)
+            writer.noTags(true)
         }
     }
 }

@@ -18,6 +18,8 @@ package struct LookUpKeysResponse: ResponseMessage {
     package var hits: [Hits] = []
     package var knowsSpellings: Bool = false
     package var hasSchemaKeys: Bool = false
+    package var listedTerms: Int32 = 0
+    package var nextChange: Int64 = -1
 
     package init() {}
 
@@ -35,6 +37,8 @@ package struct LookUpKeysResponse: ResponseMessage {
             switch tag {
             case 0: knowsSpellings = reader.bool()
             case 1: hasSchemaKeys = reader.bool()
+            case 2: listedTerms = reader.int32()
+            case 3: nextChange = reader.int64()
             default: break
             }
         }
@@ -58,6 +62,16 @@ package struct LookUpKeysResponse: ResponseMessage {
         if hasSchemaKeys {
             writer.begin(1, &tags)
             writer.bool(hasSchemaKeys)
+            writer.end(&tags)
+        }
+        if listedTerms != 0 {
+            writer.begin(2, &tags)
+            writer.int32(listedTerms)
+            writer.end(&tags)
+        }
+        if nextChange != -1 {
+            writer.begin(3, &tags)
+            writer.int64(nextChange)
             writer.end(&tags)
         }
     }
@@ -91,17 +105,29 @@ package struct LookUpKeysResponse: ResponseMessage {
     /// What one of `keys` holds.
     package struct Keys: Fields {
         package var key: [UInt8] = []
+        package var termIndex: Int32 = 0
 
         package init() {}
 
         @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
             key = reader.bytes(true)
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 0: termIndex = reader.int32()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
             writer.bytes(key, true)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if termIndex != 0 {
+                writer.begin(0, &tags)
+                writer.int32(termIndex)
+                writer.end(&tags)
+            }
         }
     }
 
@@ -115,6 +141,7 @@ package struct LookUpKeysResponse: ResponseMessage {
         package var body: [UInt8] = []
         package var key: [UInt8]? = nil
         package var identity: [UInt8] = []
+        package var isReplaced: Bool = false
 
         package init() {}
 
@@ -130,6 +157,7 @@ package struct LookUpKeysResponse: ResponseMessage {
                 switch tag {
                 case 0: key = reader.optionalBytes(true, nullable: true)
                 case 1: identity = reader.bytes(true)
+                case 2: isReplaced = reader.bool()
                 default: break
                 }
             }
@@ -151,6 +179,11 @@ package struct LookUpKeysResponse: ResponseMessage {
             if !identity.isEmpty {
                 writer.begin(1, &tags)
                 writer.bytes(identity, true)
+                writer.end(&tags)
+            }
+            if isReplaced {
+                writer.begin(2, &tags)
+                writer.bool(isReplaced)
                 writer.end(&tags)
             }
         }

@@ -9,6 +9,9 @@ package struct BatchRules: Hashable, Sendable {
     /// Whether every record must have a key: the topic is compacted (KIP-467).
     package var requiresKeys = false
 
+    /// Whether every record must have a value: `strom.deletes=refuse`.
+    package var requiresValues: Bool = false
+
     /// Whose timestamps the partition keeps: `message.timestamp.type`.
     package var timestampType = TimestampType.createTime
 

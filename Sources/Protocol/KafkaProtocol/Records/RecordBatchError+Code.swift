@@ -60,6 +60,8 @@ extension RecordProblem {
     package var message: String {
         switch reason {
         case .keyMissing: "Compacted topic cannot accept message without key."
+        case .valueMissing:
+            "A topic with strom.deletes=refuse cannot accept a message without a value."
         case .timestampOutOfRange(let timestamp):
             "Timestamp \(timestamp) of message is out of range."
         case .alreadyStamped:
@@ -80,7 +82,7 @@ extension RecordProblem.Reason {
     fileprivate var isAboutTime: Bool {
         switch self {
         case .timestampOutOfRange, .alreadyStamped: true
-        case .keyMissing, .wrongOffsetDelta, .schema: false
+        case .keyMissing, .valueMissing, .wrongOffsetDelta, .schema: false
         }
     }
 }

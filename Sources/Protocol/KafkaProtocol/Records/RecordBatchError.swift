@@ -44,6 +44,8 @@ package struct RecordProblem: Hashable, Sendable {
     package enum Reason: Hashable, Sendable {
         /// It has no key, and the topic is compacted (KIP-467).
         case keyMissing
+        /// It has no value, and the topic refuses deletes.
+        case valueMissing
         /// Its timestamp is further from the broker's clock than the topic allows (KIP-937).
         case timestampOutOfRange(Int64)
         /// The producer has set the batch's LogAppendTime flag.

@@ -8,6 +8,7 @@ struct RecordInspection {
     private let isCompressed: Bool
     private let isStamped: Bool
     private let requiresKeys: Bool
+    private let requiresValues: Bool
     private let keepsTimestamps: Bool
     private let oldest: Int64
     private let newest: Int64
@@ -21,6 +22,7 @@ struct RecordInspection {
         isCompressed = header.attributes.isCompressed
         isStamped = header.attributes.usesLogAppendTime
         requiresKeys = rules.requiresKeys
+        requiresValues = rules.requiresValues
         keepsTimestamps = rules.timestampType == .createTime
         let (oldest, isTooOld) = now.subtractingReportingOverflow(rules.timestampBeforeMaxMs)
         let (newest, isTooNew) = now.addingReportingOverflow(rules.timestampAfterMaxMs)
@@ -62,6 +64,7 @@ struct RecordInspection {
             let isPlain =
                 timestamp >= oldest && timestamp <= newest && timestamp != -1 && !isStamped
                 && (!requiresKeys || record.keyCount >= 0)
+                && (record.valueCount >= 0 || !requiresValues)
                 && (!isCompressed || record.offsetDelta == index)
             if !isPlain { judge(record, timestamp, at: index) }
             index &+= 1
@@ -98,6 +101,7 @@ struct RecordInspection {
         _ record: RecordCursor.Layout, _ timestamp: Int64, at index: Int
     ) -> RecordProblem.Reason? {
         if requiresKeys, record.keyCount < 0 { return .keyMissing }
+        if requiresValues, record.valueCount < 0 { return .valueMissing }
         if isCompressed, record.offsetDelta != index {
             return .wrongOffsetDelta(record.offsetDelta)
         }

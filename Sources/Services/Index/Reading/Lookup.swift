@@ -20,6 +20,13 @@ struct Lookup {
         case later
         case refused(ErrorCode, String)
         case store(KeyStoreError)
+
+        init(_ error: ReadError, in source: Source) {
+            self =
+                error.isRetriable
+                ? .later
+                : .refused(.kafkaStorageError, "partition \(source.mark.partition): \(error.cause)")
+        }
     }
 
     struct Source {
@@ -29,8 +36,8 @@ struct Lookup {
     }
 
     let request: LookUpKeysRequest
-    /// Whether ``MarkerWait`` has waited for this look-up.
-    var hasMarkers: Bool = false
+    /// Whether ``MarkerWait`` has waited for this look-up; a reader of changes goes by offsets, and needs no wait.
+    var hasMarkers: Bool
     /// Whether the last try has failed for want of ``revision``.
     private(set) var needsRegistry: Bool = false
     /// The registry's revision after the look-up began, or why it is not known.
@@ -42,7 +49,10 @@ struct Lookup {
     /// A look-up fails at once if the index lacks more offsets, because waiting for its build would take too long.
     private static let maxLag: Int64 = 200_000
 
-    init(_ request: LookUpKeysRequest) { self.request = request }
+    init(_ request: LookUpKeysRequest) {
+        self.request = request
+        hasMarkers = request.asksForChanges
+    }
 
     /// Returns the response, or nil if the index or the tier is not ready yet.
     ///
@@ -101,6 +111,16 @@ struct Lookup {
         let sources = try sources(
             of: topic.id, marks, isOpen: view.store != nil, context, on: broker)
         guard let store = view.store else { throw .later }
+        guard !request.asksForChanges else {
+            guard mayBlock else { throw .later }
+            try ChangeSearch(request, sources[0], marks).read(
+                IndexKeys(topic.id), store, into: &response)
+            // The sweep may have removed links meanwhile.
+            let now: PartitionMark? = context?.store.view.topics[topic.id]?.partitions[
+                request.partitions[0]]
+            guard now?.firstChange == sources[0].mark.firstChange else { throw .later }
+            return
+        }
         try check(marks.schemas)
         response.knowsSpellings = true
         response.hasSchemaKeys = marks.schemas.hasKeys
@@ -122,22 +142,33 @@ struct Lookup {
         guard !request.field.isEmpty || request.term.count <= size else {
             throw .refused(.invalidRequest, "a prefix has at most \(size) bytes")
         }
+        guard request.moreTerms.count < limit,
+            request.keys.allSatisfy({ 0...request.moreTerms.count ~= Int($0.termIndex) }),
+            !request.asksForChanges || request.partitions.count == 1
+        else {
+            throw .refused(.invalidRequest, "its terms or its partitions do not fit the question")
+        }
         guard request.partitions.count <= partitionCount else {
             throw .refused(.notLeaderOrFollower, "it has fewer partitions")
         }
     }
 
-    private func terms(in marks: TopicMarks) throws(Stop) -> [[UInt8]]? {
+    private func terms(in marks: TopicMarks) throws(Stop) -> [[[UInt8]]]? {
         guard !request.field.isEmpty else { return nil }
         guard let field = marks.fields.firstIndex(where: { $0.name == request.field }) else {
             throw .refused(
                 .invalidConfig,
                 "it has no index on this field, only on \(marks.setting.prefix(1000))")
         }
-        return FieldTerm.all(matching: request.term).map { IndexKeys.term($0, ofField: field) }
+        return ([request.term] + request.moreTerms.map(\.term)).map { text in
+            FieldTerm.all(matching: text).map { IndexKeys.term($0, ofField: field) }
+        }
     }
 
-    private var searchesValues: Bool { request.field.hasPrefix("value.") }
+    /// The part of the records in which it looks for a field.
+    private var searchedPart: RecordPart? {
+        request.field.hasPrefix("value.") ? .value : request.field.hasPrefix("key.") ? .key : nil
+    }
 
     /// Whether it asks for more than a review of keys leaves intact.
     private var needsIdentities: Bool {
@@ -149,7 +180,8 @@ struct Lookup {
     /// A new version changes no key's identity, so keys depend only on schemas that were missing.
     private mutating func check(_ schemas: UsedSchemas) throws(Stop) {
         guard !schemas.meanings.isEmpty else { return }
-        let readsSchemas = searchesValues && schemas.meanings.keys.contains { $0.part == .value }
+        let readsSchemas =
+            searchedPart.map { part in schemas.meanings.keys.contains { $0.part == part } } ?? false
         guard readsSchemas || schemas.missingCount(of: .key) > 0 && needsIdentities else { return }
         switch revision {
         case nil:
@@ -190,10 +222,10 @@ struct Lookup {
                     replica.decidedEnd(before: log.anchor.nextOffset, decided) <= log.end
                 else { throw .later }
             }
-            if goals.count == place { goals.append(log.end) }
+            if goals.count == place { goals.append(min(log.end, ChangeSearch.goal(of: request))) }
             var next = mark?.next ?? log.start
             if let rest = mark?.unreviewed, !rest.isEmpty,
-                searchesValues || marks.reviewsKeys && needsIdentities
+                searchedPart != nil || marks.reviewsKeys && needsIdentities
             {
                 next = rest.lowerBound
                 mark = nil

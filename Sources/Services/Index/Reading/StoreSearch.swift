@@ -18,34 +18,44 @@ struct StoreSearch {
     let store: any KeyStore
     let keys: IndexKeys
     let sources: [Lookup.Source]
-    /// A record matches if it has one of these; nil if the request names no field.
-    let terms: [[UInt8]]?
+    /// For each value that is sought, the terms of which a record must have one; nil if the request names no field.
+    let terms: [[[UInt8]]]?
     let schemas: UsedSchemas
     let mayBlock: Bool
 
     /// A response ends after the key that brings it to this size.
-    private static let usualBytes: Int = 1 << 20
+    static let usualBytes: Int = 1 << 20
     /// A key with more spellings is not looked up on an event loop.
     private static let fewSpellings: Int = 16
 
     /// Lists the keys that may have a current record; the asker looks them up at all leaders.
     func list(into response: inout LookUpKeysResponse) throws(Stop) {
+        for index in 0..<(terms?.count ?? 1) {
+            let room: Int = Int(request.limit) - response.keys.count
+            for key in try list(terms?[index], limit: room) {
+                var listed = LookUpKeysResponse.Keys()
+                listed.key = key
+                listed.termIndex = Int32(index)
+                response.keys.append(listed)
+            }
+            guard response.keys.count < request.limit else { return }
+            response.listedTerms += 1
+        }
+    }
+
+    private func list(_ terms: [[UInt8]]?, limit: Int) throws(Stop) -> ArraySlice<[UInt8]> {
         let prefix = terms == nil ? request.term : []
         let start = request.from.lexicographicallyPrecedes(prefix) ? prefix : request.from
-        guard start.starts(with: prefix) else { return }
+        guard start.starts(with: prefix) else { return [] }
         let bases = terms.map { ($0 + [IndexKeys.overflow]).map(keys.postings) }
         var found: [[UInt8]] = []
         for base in bases ?? [keys.entries(of: [])] {
-            let more = try list(below: base, prefix, from: start, limit: Int(request.limit))
+            let more = try list(below: base, prefix, from: start, limit: limit)
             guard !more.isEmpty else { continue }
             found =
                 found.isEmpty ? more : Set(found + more).sorted { $0.lexicographicallyPrecedes($1) }
         }
-        response.keys = found.prefix(Int(request.limit)).map { key in
-            var listed = LookUpKeysResponse.Keys()
-            listed.key = key
-            return listed
-        }
+        return found.prefix(limit)
     }
 
     private func list(below base: [UInt8], _ prefix: [UInt8], from start: [UInt8], limit: Int)
@@ -77,7 +87,8 @@ struct StoreSearch {
                 hit.partition = entry.partition
                 hit.offset = entry.offset.rawValue
                 hit.timestamp = entry.timestamp
-                hit.hasTerm = terms?.contains { entry.terms.contains($0) } ?? true
+                hit.hasTerm =
+                    terms?[Int(asked.termIndex)].contains { entry.terms.contains($0) } ?? true
                 hit.identity = entry.identity
                 hit.key = key == asked.key ? nil : key
                 hit.body = Array(entry.body)
@@ -87,7 +98,7 @@ struct StoreSearch {
                 } else if hit.body.isEmpty, !entry.isTombstone {
                     guard mayBlock else { throw .later }
                     do throws(Stop) {
-                        try Self.read(into: &hit, from: sources[place])
+                        try Self.read(entry.offset, into: &hit, from: sources[place])
                     } catch {
                         // The tier's cache may not hold all records at once, so the asker comes again for the rest.
                         guard case .later = error, response.answeredKeys > 0 else { throw error }
@@ -150,14 +161,15 @@ struct StoreSearch {
     }
 
     /// Reads the body of a hit from the log, and its key if that is long.
-    private static func read(into hit: inout LookUpKeysResponse.Hits, from source: Lookup.Source)
+    static func read(
+        _ wanted: Offset, into hit: inout LookUpKeysResponse.Hits, from source: Lookup.Source
+    )
         throws(Stop)
     {
         // The entry may be newer than what the source knows to be stable.
         guard let log = source.replica.stableRecords(since: source.mark.anchor),
             log.leaderEpoch == source.log.leaderEpoch
         else { throw .later }
-        let wanted = Offset(rawValue: hit.offset)
         do throws(ReadError) {
             _ = try StablePage(of: source.replica, log, at: wanted, maxBytes: 1).read {
                 record, _, offset in
@@ -167,8 +179,7 @@ struct StoreSearch {
                 return false
             }
         } catch {
-            guard !error.isRetriable else { throw .later }
-            throw .refused(.kafkaStorageError, "partition \(source.mark.partition): \(error.cause)")
+            throw Stop(error, in: source)
         }
         // Compaction may have removed it for a newer record, which the index is about to get.
         guard !hit.body.isEmpty || source.replica.status.lastStableOffset <= source.mark.next else {

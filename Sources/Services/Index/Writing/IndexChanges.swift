@@ -12,7 +12,7 @@ struct IndexChanges {
     private(set) var failure: KeyStoreError?
     private let keys: IndexKeys
     private let store: any KeyStore
-    /// The entries that this batch has written, by key; only topics with indexed fields need them.
+    /// The entries that this batch has written, by key; only topics with indexed fields or old rows need them.
     private var written: [[UInt8]: [IndexEntry]] = [:]
     private var readBytes: Int = 0
     /// The store's key and the entry of the present record.
@@ -32,16 +32,16 @@ struct IndexChanges {
     var wantsMore: Bool { batch.bytes.count < Self.usualBytes && hasRoom }
     var hasRoom: Bool { batch.bytes.count + readBytes < 8 * Self.usualBytes && failure == nil }
 
-    /// Adds a record; unless the topic `hasFields`, nothing is read from the store.
+    /// Adds a record; unless the topic `hasFields` or a `history`, nothing is read from the store.
     mutating func add(
         _ record: borrowing Record, of header: RecordBatchHeader, _ mark: PartitionMark,
-        terms: [[UInt8]], hasFields: Bool
+        terms: [[UInt8]], hasFields: Bool, history: ChangeLog? = nil
     ) {
         guard moveToKey(of: record) else { return }
         recordCount += 1
         IndexEntry.write(record, of: header, mark, terms: terms, to: &slot)
-        if hasFields {
-            for entry in IndexEntry.all(in: slot) { enter(entry) }
+        if hasFields || history != nil {
+            for entry in IndexEntry.all(in: slot) { enter(entry, history) }
         } else {
             batch.merge(place, slot: slot)
             if !terms.isEmpty { movePostings(at: place, from: [], to: terms) }
@@ -76,12 +76,13 @@ struct IndexChanges {
     }
 
     /// Writes only the present slot and its postings, for a key may be in thousands of partitions.
-    private mutating func enter(_ entry: IndexEntry) {
+    private mutating func enter(_ entry: IndexEntry, _ history: ChangeLog?) {
         var entries = written.removeValue(forKey: place) ?? storedEntries()
-        var before: [[UInt8]] = []
-        if let own = entries.firstIndex(where: { $0.partition == entry.partition }) {
-            before = entries.remove(at: own).postedTerms
+        let old: IndexEntry? = entries.firstIndex { $0.partition == entry.partition }.map {
+            entries.remove(at: $0)
         }
+        history?.add(entry, replacing: old, to: &batch)
+        let before: [[UInt8]] = old?.postedTerms ?? []
         if entries.isEmpty { batch.put(place, slot) } else { batch.merge(place, slot: slot) }
         let after = entry.postedTerms
         if before != after {
@@ -109,6 +110,8 @@ struct IndexChanges {
         let after = new.flatMap(\.postedTerms)
         if before != after { movePostings(at: place, from: before, to: after) }
     }
+
+    mutating func removeLink(at place: [UInt8]) { batch.remove(place) }
 
     private mutating func movePostings(
         at place: [UInt8], from before: [[UInt8]], to after: [[UInt8]]

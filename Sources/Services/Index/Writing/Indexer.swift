@@ -125,13 +125,13 @@ final class Indexer {
         -> TopicIndexer
     {
         if let known = topics[topic.name], known.topic == topic.id,
-            known.marks.fields == wanted.fields
+            known.marks.hasLayout(of: wanted)
         {
             return known
         }
         _ = try context.store.open()
         if let stored = context.store.view.topics[topic.id] {
-            if stored.fields == wanted.fields { return TopicIndexer(topic, stored, context) }
+            if stored.hasLayout(of: wanted) { return TopicIndexer(topic, stored, context) }
             try context.store.remove([topic.id])
         }
         return TopicIndexer(topic, wanted, context)
@@ -140,6 +140,9 @@ final class Indexer {
 
 extension MetadataImage {
     func indexSetting(of topic: String) -> String {
-        overrides(of: .topic(topic))[IndexedField.setting] ?? ""
+        let overrides: [String: String] = overrides(of: .topic(topic))
+        let own: String = overrides[IndexedField.setting] ?? ""
+        guard TopicSettings.keepsChanges(overrides) else { return own }
+        return (own.isEmpty ? "key" : own) + TopicMarks.changesSuffix
     }
 }

@@ -1,7 +1,7 @@
 import KeyStores
 import Syscalls
 
-/// Removes the entries of a topic that no longer count, a few in each round.
+/// Removes the entries of a topic that no longer count, and then its outdated links, a few in each round.
 ///
 /// Look-ups skip such entries anyway, so the sweep only frees disk space.
 struct Sweep {
@@ -29,15 +29,25 @@ struct Sweep {
         }
         guard let (next, garbageGeneration) = position.take() else { return }
         let goal = keyCount + Self.keysInRound
-        try store.scan(from: next, below: keys.postings(of: [])) { place, value in
+        let isAtLinks: Bool = next.starts(with: keys.links)
+        try store.scan(
+            from: next, below: isAtLinks ? IndexKeys.end(of: keys.links) : keys.postings(of: [])
+        ) { place, value in
             guard keyCount < goal, changes.hasRoom else {
                 position = (place, garbageGeneration)
                 return false
             }
             keyCount += 1
+            guard !isAtLinks else {
+                if !ChangeLog.keeps(place, value, marks) { changes.removeLink(at: place) }
+                return true
+            }
             let old = IndexEntry.all(in: value)
             if !old.allSatisfy(counts) { changes.replace(old, at: place, by: old.filter(counts)) }
             return true
+        }
+        if position == nil, marks.keepsChanges, !isAtLinks {
+            position = (keys.links, garbageGeneration)
         }
         guard position == nil else { return }
         marks.sweptGeneration = garbageGeneration

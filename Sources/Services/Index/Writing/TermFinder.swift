@@ -14,8 +14,22 @@ final class TermFinder {
     private let keys: TopicKeys
     /// The names of the indexed headers, which come first among the sorted fields.
     private let headers: [[UInt8]]
-    private let values: FieldReader
-    private let pathCount: Int
+    /// The indexed fields of keys follow them, and then those of values.
+    private let inKeys: PartFields
+    private let inValues: PartFields
+
+    private struct PartFields {
+        let reader: FieldReader
+        /// Their positions among all indexed fields.
+        let numbers: Range<Int>
+
+        init(of part: RecordPart, from first: Int, _ schemas: TopicSchemas) {
+            let paths: [[PathStep]] = schemas.paths[part] ?? []
+            reader = FieldReader(
+                paths, of: part, supplier: TopicSchemas.Supplier(part, schemas), entersArrays: true)
+            numbers = first..<first + paths.count
+        }
+    }
 
     /// Each posting has a copy of the key, so a record gets no more; see ``IndexKeys/overflow``.
     private static let maxPostings: Int = 8000
@@ -23,13 +37,11 @@ final class TermFinder {
     init(_ fields: [IndexedField], _ schemas: TopicSchemas) {
         self.schemas = schemas
         keys = TopicKeys(TopicSchemas.Supplier(.key, schemas))
-        headers = fields.filter { $0.path[0] != "value" }.map {
+        headers = fields.filter { $0.path[0] == "headers" }.map {
             Array($0.path.dropFirst().joined(separator: ".").utf8)
         }
-        values = FieldReader(
-            schemas.paths, of: .value, supplier: TopicSchemas.Supplier(.value, schemas),
-            entersArrays: true)
-        pathCount = schemas.paths.count
+        inKeys = PartFields(of: .key, from: headers.count, schemas)
+        inValues = PartFields(of: .value, from: inKeys.numbers.upperBound, schemas)
     }
 
     /// Throws if the registry must be asked first.
@@ -52,21 +64,29 @@ final class TermFinder {
             record.forEachHeader { if $0.name.equals(name) { last = $0.value?.array } }
             if let last { terms.append(IndexKeys.term(last, ofField: field)) }
         }
-        guard pathCount > 0 else { return terms }
-        if case .bad = try values.read(bytes, of: record) {
-            values.read(printing: bytes) { addValues(in: $0, to: &terms) }
-        } else {
-            addValues(in: bytes, to: &terms)
-        }
+        if !inKeys.numbers.isEmpty { try read(inKeys, in: key, of: record, to: &terms) }
+        if !inValues.numbers.isEmpty { try read(inValues, in: bytes, of: record, to: &terms) }
         return terms
     }
 
-    private func addValues(in bytes: RawSpan, to terms: inout [[UInt8]]) {
+    private func read(
+        _ fields: PartFields, in bytes: RawSpan, of record: borrowing Record,
+        to terms: inout [[UInt8]]
+    ) throws {
+        if case .bad = try fields.reader.read(bytes, of: record) {
+            fields.reader.read(printing: bytes) { add(fields, in: $0, to: &terms) }
+        } else {
+            add(fields, in: bytes, to: &terms)
+        }
+    }
+
+    private func add(_ fields: PartFields, in bytes: RawSpan, to terms: inout [[UInt8]]) {
+        let values: FieldReader = fields.reader
         var further: Set<[UInt8]> = []
-        for path in 0..<pathCount {
+        for (path, number) in fields.numbers.enumerated() {
             _ = values.any(path, in: bytes) { value in
                 FieldTerm.all(of: value, by: values) { found in
-                    let term = IndexKeys.term(found, ofField: headers.count + path)
+                    let term = IndexKeys.term(found, ofField: number)
                     if terms.count == Self.maxPostings { terms.append(IndexKeys.overflow) }
                     if terms.count < Self.maxPostings || further.insert(term).inserted {
                         terms.append(term)

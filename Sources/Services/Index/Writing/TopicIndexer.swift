@@ -161,16 +161,33 @@ final class TopicIndexer {
         }
         let before = mark.next
         mark.follow(log)
-        defer { marks.partitions[partition] = mark }
+        var firstChange: Offset = max(
+            mark.firstChange, log.cleanedInTier, replica.cleanedTo ?? .zero)
+        defer {
+            if marks.keepsChanges, firstChange > mark.firstChange {
+                mark.firstChange = firstChange
+                marks.garbageGeneration += 1
+            }
+            marks.partitions[partition] = mark
+        }
         do throws(ReadError) {
             if mark.next < log.end {
                 let hasFields = !marks.fields.isEmpty
+                let history: ChangeLog? =
+                    marks.keepsChanges ? ChangeLog(keys, partition: partition, run: mark.run) : nil
+                let page = try page(of: replica, log, at: mark.next)
+                if history != nil, page.lacksRecords {
+                    firstChange = max(
+                        firstChange, replica.compactedEndOfSources(now: broker.wallTime))
+                }
                 mark.next = try read(
-                    replica, log, from: mark.next, inRun: mark.run, on: broker, wake
+                    page, log, from: mark.next, inRun: mark.run, on: broker, wake
                 ) {
                     [mark] record, header, terms in
                     guard changes.hasRoom else { return false }
-                    changes.add(record, of: header, mark, terms: terms, hasFields: hasFields)
+                    changes.add(
+                        record, of: header, mark, terms: terms, hasFields: hasFields,
+                        history: history)
                     return true
                 }
             }
@@ -200,7 +217,8 @@ final class TopicIndexer {
         let hasFields = !marks.fields.isEmpty
         var lacksKey = false
         do throws(ReadError) {
-            let next = try read(replica, log, from: start, inRun: mark.run, on: broker, wake) {
+            let page = try page(of: replica, log, at: start)
+            let next = try read(page, log, from: start, inRun: mark.run, on: broker, wake) {
                 record, header, terms in
                 guard changes.hasRoom, header.baseOffset.advanced(by: record.offsetDelta) < end
                 else { return false }
@@ -222,18 +240,23 @@ final class TopicIndexer {
         }
     }
 
+    private func page(of replica: Replica, _ log: StableRecords, at start: Offset) throws(ReadError)
+        -> StablePage
+    {
+        guard context.store.mayGrow else {
+            throw .permanent("the disk of the index is nearly full")
+        }
+        return try StablePage(of: replica, log, at: start, maxBytes: IndexChanges.usualBytes)
+    }
+
     /// Passes the records of a page with their terms to `take`, and returns where to go on.
     ///
     /// It stops at a record that `take` refuses, or for whose schema it must ask the registry.
     private func read(
-        _ replica: Replica, _ log: StableRecords, from start: Offset, inRun run: Int32,
+        _ page: StablePage, _ log: StableRecords, from start: Offset, inRun run: Int32,
         on broker: BrokerCore, _ wake: @escaping @Sendable () -> Void,
         _ take: (borrowing Record, RecordBatchHeader, [[UInt8]]) -> Bool
     ) throws(ReadError) -> Offset {
-        guard context.store.mayGrow else {
-            throw .permanent("the disk of the index is nearly full")
-        }
-        let page = try StablePage(of: replica, log, at: start, maxBytes: IndexChanges.usualBytes)
         var lacksSchema = false
         let next = try page.read { record, header, offset in
             schemas.position = (run, offset)

@@ -49,8 +49,8 @@ final class TopicSchemas {
         var problem: String?
     }
 
-    /// The paths of the indexed fields in values.
-    let paths: [[PathStep]]
+    /// The paths of the indexed fields in keys and in values.
+    let paths: [RecordPart?: [[PathStep]]]
     var used: UsedSchemas
     /// The record that is being read.
     var position: (run: Int32, offset: Offset) = (0, .zero)
@@ -62,8 +62,8 @@ final class TopicSchemas {
     private var validation: SchemaValidation?
     /// For each run, the offset that the next question will cover.
     private var unasked: [Int32: Offset] = [:]
-    /// What the values of each schema inherit, and a hash of the ids of the versions that say so.
-    private var inheritances: [SchemaIdentifier: (versions: Int, facts: [String])] = [:]
+    /// What the fields of each schema inherit, and a hash of the ids of the versions that say so.
+    private var inheritances: [UsedSchemas.Use: (versions: Int, facts: [String])] = [:]
 
     /// Binary data can name any number of missing schemas, and only so many are noted one by one.
     private static let maxMissing: Int = 64
@@ -71,8 +71,9 @@ final class TopicSchemas {
     init(of topic: String, _ marks: TopicMarks) {
         self.topic = topic
         used = marks.schemas
-        paths = marks.fields.filter { $0.path[0] == "value" }.map { field in
-            field.path.dropFirst().map { .member(Array($0.utf8)) }
+        paths = Dictionary(grouping: marks.fields) { RecordPart(rawValue: $0.path[0]) }.mapValues {
+            fields in
+            fields.map { $0.path.dropFirst().map { .member(Array($0.utf8)) } }
         }
     }
 
@@ -175,15 +176,13 @@ final class TopicSchemas {
         }
         let own = try schemas.schema(identifier).registered
         let versions = try schemas.lineage(of: identifier).map { $0.registered.id ?? 0 }
-        let facts = [own.guid?.text ?? own.text, String(try schemas.owns(identifier))]
-        guard use.part == .value else {
-            return Self.hash(facts + versions.prefix { $0 != own.id }.map { String($0) })
-        }
-        if inheritances[identifier]?.versions != versions.hashValue {
+        var facts = [own.guid?.text ?? own.text, String(try schemas.owns(identifier))]
+        if use.part == .key { facts += versions.prefix { $0 != own.id }.map { String($0) } }
+        if let paths = paths[use.part], inheritances[use]?.versions != versions.hashValue {
             let lineage = try schemas.lineage(of: identifier, recordName: nil)
-            inheritances[identifier] = (versions.hashValue, lineage?.inheritance(of: paths) ?? [])
+            inheritances[use] = (versions.hashValue, lineage?.inheritance(of: paths) ?? [])
         }
-        return Self.hash(facts + (inheritances[identifier]?.facts ?? []))
+        return Self.hash(facts + (inheritances[use]?.facts ?? []))
     }
 
     /// Never returns ``UsedSchemas/missing``.

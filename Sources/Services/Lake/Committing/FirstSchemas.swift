@@ -53,7 +53,7 @@ extension MetadataImage {
         else { return [] }
         return [RecordPart.value, .key].filter { part in
             let mode = ColumnMode(rawValue: part == .key ? settings.key : settings.value)
-            return mode == .auto || mode == .schema || mode == .latest
+            return mode?.usesSchemas == true
         }
     }
 }

@@ -4,7 +4,7 @@ import ClusterMetadata
 import Configuration
 import Fields
 import Iceberg
-import LakeColumns
+package import LakeColumns
 import SchemaClient
 import SchemaCore
 import SchemaFormats
@@ -17,45 +17,8 @@ import ServiceToolkit
 /// The registry catches up after the records became stable, and a schema is registered before its records are written. So
 /// a record whose schema is missing is invalid, and waiting would not help.
 struct TableSchemas {
-    /// What the suppliers throw until the registry has caught up.
-    private struct NotFetched: Error {}
-
-    private final class Supplier: TableSupplier {
-        var schemas: Result<PartSchemas, any Error> = .failure(NotFetched())
-        private var lineages = SharedLineages()
-
-        func schema(_ identifier: SchemaIdentifier, mustBelong: Bool) throws -> SchemaLookup {
-            try schemas.get().schema(identifier, mustBelong: mustBelong)
-        }
-
-        func belongsToTopic(_ identifier: SchemaIdentifier, recordName: String?) throws -> Bool {
-            try schemas.get().owns(identifier)
-        }
-
-        func lineage(of identifier: SchemaIdentifier, recordName: String?) throws -> Lineage? {
-            lineages.lineage(of: identifier, among: try schemas.get().lineage(of: identifier))
-        }
-
-        func versions() throws -> [SubjectVersion] {
-            let schemas = try schemas.get()
-            do throws(RegistryError) {
-                let latest = try schemas.latest()
-                let id: Int32 = latest.registered.id ?? 0
-                let earlier: [SubjectVersion] = try schemas.lineage(of: .id(id)).compactMap {
-                    guard let own = $0.registered.id, own != id, let time = $0.registered.timestamp
-                    else { return nil }
-                    return ($0.schema, own, time)
-                }
-                return earlier + [(latest.schema, id, latest.registered.timestamp ?? 0)]
-            } catch {
-                guard error.isUnusable else { throw error }
-                throw SchemaError(error.description)
-            }
-        }
-    }
-
-    private let key = Supplier()
-    private let value = Supplier()
+    private let key = SubjectSupplier()
+    private let value = SubjectSupplier()
     private let topicID: Uuid
     private let columns: TableColumns
     private let lake: Lake
@@ -96,7 +59,7 @@ struct TableSchemas {
 
     /// Waits for the registry if a supplier's error calls for that, and otherwise throws it as a ``LakeError``.
     func recover(from error: any Error) async throws {
-        guard error is NotFetched else {
+        guard error is SubjectSupplier.NotFetched else {
             throw error as? LakeError
                 ?? .transient("the schema registry is not available: \(error)")
         }
@@ -112,22 +75,21 @@ struct TableSchemas {
             throw LakeError.transient("broker \(broker.nodeID) does not know the topic")
         }
         let fetched = try await lake.runner.result { registry.schemas(on: broker, $0) }
-        let settings = broker.configuration(of: topic).validation
         for (part, supplier) in [(RecordPart.key, key), (.value, value)] {
-            let wanted = part == .key ? settings.keyStrategy : settings.valueStrategy
-            let strategy =
-                columns.mapping > 1 && Self.follows(wanted, on: broker) ? wanted : .topicName
-            supplier.schemas = fetched.map {
-                PartSchemas(part, of: topic.name, strategy, $0.catalog)
+            switch fetched {
+            case .success(let registry):
+                supplier.use(registry, for: part, of: topic, mapping: columns.mapping, on: broker)
+            case .failure(let answer):
+                supplier.schemas = .failure(
+                    LakeError.transient("the schema registry is not available: \(answer.message)"))
             }
-            .mapError { LakeError.transient("the schema registry is not available: \($0.message)") }
         }
     }
 }
 
 extension ColumnModes {
     /// Parses the column modes of keys and values from their names in the settings.
-    init(key: String, value: String) throws(LakeError) {
+    package init(key: String, value: String) throws(LakeError) {
         guard let keys = ColumnMode(rawValue: key), let values = ColumnMode(rawValue: value) else {
             throw .permanent("a broker does not know the modes \(key) and \(value); upgrade it")
         }

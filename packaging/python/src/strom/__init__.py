@@ -1,9 +1,11 @@
 """A Kafka broker for each test."""
 
 from strom import lake
+from strom._api import ApiError
 from strom._broker import Broker, BrokerError, Setting
 from strom._cluster import Cluster
 from strom._fixture import Fixture
 from strom._index import Index, LookupFailed
+from strom._rows import read
 
-__all__ = ["Broker", "BrokerError", "Cluster", "Fixture", "Index", "LookupFailed", "Setting", "lake"]
+__all__ = ["ApiError", "Broker", "BrokerError", "Cluster", "Fixture", "Index", "LookupFailed", "Setting", "lake", "read"]

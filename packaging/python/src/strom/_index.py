@@ -5,14 +5,12 @@ from __future__ import annotations
 import base64
 import datetime
 import decimal
-import http.client
 import json
-import time
-import urllib.error
 import urllib.parse
-import urllib.request
 import uuid
 from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional, Tuple, Union
+
+from strom._api import ApiError, call
 
 Record = Dict[str, Any]
 Key = Union[str, bytes, int, uuid.UUID]
@@ -20,12 +18,8 @@ Offsets = Optional[Mapping[int, int]]
 MOST_KEYS = 1000
 
 
-class LookupFailed(Exception):
+class LookupFailed(ApiError):
     """The broker has refused a look-up. `status` is that of HTTP, or 0 if no answer came."""
-
-    def __init__(self, status: int, message: str) -> None:
-        super().__init__(message)
-        self.status: int = status
 
 
 class Index:
@@ -103,19 +97,7 @@ class Index:
             cursor = page["cursor"]
 
     def _ask(self, query: Mapping[str, str], body: Optional[bytes] = None) -> Any:
-        request = urllib.request.Request(f"{self._url}?{urllib.parse.urlencode(query, quote_via=urllib.parse.quote)}", body, self._headers)
-        deadline = time.monotonic() + self._timeout
-        while True:
-            try:
-                with urllib.request.urlopen(request, timeout=self._timeout) as answer:
-                    return json.load(answer)
-            except urllib.error.HTTPError as error:
-                with error:
-                    if error.code not in (429, 503) or time.monotonic() >= deadline:
-                        raise LookupFailed(error.code, _reason(error.read())) from None
-            except (OSError, http.client.HTTPException) as error:
-                raise LookupFailed(0, f"{self._url} does not answer: {error}") from error
-            time.sleep(0.25)
+        return json.loads(call(self._url, query, body, self._headers, self._timeout, LookupFailed)[0])
 
 
 def _waiting(offsets: Offsets) -> Dict[str, str]:
@@ -126,11 +108,3 @@ def _base64(key: Union[str, bytes]) -> str:
     if not isinstance(key, (str, bytes)):
         raise TypeError(f"expected str or bytes, not {type(key).__name__}")
     return base64.b64encode(key.encode() if isinstance(key, str) else key).decode()
-
-
-def _reason(body: bytes) -> str:
-    try:
-        error = json.loads(body)["error"]
-        return ". ".join(filter(None, (error["message"], error["advice"])))
-    except (ValueError, KeyError, TypeError):
-        return body[:300].decode(errors="replace")

@@ -135,9 +135,26 @@ package struct TableColumns: Equatable, Sendable {
     package mutating func begin(_ part: RecordPart, with schema: any Schema, taken: [String]) {
         guard mapping > 1, self[part].isEmpty,
             var first = try? source(schema, for: SchemaUse(part, nil), lineage: nil),
-            (try? (schema as? ProtobufSchema)?.message(at: [1])) == nil
+            Self.hasOneRoot(schema)
         else { return }
         self = (try? placing(&first.root, of: part, taken: taken)) ?? self
+    }
+
+    /// Adds the columns of all versions of a part's subject, with the same exception.
+    package mutating func evolve(
+        forVersionsOf part: RecordPart, by supplier: any TableSupplier, taken: [String],
+        widens: Bool
+    ) throws {
+        let versions: [SubjectVersion]
+        do { versions = try supplier.versions() } catch is SchemaError { return }
+        for version in versions where Self.hasOneRoot(version.schema) {
+            try evolve(
+                for: SchemaUse(part, .id(version.id)), by: supplier, taken: taken, widens: widens)
+        }
+    }
+
+    private static func hasOneRoot(_ schema: any Schema) -> Bool {
+        (try? (schema as? ProtobufSchema)?.message(at: [1])) == nil
     }
 
     func lineage(for use: SchemaUse, from supplier: any TableSupplier) throws -> Lineage? {

@@ -127,10 +127,6 @@ struct ImportTransaction {
         _ request: Request, about id: String, _ client: KafkaClient,
         code: (Request.Response) -> Int16
     ) throws -> Request.Response {
-        try client.withCoordinator(ofTransaction: id) { broker throws(ClientError) in
-            let response = try client.ask(request, of: .broker(broker), atMost: 3)
-            try client.check(code(response), "transactional ID \(id)", nil)
-            return response
-        }
+        try client.ask(request, ofCoordinatorOf: id, atMost: 3, code: code)
     }
 }

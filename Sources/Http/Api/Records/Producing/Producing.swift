@@ -64,7 +64,7 @@ enum Producing {
 
     private static func refusal(_ error: any Error, of index: Int) -> ApiError {
         var refusal =
-            ApiError(encoding: error)
+            ApiError(error)
         refusal.message = "records[\(index)]: \(refusal.message)"
         return refusal
     }

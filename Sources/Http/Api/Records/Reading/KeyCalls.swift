@@ -70,7 +70,7 @@ final class KeyCalls {
     /// Sends a look-up to the partition leaders, unless the local index can answer for all partitions.
     ///
     /// The local shortcut bypasses the Kafka request path, which enforces quotas, so it is used only if there are none.
-    private static func ask(_ request: LookUpKeysRequest, for call: ApiCall) throws
+    static func ask(_ request: LookUpKeysRequest, for call: ApiCall) throws
         -> [LookUpKeysResponse]
     {
         let broker = call.broker
@@ -96,7 +96,7 @@ final class KeyCalls {
     private func one() throws -> HttpAnswer {
         var known: FoundKey?
         text += "{\"record\":".utf8
-        try find([try Self.checked(call.parameters[1])]) { found in
+        try reader.find([try Self.checked(call.parameters[1])], by: speller) { found in
             known = found
             try write(found)
         }
@@ -129,7 +129,7 @@ final class KeyCalls {
             return text
         }
         text += "{\"records\":[".utf8
-        try find(keys, list)
+        try reader.find(keys, by: speller, list)
         text += "]".utf8
         return answer()
     }
@@ -171,10 +171,6 @@ final class KeyCalls {
                 advice: "Send them with keyFormat=base64.")
         }
         return given
-    }
-
-    private func find(_ keys: [String], _ show: (FoundKey) throws -> Void) throws {
-        do { try reader.find(keys, by: speller, show) } catch { throw ApiError(encoding: error) }
     }
 
     /// Appends a record to the open JSON array.

@@ -10,8 +10,7 @@ extension RecordQuery {
     /// The refusal thus does not depend on the value that is sought.
     func checkOpen(_ field: IndexedField, in reader: KeyReader) throws {
         guard masks.contains(where: { $0.first == field.path.first }) else { return }
-        var isHidden: Bool
-        do { isHidden = try lens.hides(field) } catch { throw ApiError(encoding: error) }
+        var isHidden: Bool = try lens.hides(field)
         if !isHidden {
             _ = try reader.page(KeySearch(), at: [], limit: 1) {
                 isHidden = try hides(field, in: $0) == true

@@ -8,20 +8,20 @@ package struct FilterError: Error, Equatable, CustomStringConvertible {
 }
 
 /// The tokenizer of the filter language; it skips the white space after each token.
-struct FilterReader {
+package struct FilterReader {
     private let bytes: [UInt8]
-    private(set) var position: Int = 0
+    package private(set) var position: Int = 0
     /// The position after the last token, before its white space.
     private var end: Int = 0
 
     /// The limit on nested conditions and on the levels of a path, which bounds the recursion.
-    static let maxDepth: Int = 32
+    package static let maxDepth: Int = 32
     /// The limit on the fields of a filter or a list, which bounds the work for each record.
-    static let maxFields: Int = 64
+    package static let maxFields: Int = 64
     /// The limit on the text of a filter, which bounds the work of parsing it.
     private static let maxTextBytes: Int = 4096
 
-    init(_ text: String) throws(FilterError) {
+    package init(_ text: String) throws(FilterError) {
         bytes = Array(text.utf8)
         guard bytes.count <= Self.maxTextBytes else {
             throw error("the limit is \(Self.maxTextBytes) bytes", at: Self.maxTextBytes)
@@ -29,7 +29,7 @@ struct FilterReader {
         advance(to: 0)
     }
 
-    var isAtEnd: Bool { position == bytes.count }
+    package var isAtEnd: Bool { position == bytes.count }
 
     /// The letters and digits that come next.
     var nextWord: String {
@@ -37,17 +37,19 @@ struct FilterReader {
     }
 
     /// The text of the tokens read since `start`.
-    func text(from start: Int) -> String { String(decoding: bytes[start..<end], as: UTF8.self) }
+    package func text(from start: Int) -> String {
+        String(decoding: bytes[start..<end], as: UTF8.self)
+    }
 
-    func error(_ reason: String, at place: Int? = nil) -> FilterError {
+    package func error(_ reason: String, at place: Int? = nil) -> FilterError {
         let before = bytes.prefix(place ?? position).count { $0 & 0xc0 != 0x80 }
         return FilterError(reason: reason, position: before + 1)
     }
 
-    func expected(_ what: String) -> FilterError { error("expected \(what)") }
+    package func expected(_ what: String) -> FilterError { error("expected \(what)") }
 
     /// Consumes the token if it comes next; a word must match as a whole, in upper or lower case.
-    mutating func take(_ token: String) -> Bool {
+    package mutating func take(_ token: String) -> Bool {
         let isWord = token.utf8.allSatisfy(Self.isInWord)
         let rest = bytes[position...]
         let next = isWord ? rest.prefix(while: Self.isInWord) : rest.prefix(token.utf8.count)
@@ -56,11 +58,12 @@ struct FilterReader {
         return true
     }
 
-    mutating func require(_ token: String) throws(FilterError) {
+    package mutating func require(_ token: String) throws(FilterError) {
         guard take(token) else { throw expected(token) }
     }
 
-    mutating func name() throws(FilterError) -> [UInt8] {
+    /// Reads a word, or a name in double quotes or backticks.
+    package mutating func name() throws(FilterError) -> [UInt8] {
         if let name = try quoted(by: "\"`") { return name }
         let word = Array(nextWord.utf8)
         guard !word.isEmpty else { throw expected("a field") }
@@ -69,7 +72,7 @@ struct FilterReader {
     }
 
     /// Reads a text in one of the quotation `marks`, where a doubled mark stands for itself; nil if none comes next.
-    mutating func quoted(by marks: String = "'\"") throws(FilterError) -> [UInt8]? {
+    package mutating func quoted(by marks: String = "'\"") throws(FilterError) -> [UInt8]? {
         guard !isAtEnd, marks.utf8.contains(bytes[position]) else { return nil }
         let mark = bytes[position]
         var text: [UInt8] = []
@@ -84,6 +87,9 @@ struct FilterReader {
         }
         throw error("this quote is not closed")
     }
+
+    /// Reads a number, as its text; nil if none comes next.
+    package mutating func numberText() -> [UInt8]? { number()?.bytes }
 
     mutating func number() -> Literal? {
         let text = bytes[position...].prefix { Self.isInWord($0) || "+-.".utf8.contains($0) }

@@ -23,6 +23,8 @@ package struct TransactionLogValue: TypedMessage {
     package var transactionStartTimestampMs: Int64 = 0
     /// In versions 1+.
     package var clientTransactionVersion: Int16 = 0
+    /// In versions 1+.
+    package var preparedTimestampMs: Int64 = -1
 
     package init() {}
 
@@ -43,6 +45,7 @@ package struct TransactionLogValue: TypedMessage {
                 case 1: nextProducerId = reader.int64()
                 case 2: clientTransactionVersion = reader.int16()
                 case 3: nextProducerEpoch = reader.int16()
+                case 10000: preparedTimestampMs = reader.int64()
                 default: break
                 }
             }
@@ -78,6 +81,11 @@ package struct TransactionLogValue: TypedMessage {
             if nextProducerEpoch != -1 {
                 writer.begin(3, &tags)
                 writer.int16(nextProducerEpoch)
+                writer.end(&tags)
+            }
+            if preparedTimestampMs != -1 {
+                writer.begin(10000, &tags)
+                writer.int64(preparedTimestampMs)
                 writer.end(&tags)
             }
         }

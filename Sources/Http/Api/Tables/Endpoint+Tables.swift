@@ -1,0 +1,23 @@
+extension Endpoint {
+    /// Reading topics as tables, for Flink, Spark and Python.
+    static var tables: [Endpoint] {
+        let cache: ColumnsCache = ColumnsCache()
+        let read: [String] = ["topicId", "columns", "filter", "badRecords"]
+        let paged: [String] =
+            read + ["from", "to", "changes", "snapshotOffset", "logVersion", "maxWaitMs"]
+        return [
+            Endpoint("GET", "/topics/{topic}/table", query: ["topicId", "time"], lane: .rows) {
+                .json(try TableDescription(OpenTable($0, cache)).json())
+            },
+            Endpoint(
+                "GET", "/topics/{topic}/partitions/{partition}/rows", query: paged, lane: .rows
+            ) {
+                try PartitionRows(OpenTable($0, cache)).answer()
+            },
+            Endpoint("POST", "/topics/{topic}/lookups", query: read, lane: .lookups, changes: false)
+            {
+                try RowLookup(OpenTable($0, cache)).answer()
+            },
+        ]
+    }
+}

@@ -1,0 +1,190 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import KafkaClient
+import KafkaProtocol
+import LakeColumns
+import LakeService
+import Parquet
+import RecordScanning
+import RecordText
+import RowPages
+import SchemaFormats
+import SchemaRegistry
+import SchemaService
+
+/// A topic as a table, for one call: it finds the columns, and turns records into rows.
+///
+/// The columns are those of the topic's lake table, if it has one. To these come the fields of all versions of its
+/// subjects, and of any other schema that a record turns out to have. READ on the topic suffices, as for the lake.
+final class OpenTable {
+    let call: ApiCall
+    let topic: TopicImage
+    let overrides: [String: String]
+    let modes: ColumnModes
+    /// Whether a record replaces the row of its key.
+    let isKeyed: Bool
+    let memory: ReservedMemory
+    /// They are known after ``loadColumns(likeSnapshot:)``.
+    private(set) var columns: TableColumns = TableColumns()
+    private let settings: TableConfiguration
+    private let lakeTable: LakeTable?
+    private let cache: ColumnsCache
+    private var origin: ColumnsCache.Origin?
+    private var loadedSnapshot: TableSnapshot?
+    private let keys: SubjectSupplier = SubjectSupplier()
+    private let values: SubjectSupplier = SubjectSupplier()
+
+    /// Arrow's offsets have 32 bits, and a client holds an answer whole.
+    private static let maxRowBytes: Int = 128 << 20
+
+    init(_ call: ApiCall, _ cache: ColumnsCache) throws {
+        let name: String = call.parameters[0]
+        try call.requireRead(of: name)
+        let image: MetadataImage = call.broker.image
+        guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
+        overrides = image.overrides(of: .topic(name))
+        settings = TableConfiguration(assuming: overrides)
+        modes = try ColumnModes(key: settings.key, value: settings.value)
+        isKeyed =
+            TopicSettings.keepsChanges(overrides)
+            || settings.shape(
+                isCompacted: call.broker.configuration(of: topic).cleanupPolicy.contains(.compact)
+            ).isUpsert
+        lakeTable = image.lakeTables[topic: topic.id].flatMap {
+            $0.state == .dropped || $0.pointer.version == 0 ? nil : $0
+        }
+        memory = ReservedMemory { try call.hold($0) }
+        self.call = call
+        self.topic = topic
+        self.cache = cache
+        if let id = call.query.text("topicId") { try require(id: Uuid(id)) }
+    }
+
+    /// Refuses to go on with another topic of the same name.
+    func require(id: Uuid?) throws {
+        guard id != topic.id else { return }
+        throw ApiError(
+            410, "topic \(topic.name) was deleted and created again",
+            advice: "Offsets of the former topic mean nothing in this one. Read it from its start.")
+    }
+
+    func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? keys : values }
+
+    /// Nil if the topic has no lake table.
+    func snapshot() throws -> TableSnapshot? {
+        if loadedSnapshot == nil, let lakeTable {
+            loadedSnapshot = try call.broker.service(LakeService.self)?.snapshot(
+                of: lakeTable, on: call.broker)
+        }
+        return loadedSnapshot
+    }
+
+    /// Has the registry catch up, and finds the columns; with `likeSnapshot` their ids are those of ``snapshot()``.
+    ///
+    /// Call it after the records were fetched. A schema is registered before its records, so one that is still missing then
+    /// does not exist.
+    func loadColumns(likeSnapshot: Bool = false) throws {
+        guard
+            case .success(let registry)? = call.answerOfRegistry({ $0.schemas(on: call.broker, $1) }
+            )
+        else {
+            throw ApiError(
+                503, "the schema registry is not available",
+                advice: "GET /api/v1/cluster shows what is wrong.")
+        }
+        let revision: Int = call.broker.service(RegistryService.self)?.revision ?? 0
+        let origin = ColumnsCache.Origin(
+            settings: overrides, registryRevision: revision, lakeVersion: lakeTable?.pointer.version
+        )
+        let isCurrent: Bool = self.origin == origin
+        let known: TableColumns? =
+            likeSnapshot ? nil : isCurrent ? columns : cache.columns(of: topic.id, from: origin)
+        self.origin = origin
+        columns =
+            try known ?? snapshot()?.columns
+            ?? TableColumns(mapping: settings.mapping ?? 2, unwraps: settings.unwraps)
+        for part in RecordPart.allCases {
+            supplier(of: part).use(
+                registry, for: part, of: topic, mapping: columns.mapping, on: call.broker)
+        }
+        guard known == nil else { return }
+        // No file may have a column with the id of one that only readers know.
+        columns.skipIDs(upTo: 1 << 28)
+        columns.evolve(for: modes)
+        for (part, mode) in [(RecordPart.value, modes.value), (.key, modes.key)]
+        where mode.usesSchemas {
+            try columns.evolve(
+                forVersionsOf: part, by: supplier(of: part), taken: takenNames, widens: widens)
+        }
+        cache.keep(columns, of: topic.id, from: origin)
+    }
+
+    private var takenNames: [String] { RowPage.ownFields.map(\.name) }
+
+    private var widens: Bool { settings.formats.allSatisfy { $0 == "iceberg" } }
+
+    /// Lets `fill` add records to a page; it begins again with a new page after a record that needed more columns.
+    func page(_ fill: (RowPage) throws -> Void) throws -> RowPage {
+        while true {
+            let page: RowPage = RowPage(columns, modes: modes, supplier) { [memory] byteCount in
+                guard byteCount <= Self.maxRowBytes else {
+                    throw ApiError(
+                        413, "the rows are too large for one answer",
+                        advice: "Ask for fewer at a time.")
+                }
+                // The rows, Arrow's buffers and the answer exist at the same time.
+                try memory.need(3 * byteCount, for: .page)
+            }
+            do {
+                try fill(page)
+                return page
+            } catch let missing as MissingColumns {
+                let before: TableColumns = columns
+                try columns.evolve(
+                    for: missing.use, by: supplier(of: missing.use.part), taken: takenNames,
+                    widens: widens)
+                guard columns != before, !call.isAbandoned, let origin else {
+                    throw ApiError(
+                        503, "a schema of topic \(topic.name) is changing", advice: "Try again.")
+                }
+                cache.keep(columns, of: topic.id, from: origin)
+            }
+        }
+    }
+
+    /// Fetches committed records of a partition under the caller's rights and quotas.
+    func fetch(_ partition: Int32, from offset: Offset, maxBytes: Int, waitingMs: Int32 = 0) throws
+        -> FetchedRecords
+    {
+        var lack: (any Error)?
+        do {
+            return try call.client.fetch(
+                topic: topic.name, partition: partition, from: offset, maxWaitMs: waitingMs,
+                maxBytes: Int32(maxBytes), isolation: .readCommitted
+            ) { [memory] size in
+                do { try memory.need(size, for: .fetched) } catch { lack = error }
+                return lack == nil
+            }
+        } catch {
+            throw lack ?? error
+        }
+    }
+
+    /// Adds the fetched records in a range until the page is full, and returns the offset at which to go on.
+    func add(
+        _ fetched: borrowing FetchedRecords, in range: Range<Offset>, of partition: Int32,
+        to page: RowPage
+    ) throws -> Offset {
+        try fetched.read(range, reserving: memory) { found, record in
+            let place = RowPlace(
+                partition: partition, leaderEpoch: found.leaderEpoch.rawValue,
+                offset: found.offset.rawValue, timestamp: found.timestamp)
+            let change: RowPage.Change =
+                try !isKeyed ? .insert : page.deletes(record, at: place) ? .delete : .updateAfter
+            try page.add(record, at: place, as: change, causedBy: place)
+            return !page.isFull
+        }
+    }
+}

@@ -1,0 +1,130 @@
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import Encoding
+import Fields
+import KafkaMessages
+import LakeColumns
+import LakeService
+import RecordScanning
+import RecordText
+import RowPages
+import SchemaClient
+import SchemaFormats
+import ServiceMessages
+import Syscalls
+
+/// Looks up the current rows for a batch of typed keys, or of values of an indexed column.
+final class RowLookup {
+    private let table: OpenTable
+    private let reader: KeyReader
+    private let names: [String]
+    /// The lists of values with their positions in the request; those with a null find nothing, and are left out.
+    private let wanted: [(index: Int, values: [JSON])]
+    private var found: [(index: Int, key: [UInt8], hit: LookUpKeysResponse.Hits)] = []
+    private var foundBytes: Int = 0
+
+    init(_ table: OpenTable) throws {
+        let body: JSON = try table.call.body()
+        let names: [String] = try BodyValue(body).object(["by", "values"])["by"].items().map {
+            try $0.text()
+        }
+        let most: Int = LookUpKeysRequest.maxKeys
+        guard let lists = body["values"]?.items, lists.count <= most,
+            lists.allSatisfy({ $0.items?.count == names.count })
+        else {
+            throw ApiError(
+                400,
+                "values must be at most \(most) lists, each with a value for each column of `by`")
+        }
+        self.table = table
+        self.names = names
+        wanted = lists.enumerated().map { ($0, $1.items ?? []) }.filter { !$0.1.contains(.null) }
+        reader = KeyReader(of: table.topic.name) { [call = table.call] in
+            try KeyCalls.ask($0, for: call)
+        }
+    }
+
+    func answer() throws -> HttpAnswer {
+        try table.loadColumns()
+        try RowSelection.learningColumns(of: table) {
+            _ = try (names + ["__key"]).map(RowSelection(of: table).column)
+        }
+        if names == ["__key"] {
+            try find(wanted.map { ($0.index, $0.values[0].plainText) }, as: .base64)
+        } else if names.sorted() == table.keyNames.sorted() {
+            try findTypedKeys()
+        } else if let indexed = table.indexedColumns.first(where: { [$0.name] == names }) {
+            try reader.find(wanted.map { $0.values[0].plainText }, in: indexed.field.name) {
+                try keep($1, for: wanted[$0].index)
+            }
+        } else {
+            throw ApiError(
+                409, "topic \(table.topic.name) has no index on \(names.joined(separator: ", "))",
+                advice: "Look up its whole key, or one column that its setting strom.index names.")
+        }
+        try table.loadColumns()
+        return try RowSelection.answer(of: table, extra: ["__lookup"]) { page in
+            for (index, key, hit) in found {
+                page.lookup = Int32(index)
+                try hit.show(key: key, in: hit.partition) { record, place in
+                    if try !page.deletes(record, at: place) {
+                        try page.add(record, at: place, as: .insert, causedBy: place)
+                    }
+                }
+            }
+        }
+    }
+
+    private func keep(_ result: FoundKey, for index: Int) throws {
+        guard let hit = result.current else { return }
+        foundBytes += 256 + hit.body.count + (hit.key ?? result.key).count
+        try table.memory.need(foundBytes, for: .record)
+        found.append((index, hit.key ?? result.key, hit))
+    }
+
+    private func findTypedKeys() throws {
+        let columns: [Column] = names.flatMap { name in
+            table.keyColumns.filter { $0.name == name }.map(\.column)
+        }
+        let members: [String] = columns.map { $0.sourceNames.last ?? $0.name }
+        let isStruct: Bool = table.columns[.key][0].kind == .record
+        let hasSubject: Bool =
+            try table.modes.key.usesSchemas
+            && !table.supplier(of: .key).schemas.get().versions().isEmpty
+        let keys: [(Int, String)] = wanted.map { index, values in
+            let key: JSON = isStruct ? .object(Array(zip(members, values))) : values[0]
+            return (index, hasSubject ? key.text : key.plainText)
+        }
+        // A column is wider than Avro's `int` or an enum, so such a value can have its type and still be no key.
+        let mayMisfit: Bool = wanted.allSatisfy { _, values in
+            zip(columns, values).allSatisfy {
+                $0.kind == .long ? $1.integer != nil : $0.kind == .string && $1.string != nil
+            }
+        }
+        try find(keys, as: hasSubject ? .schema : .plain(.text), skipsMisfits: mayMisfit)
+    }
+
+    private func find(
+        _ keys: [(index: Int, text: String)], as notation: KeyNotation, skipsMisfits: Bool = false
+    ) throws {
+        let speller = KeySpeller(notation, schemaID: nil) { [table] in
+            try table.supplier(of: .key).schemas.get()
+        }
+        var rest = keys[...]
+        do {
+            try reader.find(keys.map(\.text), by: speller) {
+                try keep($0, for: rest.removeFirst().index)
+            }
+        } catch is Failure where skipsMisfits && notation == .schema && rest.count == keys.count {
+            for key in keys where keys.count > 1 {
+                try find([key], as: notation, skipsMisfits: true)
+            }
+        }
+    }
+}
+
+extension JSON {
+    /// A string without its quotes, and any other value as JSON.
+    fileprivate var plainText: String { string ?? text }
+}

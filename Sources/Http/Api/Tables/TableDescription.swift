@@ -1,0 +1,178 @@
+import Administration
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import Encoding
+import Fields
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import LakeColumns
+import LakeService
+import Parquet
+import RowPages
+import SchemaFormats
+
+/// All that an engine needs for planning a query on a topic: its columns, its key, its offsets and its size.
+struct TableDescription {
+    private let table: OpenTable
+    private let leaders: TopicLeaders
+    private let logs: [Range<Offset>]
+    private let sample: TableSample
+    private var urls: [(String, JSON)] = []
+    /// What its leader says of each partition.
+    private var facts: [Int32: DescribeTableResponse.Partitions] = [:]
+
+    init(_ table: OpenTable) throws {
+        self.table = table
+        leaders = try TopicLeaders(of: table.topic.name, by: table.call.client)
+        try table.require(id: leaders.id)
+        logs = try leaders.stableRanges()
+        sample = try TableSample(of: table, logs)
+        var request: DescribeTableRequest = DescribeTableRequest()
+        request.topic = table.topic.name
+        for leader in Set(leaders.leaders).sorted() {
+            let response: DescribeTableResponse = try leaders.client.ask(
+                request, of: .broker(leader))
+            try leaders.client.check(response.errorCode, "topic \(request.topic)", nil)
+            if !response.apiUrl.isEmpty { urls.append(("\(leader)", .string(response.apiUrl))) }
+            for entry in response.partitions
+            where leaders.partitions ~= entry.index && leaders.leaders[Int(entry.index)] == leader {
+                facts[entry.index] = entry
+            }
+        }
+    }
+
+    func json() throws -> JSON {
+        let masked: Set<Int> = try MaskedColumns(of: table).ids
+        let known: [Column] = table.columns[.value] + table.columns[.key]
+        let columns: [JSON] = (table.columns.fields + RowPage.ownFields).map { field in
+            let part: String? = RecordPart.allCases.first {
+                table.columns[$0].contains { $0.id == field.id }
+            }?.rawValue
+            return Self.json(of: field, among: known).with([
+                ("part", JSON(part)), ("masked", .bool(masked.contains(field.id))),
+            ])
+        }
+        let key: JSON = .array(table.keyNames.map(JSON.string))
+        let refusesDeletes: Bool =
+            table.call.broker.configuration(of: table.topic).refusesDeletes
+            && !table.columns.unwraps
+        let partitions: [JSON] = try partitions()
+        let rowCount: Int64 = estimatedRows(of: partitions)
+        return .object([
+            ("topic", .string(table.topic.name)), ("topicId", .string("\(table.topic.id)")),
+            ("columns", .array(columns)),
+            ("key", table.isKeyed ? key : .array([])),
+            (
+                "indexes",
+                .array(
+                    table.hasIndex
+                        ? [key] + table.indexedColumns.map { .array([.string($0.name)]) } : [])
+            ),
+            ("changes", .bool(TopicSettings.keepsChanges(table.overrides))),
+            ("deletes", .bool(table.isKeyed && !refusesDeletes)),
+            ("keyMode", .string(table.modes.key.rawValue)),
+            ("valueMode", .string(table.columns.unwraps ? "debezium" : table.modes.value.rawValue)),
+            ("definition", JSON(table.overrides[TopicSettings.definitionName])),
+            ("estimatedRows", JSON(rowCount)),
+            ("estimatedBytes", JSON(perRecord(sample.plainBytes) &* rowCount)),
+            ("partitions", .array(partitions)), ("urls", .object(urls)),
+            ("listeners", .array(listeners)),
+        ])
+    }
+
+    private func perRecord(_ byteCount: Int64) -> Int64 {
+        sample.recordCount == 0 ? 100 : max(1, byteCount / sample.recordCount)
+    }
+
+    /// Offsets say little of a compacted partition, so its size bounds them.
+    private func estimatedRows(of partitions: [JSON]) -> Int64 {
+        zip(leaders.partitions, partitions).reduce(0) { sum, entry in
+            let offsets: Int64 =
+                (entry.1["endOffset"]?.integer ?? 0) - (entry.1["startOffset"]?.integer ?? 0)
+            guard let own = facts[entry.0], own.compactedOffset > 0 else { return sum + offsets }
+            return sum + min(offsets, own.sizeBytes / perRecord(sample.storedBytes))
+        }
+    }
+
+    private func partitions() throws -> [JSON] {
+        let time: Int64? = try table.call.query.integer("time", in: 0...Int64.max)
+        let timed = time.map {
+            leaders.offsets(.atOrAfter($0), of: Array(leaders.partitions), .readCommitted)
+        }
+        try table.call.hold(rows: logs.count)
+        return try zip(leaders.partitions, logs).map { partition, log in
+            let start: Offset = try table.start(of: partition, log: log)
+            var atTime: Offset? = try timed.map {
+                min(try $0[partition]?.get() ?? log.upperBound, log.upperBound)
+            }
+            if let time, start < log.lowerBound,
+                let first = try table.snapshot()?.offsets(of: partition, since: time)?.lowerBound,
+                first < log.lowerBound.rawValue
+            {
+                atTime = Offset(rawValue: first)
+            }
+            return .object([
+                ("partition", JSON(partition)), ("leader", JSON(leaders.leaders[Int(partition)])),
+                ("startOffset", JSON(start.rawValue)),
+                ("logStartOffset", JSON(log.lowerBound.rawValue)),
+                ("endOffset", JSON(log.upperBound.rawValue)),
+                ("compactedOffset", JSON(facts[partition]?.compactedOffset ?? 0)),
+                ("offsetAtTime", JSON(known: atTime?.rawValue)),
+            ])
+        }
+    }
+
+    /// The listeners at which a writer can bootstrap; that between brokers is named only if there is no other.
+    private var listeners: [JSON] {
+        let broker: BrokerCore = table.call.broker
+        let all = Dictionary(
+            grouping: broker.image.brokers.values.sorted { $0.id < $1.id }.flatMap(\.endpoints),
+            by: \.name)
+        return all.sorted { $0.key < $1.key }.filter {
+            all.count == 1 || $0.key != broker.configuration.brokerListenerName
+        }.map { name, endpoints in
+            let security: String? = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"].dropFirst(
+                max(0, Int(endpoints[0].securityProtocol))
+            ).first
+            let brokers: [JSON] = endpoints.map {
+                .object([("host", .string($0.host)), ("port", JSON($0.port))])
+            }
+            return .object([
+                ("name", .string(name)), ("securityProtocol", JSON(security)),
+                ("brokers", .array(brokers)),
+            ])
+        }
+    }
+
+    /// A field with its type; `kind` tells more where several meanings share a type.
+    private static func json(of field: Field, among known: [Column]) -> JSON {
+        let column: Column? = known.first { $0.id == field.id }
+        var members: [(String, JSON)] = [
+            ("name", .string(field.name)), ("type", .string(field.type.name)),
+            ("kind", JSON(column?.kind.rawValue)),
+            ("sourceNames", .array((column?.sourceNames ?? []).map(JSON.string))),
+            (
+                "fields",
+                .array(field.type.children.map { json(of: $0, among: column?.parts ?? []) })
+            ),
+        ]
+        if case .decimal(let precision, let scale) = field.type {
+            members += [("precision", JSON(precision)), ("scale", JSON(scale))]
+        }
+        return .object(members)
+    }
+}
+
+extension ColumnType {
+    fileprivate var name: String {
+        switch self {
+        case .decimal: "decimal"
+        case .struct: "struct"
+        case .list: "list"
+        case .map: "map"
+        default: "\(self)"
+        }
+    }
+}

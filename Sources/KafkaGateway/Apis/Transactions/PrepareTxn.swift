@@ -1,0 +1,36 @@
+import ClusterCoordination
+import ClusterMetadata
+import ClusterTransactions
+import KafkaMessages
+import KafkaProtocol
+
+/// PrepareTxn (key 10071, Strom's own): the first phase of a two-phase commit.
+///
+/// The open transaction no longer times out. Whoever knows the producer and the epoch of the answer can end it with
+/// EndTxn, also after the producer is gone.
+enum PrepareTxn: Api {
+    static let key: ApiKey = .prepareTxn
+    static let versions: ClosedRange<Int16> = 0...0
+
+    static func begin(
+        _ request: PrepareTxnRequest, frame: inout MutableRawSpan, in context: RequestContext
+    ) -> Outcome {
+        // An older coordinator would abort the transaction after its timeout.
+        guard context.image.clusterVersion >= 2 else {
+            return .reply(context.reply(PrepareTxnResponse(.unsupportedVersion)))
+        }
+        do throws(TransactionError) {
+            let transactions = try context.transactions(of: request.transactionalId)
+            let prepared = try transactions.prepare(
+                request.transactionalId, now: context.loop.wallTime)
+            var response: PrepareTxnResponse = PrepareTxnResponse()
+            response.producerId = prepared.value.id.rawValue
+            response.producerEpoch = prepared.value.epoch.rawValue
+            return AwaitedRecords.outcome(
+                response, after: prepared.goal, in: transactions.replica,
+                late: PrepareTxnResponse(.coordinatorNotAvailable), context)
+        } catch {
+            return .reply(context.reply(PrepareTxnResponse(error.code(knowsFencing: true))))
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package import Arrow
+import Bytes
+import Filtering
+import KafkaProtocol
+import Parquet
+
+/// A condition on the typed columns of rows, with SQL's nulls.
+///
+/// A comparison with a null is neither true nor false, and neither is its negation. So `not` is moved down to the
+/// comparisons while parsing, and each of those is evaluated for a whole column at once.
+package indirect enum ColumnFilter {
+    case all([ColumnFilter])
+    case any([ColumnFilter])
+    case isNull(PlacedField, Bool)
+    /// Whether comparing the value with one of the literals gives a result (-1, 0 or 1) in the range.
+    case order(PlacedField, ClosedRange<Int>, [Literal], Bool)
+
+    /// A literal in the type of its column.
+    package enum Literal {
+        /// The digits of a number, a day or a microsecond; unless it is exact, the literal lies a little above them.
+        case integer(Int128, isExact: Bool)
+        case floating(Double)
+        case bytes([UInt8])
+    }
+
+    /// Parses a filter; `find` returns the column of a name, whose errors pass through.
+    package init(_ text: String, find: @escaping (String) throws -> PlacedField) throws {
+        var parser = ColumnFilterParser(reader: try FilterReader(text), find: find)
+        self = try parser.filter()
+    }
+
+    var negated: ColumnFilter {
+        switch self {
+        case .all(let parts): .any(parts.map(\.negated))
+        case .any(let parts): .all(parts.map(\.negated))
+        case .isNull(let column, let wanted): .isNull(column, !wanted)
+        case .order(let column, let orders, let literals, let wanted):
+            .order(column, orders, literals, !wanted)
+        }
+    }
+
+    /// Returns for each row whether the condition is true.
+    func results(in rows: borrowing RowGroup) -> [Bool] {
+        var results: [Bool] = []
+        results.reserveCapacity(rows.rowCount)
+        switch self {
+        case .all(let parts), .any(let parts):
+            let neutral: Bool = if case .all = self { true } else { false }
+            results += repeatElement(neutral, count: rows.rowCount)
+            for part in parts {
+                for (row, result) in part.results(in: rows).enumerated() where result != neutral {
+                    results[row] = result
+                }
+            }
+        case .isNull(let column, let wanted):
+            rows.withEntries(of: column.leaf) { levels, _ in
+                for index in 0..<levels.byteCount / 2 {
+                    let (repetition, definition) = levels.levels(ofEntry: index)
+                    if repetition == 0 {
+                        results.append((definition < column.definition) == wanted)
+                    }
+                }
+            }
+        case .order(let column, let orders, let literals, let wanted):
+            rows.withEntries(of: column.leaf) { levels, values in
+                var start: Int = 0
+                for row in 0..<levels.byteCount / 2 {
+                    let isPresent: Bool =
+                        levels.levels(ofEntry: row).definition == column.definition
+                    results.append(
+                        isPresent
+                            && literals.contains { orders ~= $0.order(of: values, at: start) }
+                                == wanted
+                    )
+                    if isPresent { start = values.end(ofValueAt: start) }
+                }
+            }
+        }
+        return results
+    }
+}
+
+extension ColumnFilter.Literal {
+    /// Whether a value is less (-1), equal (0) or greater (1); NaN is greater than any number, as in Spark and PostgreSQL.
+    fileprivate func order(of values: PlainValues, at start: Int) -> Int {
+        switch self {
+        case .integer(let own, let isExact):
+            let value: Int128 = values.integer(at: start)
+            return value > own ? 1 : value == own && isExact ? 0 : -1
+        case .floating(let own):
+            let value: Double = values.floating(at: start)
+            return value < own ? -1 : value == own ? 0 : 1
+        case .bytes(let own):
+            let value: RawSpan = values.bytes.extracting(start + 4..<values.end(ofValueAt: start))
+            for index in 0..<min(own.count, value.byteCount) {
+                let byte: UInt8 = value.integer(at: index)
+                if byte != own[index] { return byte < own[index] ? -1 : 1 }
+            }
+            return (value.byteCount - own.count).signum()
+        }
+    }
+}

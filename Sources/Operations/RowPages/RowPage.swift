@@ -1,0 +1,158 @@
+package import Arrow
+import Bytes
+import Fields
+package import KafkaProtocol
+package import LakeColumns
+package import Parquet
+package import SchemaFormats
+
+/// The rows of one answer: the columns of a topic's table, and some that say why each row is there.
+package final class RowPage {
+    /// What a row means to a reader who keeps a copy of the table.
+    package enum Change: String {
+        case insert = "+I"
+        case updateBefore = "-U"
+        case updateAfter = "+U"
+        case delete = "-D"
+    }
+
+    /// The columns that follow those of the table; the last is the index of the value that a look-up has found.
+    package static let ownFields: [Field] = [
+        Field(id: -1, name: "__change", type: .string, isRequired: true),
+        Field(id: -2, name: "__change_offset", type: .long, isRequired: true),
+        Field(id: -3, name: "__change_timestamp", type: .timestamptz),
+        Field(id: -4, name: "__lookup", type: .int, isRequired: true),
+    ]
+
+    /// A page of a partition ends with the record that brings its rows to this size.
+    package static let usualBytes: Int = 4 << 20
+
+    /// The value of `__lookup` in the next rows.
+    package var lookup: Int32 = 0
+    private let table: TableColumns
+    private let columns: [PlacedField]
+    private var rows: RowGroup
+    private var writer: RowWriter
+    private let firstOwnLeaf: Int
+    private let reserve: (Int) throws -> Void
+    private var reservedBytes: Int = 0
+
+    /// `reserve` is told each time that the rows may grow to another size.
+    package init(
+        _ table: TableColumns, modes: ColumnModes, _ supplier: (RecordPart) -> any TableSupplier,
+        reserve: @escaping (Int) throws -> Void
+    ) {
+        let fields: [Field] = table.fields + Self.ownFields
+        self.table = table
+        self.reserve = reserve
+        columns = PlacedField.all(of: fields)
+        firstOwnLeaf = columns[fields.count - Self.ownFields.count].leaf
+        rows = RowGroup(fields: fields)
+        writer = RowWriter(table, modes: modes, supplier)
+    }
+
+    package var isFull: Bool { rows.byteCount >= Self.usualBytes }
+
+    /// Whether a record removes the row of its key; it throws like ``add(_:at:as:causedBy:)``.
+    package func deletes(_ record: borrowing Record, at place: RowPlace) throws -> Bool {
+        guard record.value != nil, table.unwraps else { return record.value == nil }
+        try writer.prepare(record, at: place)
+        return writer.isDelete(record, at: place)
+    }
+
+    /// Adds the row of a record; `cause` is the record that has made the change.
+    ///
+    /// - Throws: `MissingColumns` if the table must first evolve, or the error of a supplier or of `reserve`.
+    package func add(
+        _ record: borrowing Record, at place: RowPlace, as change: Change, causedBy cause: RowPlace
+    ) throws {
+        try writer.prepare(record, at: place)
+        try fill(change, offset: cause.offset, microseconds: cause.microseconds)
+        _ = writer.append(record, at: place, to: &rows)
+    }
+
+    /// Adds rows that have the table's columns as inserts, in the order of their offsets.
+    package func add(stored: borrowing RowGroup) throws {
+        let starts: RowStarts = RowStarts(of: stored)
+        let offsets: [Int64] = stored.integers(of: column(.offset).leaf)
+        var times: [Int64?] = offsets.map { _ in nil }
+        stored.forEachValue(of: column(.timestamp).leaf) {
+            times[$0] = $1.integer(at: 0, as: Int64.self).byteSwapped
+        }
+        for row in offsets.indices.sorted(by: { offsets[$0] < offsets[$1] }) {
+            try fill(.insert, offset: offsets[row], microseconds: times[row])
+            rows.append(leaves: 0..<firstOwnLeaf, ofRow: row, in: stored, starts, to: 0)
+            rows.endRow()
+        }
+    }
+
+    private func fill(_ change: Change, offset: Int64, microseconds: Int64?) throws {
+        if rows.byteCount > reservedBytes {
+            reservedBytes = rows.byteCount + rows.byteCount / 4 + 16384
+            try reserve(reservedBytes)
+        }
+        let sign = change.rawValue.utf8
+        unsafe rows.append(sign.span.bytes, to: firstOwnLeaf)
+        rows.append(offset, to: firstOwnLeaf + 1)
+        if let microseconds {
+            rows.append(microseconds, to: firstOwnLeaf + 2)
+        } else {
+            rows.appendNull(to: firstOwnLeaf + 2..<firstOwnLeaf + 3)
+        }
+        rows.append(lookup, to: firstOwnLeaf + 3)
+    }
+
+    private func column(_ own: RecordColumn) -> PlacedField {
+        guard let found = columns.last(where: { $0.field.id == own.id }) else {
+            preconditionFailure("a table lacks \(own)")
+        }
+        return found
+    }
+
+    // MARK: Reading
+
+    /// A row whose columns do not hold its record.
+    package struct BadRow {
+        package let index: Int
+        package let partition: Int64
+        package let offset: Int64
+        package let reason: String
+    }
+
+    /// The rows in which one of these parts was not decoded, because it is damaged or names no schema of the table.
+    package func badRows(in parts: Set<RecordPart>) -> [BadRow] {
+        var reasons: [Int: String] = [:]
+        for part in parts where !table[part].isEmpty {
+            let raw: ColumnFilter = .isNull(column(part == .key ? .key : .value), false)
+            guard raw.results(in: rows).contains(true) else { continue }
+            let ids: Set<Int> = Set(
+                table[part].map(\.id) + (part == .key ? [] : [RecordColumn.schemaID.id]))
+            let isBare: ColumnFilter = .all(
+                [raw] + columns.filter { ids.contains($0.field.id) }.map { .isNull($0, true) })
+            for (row, result) in isBare.results(in: rows).enumerated() where result {
+                reasons[row] = "\(part.rawValue): it names no schema of the topic"
+            }
+        }
+        rows.forEachValue(of: column(.error).leaf) { row, text in
+            let reason: String = String(decoding: text.array, as: UTF8.self)
+            if reasons[row] != nil || parts.contains(.value) && reason.hasPrefix("value") {
+                reasons[row] = reason
+            }
+        }
+        guard !reasons.isEmpty else { return [] }
+        let partitions: [Int64] = rows.integers(of: column(.partition).leaf)
+        let offsets: [Int64] = rows.integers(of: column(.offset).leaf)
+        return reasons.sorted { $0.key < $1.key }.map {
+            BadRow(index: $0, partition: partitions[$0], offset: offsets[$0], reason: $1)
+        }
+    }
+
+    /// Returns an Arrow stream with some columns of the rows that meet a filter.
+    package func stream(
+        of chosen: [PlacedField], where filter: ColumnFilter, without skipped: [BadRow]
+    ) -> [UInt8] {
+        var isChosen: [Bool] = filter.results(in: rows)
+        for row in skipped { isChosen[row.index] = false }
+        return ArrowWriter.stream(of: chosen, in: rows, where: isChosen)
+    }
+}

@@ -1,0 +1,25 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10070_DescribeTable.txt.
+package import Bytes
+
+/// The request of DescribeTable.
+package struct DescribeTableRequest: RequestMessage {
+    package typealias Response = DescribeTableResponse
+    package static var apiKey: Int16 { 10070 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var topic: String = ""
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        topic = reader.string(true)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.string(topic, true)
+        writer.noTags(true)
+    }
+}

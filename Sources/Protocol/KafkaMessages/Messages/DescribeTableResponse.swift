@@ -1,0 +1,53 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10070_DescribeTable.txt.
+package import Bytes
+
+/// The response of DescribeTable.
+package struct DescribeTableResponse: ResponseMessage {
+    package static var apiKey: Int16 { 10070 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var errorCode: Int16 = 0
+    package var apiUrl: String = ""
+    package var partitions: [Partitions] = []
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        errorCode = reader.int16()
+        apiUrl = reader.string(true)
+        partitions = reader.structs(true, version)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.errorCode(errorCode)
+        writer.string(apiUrl, true)
+        writer.structs(partitions, true, version)
+        writer.noTags(true)
+    }
+
+    /// What one of `partitions` holds.
+    package struct Partitions: Fields {
+        package var index: Int32 = 0
+        package var compactedOffset: Int64 = 0
+        package var sizeBytes: Int64 = 0
+
+        package init() {}
+
+        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+            index = reader.int32()
+            compactedOffset = reader.int64()
+            sizeBytes = reader.int64()
+            reader.skipTags(true)
+        }
+
+        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+            writer.int32(index)
+            writer.int64(compactedOffset)
+            writer.int64(sizeBytes)
+            writer.noTags(true)
+        }
+    }
+}

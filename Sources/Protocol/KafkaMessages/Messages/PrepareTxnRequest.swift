@@ -1,0 +1,25 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10071_PrepareTxn.txt.
+package import Bytes
+
+/// The request of PrepareTxn.
+package struct PrepareTxnRequest: RequestMessage {
+    package typealias Response = PrepareTxnResponse
+    package static var apiKey: Int16 { 10071 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var transactionalId: String = ""
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        transactionalId = reader.string(true)
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.string(transactionalId, true)
+        writer.noTags(true)
+    }
+}

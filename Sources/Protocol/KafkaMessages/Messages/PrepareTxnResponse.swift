@@ -1,0 +1,30 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/10071_PrepareTxn.txt.
+package import Bytes
+
+/// The response of PrepareTxn.
+package struct PrepareTxnResponse: ResponseMessage {
+    package static var apiKey: Int16 { 10071 }
+    package static var versions: ClosedRange<Int16> { 0...0 }
+    package static var flexibleFrom: Int16 { 0 }
+
+    package var errorCode: Int16 = 0
+    package var producerId: Int64 = -1
+    package var producerEpoch: Int16 = -1
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        errorCode = reader.int16()
+        producerId = reader.int64()
+        producerEpoch = reader.int16()
+        reader.skipTags(true)
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.errorCode(errorCode)
+        writer.int64(producerId)
+        writer.int16(producerEpoch)
+        writer.noTags(true)
+    }
+}

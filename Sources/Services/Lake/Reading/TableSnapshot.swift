@@ -1,0 +1,176 @@
+import ClusterMetadata
+import Configuration
+import Iceberg
+import KafkaProtocol
+package import LakeColumns
+package import Parquet
+package import SchemaFormats
+import Syscalls
+
+/// One version of a table, from which readers of rows get its columns, and the records that its log no longer has.
+///
+/// The files of different days, or of other partition values, interleave. So a page collects the lowest offsets of a
+/// partition from all files that may have some, and then reads only those rows.
+package final class TableSnapshot {
+    /// Nil before the first commit.
+    package let columns: TableColumns?
+    private let pointer: LakeTable.Pointer
+    private let folder: TableFolder
+    private var metadata: TableMetadata
+    private let known: FileOffsets
+    private var listed: (files: [DataFile], rows: TableRows)?
+
+    /// Where a row is stored, and about what it takes in memory.
+    private struct StoredRow {
+        let offset: Int64
+        let file: Int
+        let group: Int
+        let number: Int
+        let byteCount: Int
+    }
+
+    private static let placeFields: [Field] = TableColumns().fields.filter {
+        [RecordColumn.partition.id, RecordColumn.offset.id].contains($0.id)
+    }
+
+    init(of table: LakeTable, in lake: Lake) throws(LakeError) {
+        let loaded = try lake.store.load(table)
+        columns = try TableColumns(of: loaded.metadata)
+        folder = loaded.folder
+        metadata = loaded.metadata
+        pointer = table.pointer
+        known = lake.fileOffsets
+    }
+
+    /// Whether the log has deleted records before the table had them, so that a gap in its offsets may be a loss.
+    package var hasLostOffsets: Bool { metadata[.lostOffsets] > metadata[.compactedOffsets] }
+
+    /// The offsets of a partition from the table's first row to its position; nil if it has no row, or is an upsert table.
+    ///
+    /// With `since`, in milliseconds, files whose rows are all older do not count.
+    package func offsets(of partition: Int32, since: Int64 = .min) throws -> Range<Int64>? {
+        guard !pointer.shape.isUpsert else { return nil }
+        let end: Int64 = pointer.position(partition).nextOffset.rawValue
+        var start: Int64 = end
+        for file in try listing().files
+        where (file.integers(in: RecordColumn.timestamp.id)?.upperBound ?? .max) / 1000 >= since {
+            start = try offsets(of: partition, in: file, ifAmong: 0..<start)?.lowerBound ?? start
+        }
+        return start < end ? start..<end : nil
+    }
+
+    /// Appends the first rows of a range, in no order, and returns their sorted offsets and where the next page begins.
+    package func read(
+        _ range: Range<Int64>, of partition: Int32, maxBytes: Int, into rows: inout RowGroup
+    ) throws
+        -> (offsets: [Int64], next: Int64)
+    {
+        let (files, table) = try listing()
+        var wanted: Range<Int64> = range
+        var chosen: [StoredRow] = []
+        for (index, file) in files.enumerated()
+        where try offsets(of: partition, in: file, ifAmong: wanted) != nil {
+            try forEachGroup(of: file) { live, partitions, offsets in
+                let size: Int = live.byteCount / max(1, offsets.count) + 2 * rows.leaves.count
+                for row in live.numbers where partitions[row] == partition && wanted ~= offsets[row]
+                {
+                    chosen.append(
+                        StoredRow(
+                            offset: offsets[row], file: index, group: live.rowGroup, number: row,
+                            byteCount: size))
+                }
+                if let end = Self.cut(&chosen, to: maxBytes) { wanted = range.lowerBound..<end }
+            }
+        }
+        for (index, ofFile) in Dictionary(grouping: chosen, by: \.file) {
+            let stored: StoredFile = try table.open(files[index]).stored
+            for (group, ofGroup) in Dictionary(grouping: ofFile, by: \.group) {
+                try stored.read(rowGroup: group, only: ofGroup.map(\.number).sorted(), into: &rows)
+            }
+        }
+        return (chosen.map(\.offset), wanted.upperBound)
+    }
+
+    /// Gives stored rows the defaults that their records would get in `evolved`, which are these columns and newer ones.
+    package func fillDefaults(
+        of rows: inout RowGroup, as evolved: TableColumns,
+        _ supplier: (RecordPart) -> any TableSupplier
+    ) throws {
+        var evolved: TableColumns = evolved
+        let gains: [DefaultGain] = try (columns?.usedSchemas ?? []).flatMap {
+            try evolved.takeDefaults(since: $0, by: supplier)
+        }
+        try MissingDefaults.add(gains, at: Timestamp(rawValue: 0), to: &metadata)
+        try DefaultFiller(
+            of: metadata, fields: evolved.fields, keys: KeyVersions(of: evolved, supplier(.key))
+        ).fill(&rows)
+    }
+
+    /// Sorts rows and keeps the first that fit; returns the offset of the first that does not.
+    private static func cut(_ rows: inout [StoredRow], to maxBytes: Int) -> Int64? {
+        rows.sort { $0.offset < $1.offset }
+        var total: Int = 0
+        for index in rows.indices.dropFirst() {
+            total += rows[index - 1].byteCount
+            // An unclean election repeats offsets, and no page ends between those rows.
+            guard total > maxBytes, rows[index].offset > rows[index - 1].offset else { continue }
+            defer { rows.removeLast(rows.count - index) }
+            return rows[index].offset
+        }
+        return nil
+    }
+
+    /// The data files by their lowest offset, with only the statistics of place and time.
+    private func listing() throws(LakeError) -> (files: [DataFile], rows: TableRows) {
+        if let listed { return listed }
+        var files: [(first: Int64, file: DataFile)] = []
+        do throws(TableError) {
+            try folder.forEachFile(of: metadata) { file in
+                var small: DataFile = file
+                small.columns = file.columns.filter { $0.id <= RecordColumn.timestamp.id }
+                files.append((small.integers(in: RecordColumn.offset.id)?.lowerBound ?? 0, small))
+            }
+        } catch {
+            throw LakeError(error)
+        }
+        let found = (
+            files.sorted { $0.first < $1.first }.map(\.file),
+            try TableRows(of: metadata, in: folder)
+        )
+        listed = found
+        return found
+    }
+
+    /// The offsets of a partition in a file, with those of deleted rows; nil unless they overlap a range.
+    private func offsets(of partition: Int32, in file: DataFile, ifAmong range: Range<Int64>) throws
+        -> ClosedRange<Int64>?
+    {
+        guard file.integers(in: RecordColumn.partition.id)?.contains(Int64(partition)) != false,
+            file.integers(in: RecordColumn.offset.id)?.overlaps(range) != false
+        else { return nil }
+        let ranges: FileOffsets.Ranges = try known.ranges(of: folder.prefix + file.name) {
+            var ranges: FileOffsets.Ranges = [:]
+            try forEachGroup(of: file) { _, partitions, offsets in
+                for (partition, offset) in zip(partitions, offsets) where offset >= 0 {
+                    let before: ClosedRange<Int64> = ranges[partition] ?? offset...offset
+                    ranges[partition] =
+                        min(before.lowerBound, offset)...max(before.upperBound, offset)
+                }
+            }
+            return ranges
+        }
+        return ranges[Int64(partition)].flatMap { $0.overlaps(range) ? $0 : nil }
+    }
+
+    private func forEachGroup(
+        of file: DataFile, _ body: (LiveRows, _ partitions: [Int64], _ offsets: [Int64]) -> Void
+    ) throws {
+        var live: LiveRows = try listing().rows.open(file)
+        while !live.isAtEnd {
+            var places: RowGroup = RowGroup(fields: Self.placeFields)
+            try live.readAll(into: &places)
+            body(live, places.integers(of: 0), places.integers(of: 1))
+            live.advance()
+        }
+    }
+}

@@ -1,0 +1,79 @@
+"""Masks, rights, and prepared transactions."""
+
+import json
+import signal
+
+from confluent_kafka import Producer
+from lib.cluster import until
+from lib.commands import strom
+from record_cases import create, served
+
+from . import Topic, arrow, read, record, tuples
+
+
+def world():
+    return served("strom.api.masked.fields=cards:value.card.number,cards:value.pin,secrets:key", "transaction.state.log.num.partitions=1",
+                  "transaction.abort.timed.out.transaction.cleanup.interval.ms=100", "allow.everyone.if.no.acl.found=true",
+                  "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+
+
+def test_a_masked_column_is_neither_selected_nor_filtered_nor_looked_up(api):
+    fields = {"id": "long", "pin": "string", "card": record("Card", number="string")}
+    topic = Topic(api, "cards", fields, "cleanup.policy=compact", "strom.index=key,value.pin", key=["id"])
+    topic.write([{"id": 1, "pin": "secret", "card": {"number": "secret"}}])
+    renamed = record("Row", id="long")
+    renamed["fields"].append({"name": "code", "type": "bytes", "aliases": ["pin"]})
+    topic.value = topic.encoder("value", renamed)
+    topic.write([{"id": 2, "code": b"secret"}])
+    for name in "pin", "code", "card", "card.number", "__value", "__error":
+        assert "masked" in topic.page(403, columns=name)
+        assert "masked" in topic.page(403, columns="id", filter=f"{name} is null")
+    assert "masked" in topic.look_up(["pin"], [["secret"]], 403, columns="id")
+    assert topic.look_up(["__key_decoded.id"], [[1]], columns="id") == [(1,)]
+    for mode in "auto", "string", "bytes", "latest", "schema":
+        topic.configure({"strom.lake.value": mode})
+        assert "secret" not in str(topic.pages(badRecords="keep")), mode
+    keyed = Topic(api, "secrets", {"id": "long"}, "cleanup.policy=compact", "strom.index=key,value.id", key=["id"])
+    assert "masked" in keyed.page(403, columns="__key_decoded.id")
+    assert "masked" in keyed.look_up(["__key_decoded.id"], [[1]], 403, columns="id")
+
+
+def allow_only(api, operation, *resource):
+    strom(api.broker, "acl", "add", "--allow-principal", "User:ANONYMOUS", "--operation", operation, *resource)
+
+
+def test_all_calls_need_the_right_to_read(api):
+    create(api, "closed", 1, "strom.index=key")
+    allow_only(api, "write", "--topic", "closed")
+    for path, body in ("table", None), ("partitions/0/rows", None), ("lookups", json.dumps({"by": ["__key"], "values": []})):
+        arrow(api, f"/topics/closed/{path}", body, 403)
+
+
+def begin(api, name, timeout_ms=5000):
+    producer = Producer({"bootstrap.servers": api.broker.bootstrap, "transactional.id": name, "transaction.timeout.ms": timeout_ms, "log_level": 0})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    producer.produce("prepared", name)
+    producer.flush()
+
+
+def test_a_prepared_transaction_outlives_its_timeout_its_producer_and_its_broker(api):
+    create(api, "prepared")
+    begin(api, "kept")
+    kept = api.post("/transactions/kept/prepare")
+    api.broker.restart(signal.SIGKILL)
+    begin(api, "expired")
+    until(lambda: api.get("/transactions/expired")["state"] == "CompleteAbort", "the timeout")
+    assert "is gone" in api.post("/transactions/expired/prepare", status=410)["message"]
+    assert api.post("/transactions/kept/prepare") == kept
+    for _ in range(2):
+        api.post("/transactions/kept/commit", kept)
+    assert tuples(read(api, "prepared", "__value")) == [(b"kept",)]
+    begin(api, "kept", 60000)
+    api.post("/transactions/kept/commit", kept, 410)
+    aborted = api.post("/transactions/kept/prepare")
+    strom(api.broker, "txn", "abort", "kept")
+    api.post("/transactions/kept/commit", aborted, 410)
+    allow_only(api, "write", "--transactional-id", "plain")
+    begin(api, "plain", 60000)
+    api.post("/transactions/plain/prepare", status=403)

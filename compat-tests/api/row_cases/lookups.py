@@ -1,0 +1,69 @@
+"""Look-ups in batches, on three brokers."""
+
+import random
+from contextlib import contextmanager
+
+from lib.api import SERVED, Api
+from lib.cluster import Cluster
+from record_cases import register, write
+
+from . import Topic, record
+
+INDEXED = ("cleanup.policy=compact", "strom.index=key")
+
+
+@contextmanager
+def world():
+    with Cluster.configured(3, SERVED) as cluster:
+        yield Api(cluster.nodes[0])
+
+
+def test_keys_and_fields_find_the_current_rows(api):
+    fields, dice = {"shop": "string", "id": "int", "n": "long"}, random.Random(1)
+    topic = Topic(api, "stock", fields, "cleanup.policy=compact", "strom.index=key,key.shop,value.n", key=["shop", "id"], partitions=3)
+    rows = [{"shop": dice.choice("aaaaaab"), "id": dice.randrange(9000), "n": dice.randrange(300), "deleted": dice.random() < 0.1} for _ in range(9000)]
+    topic.write(rows)
+    model = [row for row in {(row["shop"], row["id"]): row for row in rows}.values() if not row["deleted"]]
+    assert topic.describe()["indexes"] == [["__key_decoded.shop", "__key_decoded.id"], ["__key_decoded.shop"], ["n"]]
+    for by, values in [
+        (["__key_decoded.id", "__key_decoded.shop"], [[n, "a"] for n in (*range(200), 5, None, 2**40)]),
+        (["__key_decoded.shop"], [["c"], ["a"], [None], ["b"]]),
+        (["n"], [[n] for n in (*range(310), 7)]),
+    ]:
+        keyed = [([row[name.split(".")[-1]] for name in by], row) for row in model]
+        expected = [(place, row["id"], row["n"]) for place, wanted in enumerate(values) for own, row in keyed if own == wanted]
+        assert topic.look_up(by, values, columns="__lookup,id,n") == sorted(expected), by
+    assert "no index on id" in topic.look_up(["id"], [[1]], 409)
+    assert "a value for each" in topic.look_up(["n"], [[1, 2]], 400)
+    assert "does not fit" in topic.look_up(["__key_decoded.id", "__key_decoded.shop"], [["x", "a"]], 400)
+
+
+def with_two_key_schemas(api, name):
+    """Key 0 has only the older schema, key 2 only the newer, and key 1 both."""
+    topic = Topic(api, name, {"id": "int", "n": "long"}, *INDEXED, key=["id"])
+    topic.write([{"id": 0, "n": 10}, {"id": 1, "n": 11}])
+    topic.key = topic.encoder("key", record("Key", id="long"))
+    topic.write([{"id": 1, "n": 21}, {"id": 2, "n": 22}])
+    return topic
+
+
+def with_protobuf_zeros(api, name):
+    """The rows (0, 0) and (1, 0) of id and n."""
+    configs = {"cleanup.policy": "compact", "strom.index": "key,value.n"}
+    api.post("/topics", {"topic": name, "partitions": 2, "configs": configs}, 201)
+    _, key = register(api, f"{name}-key", 'syntax = "proto3"; message K { int64 id = 1; }', "PROTOBUF")
+    _, value = register(api, f"{name}-value", 'syntax = "proto3"; message V { int64 n = 1; }', "PROTOBUF")
+    write(api, name, [{"key": key + b"\0" + payload, "value": value + b"\0"} for payload in (b"", b"\x08\x01")])
+
+
+def test_keys_of_an_older_schema_are_found(api):
+    found = with_two_key_schemas(api, "older").look_up(["__key_decoded.id"], [[0], [1], [2], [3]], columns="__lookup,n")
+    assert found == [(0, 10), (1, 21), (2, 22)]
+
+
+def test_keys_without_a_schema_are_bytes_or_text(api):
+    topic = Topic(api, "bare", {"n": "long"}, *INDEXED)
+    write(api, "bare", [{"key": "k", "value": topic.value({"n": 1})}])
+    assert topic.look_up(["__key"], [["eA=="], ["aw=="]], columns="__lookup,n") == [(1, 1)]
+    topic.configure({"strom.lake.key": "string"})
+    assert topic.look_up(["__key_decoded"], [["x"], ["k"]], columns="__lookup,n") == [(1, 1)]

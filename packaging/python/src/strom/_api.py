@@ -1,0 +1,45 @@
+"""Calls of the HTTP API."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import time
+import urllib.error
+import urllib.parse
+import urllib.request
+from typing import Mapping, Optional, Tuple, Type
+
+
+class ApiError(Exception):
+    """The broker has refused a call. `status` is that of HTTP, or 0 if no answer came."""
+
+    def __init__(self, status: int, message: str) -> None:
+        super().__init__(message)
+        self.status: int = status
+
+
+def call(url: str, query: Mapping[str, object], body: Optional[bytes], headers: Mapping[str, str], timeout: float,
+         failure: Type[ApiError] = ApiError) -> Tuple[bytes, Mapping[str, str]]:
+    """The body and the headers of an answer. It asks again for up to `timeout` seconds while the broker is busy."""
+    request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(query, quote_via=urllib.parse.quote)}", body, dict(headers))
+    deadline = time.monotonic() + timeout
+    while True:
+        try:
+            with urllib.request.urlopen(request, timeout=timeout) as answer:
+                return answer.read(), answer.headers
+        except urllib.error.HTTPError as error:
+            with error:
+                if error.code not in (429, 503) or time.monotonic() >= deadline:
+                    raise failure(error.code, _reason(error.read())) from None
+        except (OSError, http.client.HTTPException) as error:
+            raise failure(0, f"{url} does not answer: {error}") from error
+        time.sleep(0.25)
+
+
+def _reason(body: bytes) -> str:
+    try:
+        error = json.loads(body)["error"]
+        return ". ".join(filter(None, (error["message"], error["advice"])))
+    except (ValueError, KeyError, TypeError):
+        return body[:300].decode(errors="replace")
