@@ -1,0 +1,151 @@
+"""Flink's catalog, and queries that end."""
+
+import random
+import re
+import time
+
+from lib.certificates import Certificates
+from lib.commands import strom
+from lib.lake import catalog
+from lib.strom import Broker
+from record_cases import write
+from row_cases import EVERY_TYPE, Topic, of_every_type, random_filter, read, tuples
+from row_cases.lookups import with_protobuf_zeros, with_two_key_schemas
+from shells import failure, plain
+
+BOUNDED = "/*+ OPTIONS('scan.bounded' = 'true') */"
+
+
+def test_first_steps_make_tables_and_join_them(flink):
+    flink.sql("CREATE TABLE customers (id BIGINT, name STRING, PRIMARY KEY (id) NOT ENFORCED)",
+              "CREATE TABLE orders (customer BIGINT, amount INT, proctime AS PROCTIME())",
+              "EXECUTE STATEMENT SET BEGIN INSERT INTO customers VALUES (1, 'Ada'), (2, 'Bo'), (1, 'Ann')" + on_conflict(flink) + ";"
+              "INSERT INTO orders VALUES (1, 5), (2, 6), (3, 7); END")
+    join = f"SELECT amount, name FROM orders {BOUNDED} AS o JOIN customers FOR SYSTEM_TIME AS OF o.proctime AS c ON o.customer = c.id"
+    assert sorted(flink.sql(join)) == [[5, "Ann"], [6, "Bo"]]
+
+
+def on_conflict(flink):
+    return " ON CONFLICT DO DEDUPLICATE" if flink.version >= "2.3" else ""
+
+
+def rows_of_lake(api, topic):
+    strom(api.broker, "lake", "flush", topic)
+    return plain(catalog(api.broker).load_table(f"strom.{topic}").scan().to_arrow().select(["id", *EVERY_TYPE]).sort_by("id").to_pylist())
+
+
+def test_1_rows_equal_those_of_the_lake_and_are_written_back_unchanged(flink):
+    of_every_type(flink.api, "types", "strom.lake=iceberg")
+    expected = rows_of_lake(flink.api, "types")
+    assert sorted(flink.batch("SELECT * FROM types")) == expected
+    flink.batch("CREATE TABLE copied WITH ('strom.lake' = 'iceberg') AS SELECT * FROM types")
+    assert rows_of_lake(flink.api, "copied") == expected
+    flink.batch("INSERT INTO types SELECT * FROM copied")
+    assert rows_of_lake(flink.api, "types") == [row for row in expected for _ in range(2)]
+    in_json = "id, flag, weight, word, born, seen, route, places"
+    flink.batch(f"CREATE TABLE texts WITH ('format' = 'json') AS SELECT {in_json} FROM copied")
+    assert read(flink.api, "texts", *in_json.split(", ")).sort_by("id") == read(flink.api, "copied", *in_json.split(", ")).sort_by("id")
+
+
+def test_3_a_look_up_finds_zeros_and_keys_of_an_older_schema(flink):
+    with_two_key_schemas(flink.api, "older")
+    with_protobuf_zeros(flink.api, "zeros")
+    Topic(flink.api, "probes", {"k": ["null", "long"]}).write({"k": k} for k in (0, 1, 2, None))
+    flink.sql("ALTER TABLE probes ADD t AS PROCTIME()")
+
+    def joined(table, condition):
+        return sorted(flink.sql(f"SELECT k, id, n FROM probes {BOUNDED} JOIN {table} FOR SYSTEM_TIME AS OF t ON {condition}"))
+
+    assert joined("older", "k = id") == [[0, 0, 10], [1, 1, 21], [2, 2, 22]]
+    assert joined("zeros", "k = n") == [[0, 0, 0], [0, 1, 0]]
+    assert joined("zeros", "k = id AND k = n") == [[0, 0, 0]]
+    assert "no index within [n]" in failure(joined, "older", "k = n")
+    assert sorted(flink.batch("SELECT n FROM older")) == [[10], [21], [22]]
+
+
+def test_a_key_and_an_index_may_have_any_plain_type(flink):
+    values = {"BOOLEAN": "FALSE", "TINYINT": "-1", "DOUBLE": "1e-7", "FLOAT": "0.1", "DECIMAL(9, 2)": "19.9", "STRING": "'\"é'", "BYTES": "x'00ff'",
+              "DATE": "'1969-12-31'", "TIME(3)": "'13:05:00'", "TIMESTAMP(3)": "'2026-12-01 10:00:00.5'", "TIMESTAMP_LTZ(6)": "'2026-12-01 10:00:00'",
+              "TIMESTAMP(9)": "'2026-12-01 10:00:00.000000001'"}
+    names = [f"`c-{n}`" for n in range(len(values))]
+    columns, key = ", ".join(f"{name} {kind}" for name, kind in zip(names, values)), ", ".join(names)
+    flink.batch(f"CREATE TABLE keyed ({columns}, t AS PROCTIME(), PRIMARY KEY ({key}) NOT ENFORCED)",
+                "INSERT INTO keyed SELECT " + ", ".join(f"CAST({value} AS {kind})" for kind, value in values.items()))
+    for indexed in names[:6], names[6:]:
+        conditions = [f"a.{name} = b.{name}" for name in indexed] + [" AND ".join(f"a.{name} = b.{name}" for name in names)]
+        joins = [f"SELECT {n} FROM keyed AS a JOIN keyed FOR SYSTEM_TIME AS OF a.t AS b ON {each}" for n, each in enumerate(conditions)]
+        found = flink.batch(f"ALTER TABLE keyed SET ('index' = '{','.join(indexed).replace('`', '')}')", " UNION ALL ".join(joins))
+        assert sorted(found) == [[n] for n in range(len(joins))], (indexed, found)
+
+
+def test_5_random_filters_give_the_same_rows_with_and_without_pushdown(flink):
+    of_every_type(flink.api, "filtered")
+    dice, types = random.Random(5), {"born": "DATE {}", "wall": "TIMESTAMP {}", "seen": "CAST(TIMESTAMP {} + INTERVAL '330' MINUTE(3) AS TIMESTAMP_LTZ(6))"}
+    filters = [random_filter(dice, types) for _ in range(60)]
+    pushed = " UNION ALL ".join(f"SELECT id, {n} FROM filtered {BOUNDED} WHERE {each}" for n, each in enumerate(filters))
+    assert len(re.findall(r"filter=\[[^\]]", flink.plan(pushed))) > 30
+    found = flink.sql(pushed, settings={"parallelism.default": "1"})
+    results = flink.batch(f"SELECT id, {', '.join(filters)} FROM filtered")
+    for n, each in enumerate(filters):
+        assert sorted(row[0] for row in found if row[1] == n) == sorted(row[0] for row in results if row[n + 1]), each
+
+
+def test_5_conditions_on_the_place_and_limits_read_little(flink):
+    topic, now = Topic(flink.api, "pruned", {"n": "long"}, partitions=2), int(time.time()) * 1000
+    # A reader that goes beyond its ten offsets meets a record that fails the job.
+    write(flink.api, "pruned", [
+        {"partition": partition, "value": topic.value({"n": n}) if partition == 1 and (50 <= n < 60 or n >= 95) else b"bad", "timestamp": now - 100 + n * partition}
+        for partition in (0, 1) for n in range(100)], batch_num_messages=10)
+    flink.sql("ALTER TABLE pruned ADD (p INT METADATA FROM 'partition' VIRTUAL, `offset` BIGINT METADATA VIRTUAL, t TIMESTAMP_LTZ(3) METADATA FROM 'timestamp' VIRTUAL)")
+    assert flink.batch("SELECT n, `offset` FROM pruned WHERE p = 1 AND `offset` > 49 AND `offset` < 60") == [[n, n] for n in range(50, 60)]
+    assert flink.batch(f"SELECT n FROM pruned WHERE t >= TO_TIMESTAMP_LTZ({now - 5}, 3)") == [[n] for n in range(95, 100)]
+    assert len(flink.sql(f"SELECT n FROM pruned /*+ OPTIONS('scan.start' = '{now - 5}') */ LIMIT 3", settings={"parallelism.default": "1"})) == 3
+    assert "scan.bad-records=skip" in failure(flink.batch, "SELECT n FROM pruned")
+    assert flink.batch("SELECT COUNT(n), COUNT(*) FROM pruned /*+ OPTIONS('scan.bad-records' = 'skip') */") == [[15, 15]]
+
+
+def test_8_statistics_change_the_order_of_a_join(flink):
+    topics = {name: Topic(flink.api, name, {"k": "long"}) for name in ("ta", "tb", "tc")}
+
+    def joined_first():
+        plan = flink.plan("SELECT * FROM ta, tb, tc WHERE ta.k = tb.k AND tb.k = tc.k AND ta.k = tc.k", {"table.optimizer.join-reorder-enabled": "true"})
+        scans = sorted(re.findall(r"^(.*)TableSourceScan\(table=\[\[strom, strom, (\w+)", plan, re.M), key=lambda scan: -len(scan[0]))
+        return {name for _, name in scans[:2]}
+
+    for name, count in {"ta": 1000, "tb": 10, "tc": 20}.items():
+        topics[name].write({"k": n} for n in range(count))
+    assert joined_first() == {"tb", "tc"}
+    topics["tc"].write({"k": n} for n in range(50000))
+    assert joined_first() == {"ta", "tb"}
+
+
+def test_tables_are_altered_and_dropped_and_mistakes_are_named(flink):
+    flink.batch("CREATE TABLE t (a INT) WITH ('partitions' = '1', 'topic.retention.ms' = '1000000')", "INSERT INTO t VALUES (1)")
+    flink.batch("ALTER TABLE t ADD b STRING", "INSERT INTO t VALUES (2, 'b')")
+    assert tuples(read(flink.api, "t", "a", "b")) == [(1, None), (2, "b")]
+    for statement, words in {
+        "CREATE TABLE u (m MAP<INT, INT>)": "keys are no strings", "CREATE TABLE u (m MULTISET<INT>)": "no type for MULTISET",
+        "CREATE TABLE u (a INT) WITH ('strom.chnages' = 'true')": "strom.changes", "CREATE TABLE u (a INT) WITH ('indx' = 'a')": "indx",
+        "CREATE TABLE u (a INT) WITH ('connector' = 'print')": "TEMPORARY", "CREATE TABLE t (a INT)": "already exists",
+        "ALTER TABLE t MODIFY a STRING": "cannot be used as", "ALTER TABLE t ADD PRIMARY KEY (a) NOT ENFORCED": "not compacted",
+        "SELECT * FROM t /*+ OPTIONS('scan.start' = 'now') */": "scan.start must be", "ALTER TABLE t RENAME a TO z": "renames",
+    }.items():
+        assert words in (found := failure(flink.batch, statement)), found
+    temporary = f"CREATE TEMPORARY TABLE x (b STRING) WITH ('connector' = 'strom', 'url' = '{flink.api.broker.admin}', 'topic' = 't')"
+    assert flink.batch(temporary, "SELECT COUNT(*) FROM x") == [[2]]
+    assert ["u"] not in flink.sql("SHOW TABLES") and ["t"] in flink.sql("SHOW TABLES")
+    flink.batch("DROP TABLE t", "CREATE TABLE t (a STRING)", "INSERT INTO t VALUES ('new')")
+    assert tuples(read(flink.api, "t", "a")) == [("new",)]
+
+
+def test_tls_and_a_login_serve_reading_and_writing(flink):
+    certificates = Certificates(str(flink.home))
+    users = 'listener.name.sasl_ssl.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="a \\"b";'
+    with Broker(["listeners=SASL_SSL://localhost:0", f"ssl.keystore.location={certificates.broker()}", "sasl.enabled.mechanisms=PLAIN", users,
+                 "strom.admin.listener=HTTPS://localhost:0", "strom.admin.services=all"]) as broker:
+        untrusted = {"url": f"https://{broker.admin}", "username": "ann", "password": 'a "b', "properties.sasl.mechanism": "PLAIN"}
+        access = untrusted | {"ssl.truststore.location": certificates.authority}
+        flink.batch("CREATE TABLE t (a INT)", "INSERT INTO t VALUES (1)", access=access)
+        assert flink.batch("SELECT * FROM t", access=access) == [[1]]
+        assert "401" in failure(flink.sql, "SHOW TABLES", access=access | {"password": "x"})
+        assert "SSLHandshakeException" in failure(flink.sql, "SHOW TABLES", access=untrusted)

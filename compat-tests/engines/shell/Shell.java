@@ -1,0 +1,73 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import strom.client.Json;
+
+/** What the shells of both engines share: the loop over requests, and the form of values in answers. */
+final class Shell {
+    interface Engine {
+        Object answer(Json request) throws Exception;
+    }
+
+    private Shell() {}
+
+    static void serve(Engine engine) {
+        PrintStream answers = new PrintStream(System.out, true, UTF_8);
+        System.setOut(System.err);
+        new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().forEach(line -> {
+            try {
+                answers.println(new Json(Collections.singletonMap("result", engine.answer(Json.parse(line)))));
+            } catch (Exception | LinkageError | AssertionError error) {
+                error.printStackTrace();
+                Stream<Throwable> causes = Stream.iterate(error, Objects::nonNull, Throwable::getCause);
+                answers.println(
+                        new Json(Map.of("error", causes.map(Throwable::toString).collect(Collectors.joining("\n")))));
+            }
+        });
+        Runtime.getRuntime().halt(0);
+    }
+
+    /** A value as `plain` in shells.py makes it; `open` turns an engine's own containers into arrays and maps. */
+    static Object plain(Object given, UnaryOperator<Object> open) {
+        Object value = given instanceof LocalDateTime wall ? wall.toInstant(ZoneOffset.UTC) : open.apply(given);
+        if (value instanceof Map<?, ?> map) {
+            return new TreeMap<>(map)
+                    .entrySet()
+                    .stream()
+                    .map(each -> plain(new Object[] {each.getKey(), each.getValue()}, open))
+                    .toList();
+        }
+        if (value instanceof Object[] items) {
+            return Arrays.stream(items).map(item -> plain(item, open)).toList();
+        }
+        if (value instanceof Instant time) {
+            return ChronoUnit.MICROS.between(Instant.EPOCH, time);
+        }
+        if (value instanceof LocalTime time) {
+            return time.toNanoOfDay() / 1_000_000;
+        }
+        if (value instanceof byte[] bytes) {
+            return HexFormat.of().formatHex(bytes);
+        }
+        boolean isJson =
+                value == null || value instanceof Boolean || value instanceof Number && !(value instanceof BigDecimal);
+        return isJson ? value : value.toString();
+    }
+}

@@ -1,0 +1,158 @@
+package strom.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Calls the HTTP API of a cluster. It repeats a call at other brokers while that may help. Any thread may use it. */
+public final class Api {
+    private static final Map<Connection, Api> SHARED = new ConcurrentHashMap<>();
+    private static final Set<Integer> RETRIABLE = Set.of(429, 502, 503, 504);
+    /** A broker that has not answered is avoided for so long. */
+    private static final Duration REST = Duration.ofSeconds(10);
+
+    private final Connection connection;
+    private final HttpClient http;
+    private final CopyOnWriteArrayList<String> urls;
+    private final Map<String, String> urlsOfBrokers = new ConcurrentHashMap<>();
+    private final Map<String, Instant> restEnds = new ConcurrentHashMap<>();
+
+    private Api(Connection connection) {
+        this.connection = connection;
+        urls = new CopyOnWriteArrayList<>(connection.urls());
+        http = HttpClient.newBuilder()
+                       .version(HttpClient.Version.HTTP_1_1)
+                       .connectTimeout(Duration.ofSeconds(5))
+                       .sslContext(connection.sslContext())
+                       .build();
+    }
+
+    /** Returns the one client that the tasks of a process share. */
+    public static Api of(Connection connection) {
+        return SHARED.computeIfAbsent(connection, Api::new);
+    }
+
+    /** Escapes a name for a path or a query. */
+    static String escape(Object name) {
+        return URLEncoder.encode(name.toString(), UTF_8).replace("+", "%20");
+    }
+
+    static String topicPath(String topic) {
+        return "/api/v1/topics/" + escape(topic);
+    }
+
+    /** Takes the advertised URLs by broker id. A login that was given for HTTPS is never sent without it. */
+    void learn(Map<String, String> advertised) {
+        advertised.forEach((broker, url) -> {
+            if (url.startsWith("https:") || !urls.get(0).regionMatches(true, 0, "https:", 0, 6)) {
+                urlsOfBrokers.put(broker, url);
+                urls.addIfAbsent(url);
+            }
+        });
+    }
+
+    /** Throws soon if no broker answers, so that a wrong address is not retried for minutes. */
+    public void check() {
+        send("GET", "/api/v1/topics?limit=1", null, "", Duration.ZERO);
+    }
+
+    Json call(String method, String path, Object body) {
+        return Json.parse(new String(send(method, path, body, "").body(), UTF_8));
+    }
+
+    /** Like {@link #call}, but empty if there is no such thing. */
+    Optional<Json> find(String method, String path) {
+        try {
+            return Optional.of(call(method, path, null));
+        } catch (StromException error) {
+            if (error.status() != 404) {
+                throw error;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a successful answer; it asks the broker with the given id first, if its URL is known. */
+    HttpResponse<byte[]> send(String method, String path, Object body, String broker) {
+        return send(method, path, body, broker, connection.retryTimeout());
+    }
+
+    private HttpResponse<byte[]> send(String method, String path, Object body, String broker, Duration patience) {
+        Instant end = Instant.now().plus(patience);
+        List<String> order = new ArrayList<>(urls);
+        Instant now = Instant.now();
+        order.sort(Comparator.comparing((String url) -> restEnds.getOrDefault(url, now).isAfter(now))
+                        .thenComparing(url -> !url.equals(urlsOfBrokers.get(broker))));
+        try {
+            for (int attempt = 0;; attempt++) {
+                try {
+                    return exchange(method, order.get(attempt % order.size()), path, body);
+                } catch (StromException error) {
+                    boolean mayPass = error.status() == 0 || RETRIABLE.contains(error.status());
+                    boolean mayDiffer = mayPass || error.status() == 404;
+                    // Another broker may already know a new topic.
+                    if (attempt + 1 < order.size() ? !mayDiffer : !mayPass || Instant.now().isAfter(end)) {
+                        throw error;
+                    }
+                }
+                Thread.sleep(Math.min(1000, 50L * attempt));
+            }
+        } catch (InterruptedException error) {
+            Thread.currentThread().interrupt();
+            throw new StromException("A call to Strom was interrupted.", error);
+        }
+    }
+
+    private HttpResponse<byte[]> exchange(String method, String url, String path, Object body)
+            throws InterruptedException {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(url + path)).header("Content-Type", "application/json");
+        request.method(method, HttpRequest.BodyPublishers.ofString(body == null ? "" : new Json(body).toString()));
+        connection.authorization().ifPresent(value -> request.header("Authorization", value));
+        // A request's own timeout ends with the headers, and would not notice a broker that stops within a body.
+        CompletableFuture<HttpResponse<byte[]>> call =
+                http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        HttpResponse<byte[]> answer;
+        try {
+            answer = call.get(45, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException error) {
+            restEnds.put(url, Instant.now().plus(REST));
+            throw new StromException("Cannot reach Strom's HTTP API at " + url + ": "
+                            + Objects.requireNonNullElse(error.getCause(), error),
+                    error);
+        } finally {
+            call.cancel(true);
+        }
+        if (answer.statusCode() < 300) {
+            return answer;
+        }
+        String text = new String(answer.body(), UTF_8).strip();
+        if (text.startsWith("{")) {
+            Json json = Json.parse(text);
+            Json error = json.has("error") ? json.get("error") : json;
+            text = (error.get("message").text() + ". " + error.get("advice").text()).strip();
+        }
+        throw new StromException(answer.statusCode(),
+                url + " answers " + answer.statusCode() + ": "
+                        + text.replace("badRecords=skip", "the option scan.bad-records=skip"));
+    }
+}

@@ -1,0 +1,179 @@
+package strom.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Reads an answer of the broker in Arrow's streaming format, which has one schema and one record batch.
+ *
+ * <p>Arrow's own library would need its allocator, Netty and flags for the JVM, and would clash with Spark's copy.
+ */
+final class ArrowBatch {
+    /** An array with the positions of its buffers; that of a missing bitmap of validity is -1. */
+    private record
+            Vector(Column.Kind kind, int scale, int validity, int offsets, int values, Map<String, Vector> children) {}
+
+    private final ByteBuffer bytes;
+    private final int body;
+    private final int rowCount;
+    private final Map<String, Vector> columns;
+    /** Where the next buffer is described. */
+    private int nextBuffer;
+
+    ArrowBatch(byte[] stream) {
+        bytes = ByteBuffer.wrap(stream).order(ByteOrder.LITTLE_ENDIAN);
+        int message = 16 + bytes.getInt(4);
+        int batch = follow(field(follow(message), 2));
+        body = message + bytes.getInt(message - 4);
+        rowCount = bytes.getInt(field(batch, 0));
+        nextBuffer = follow(field(batch, 2)) + 4;
+        columns = vectors(follow(field(follow(field(follow(8), 2)), 1)));
+    }
+
+    /** The rows, each with the values of these fields. They are decoded when they are asked for. */
+    List<Object[]> rows(List<TableField> fields) {
+        IntFunction<Object[]> reader =
+                struct(fields.stream().map(each -> reader(columns.get(each.path()), each.column())).toList());
+        return new AbstractList<>() {
+            @Override
+            public Object[] get(int row) {
+                return reader.apply(Objects.checkIndex(row, rowCount));
+            }
+
+            @Override
+            public int size() {
+                return rowCount;
+            }
+        };
+    }
+
+    /** The position of a field of a table of FlatBuffers, or 0 if it is left out. */
+    private int field(int table, int number) {
+        int vtable = table - bytes.getInt(table);
+        int offset = 4 + 2 * number < bytes.getShort(vtable) ? bytes.getShort(vtable + 4 + 2 * number) : 0;
+        return offset == 0 ? 0 : table + offset;
+    }
+
+    private int follow(int reference) {
+        return reference + bytes.getInt(reference);
+    }
+
+    private int takeBuffer() {
+        nextBuffer += 16;
+        return bytes.getLong(nextBuffer - 8) == 0 ? -1 : body + bytes.getInt(nextBuffer - 16);
+    }
+
+    private Map<String, Vector> vectors(int fields) {
+        Map<String, Vector> vectors = new HashMap<>();
+        for (int index = 1; index <= bytes.getInt(fields); index++) {
+            int field = follow(fields + 4 * index);
+            int name = follow(field(field, 0));
+            int type = follow(field(field, 3));
+            Column.Kind kind = kind(bytes.get(field(field, 2)), type);
+            boolean isList = kind == Column.Kind.LIST || kind == Column.Kind.MAP;
+            int scale = kind == Column.Kind.DECIMAL ? bytes.getInt(field(type, 1)) : 0;
+            int validity = takeBuffer();
+            int offsets = isList || kind == Column.Kind.STRING || kind == Column.Kind.BINARY ? takeBuffer() : 0;
+            int values = isList || kind == Column.Kind.STRUCT ? 0 : Math.max(0, takeBuffer());
+            vectors.put(new String(bytes.array(), name + 4, bytes.getInt(name), UTF_8),
+                    new Vector(kind, scale, validity, offsets, values, vectors(follow(field(field, 5)))));
+        }
+        return vectors;
+    }
+
+    /** Reads the union Type of Arrow's Schema.fbs. */
+    private Column.Kind kind(int tag, int type) {
+        return switch (tag) {
+            case 2 -> bytes.getInt(field(type, 0)) == 32 ? Column.Kind.INT : Column.Kind.LONG;
+            case 3 -> bytes.getShort(field(type, 0)) == 1 ? Column.Kind.FLOAT : Column.Kind.DOUBLE;
+            case 4 -> Column.Kind.BINARY;
+            case 5 -> Column.Kind.STRING;
+            case 6 -> Column.Kind.BOOLEAN;
+            case 7 -> Column.Kind.DECIMAL;
+            case 8 -> Column.Kind.DATE;
+            case 10 -> field(type, 1) == 0 ? Column.Kind.TIMESTAMP : Column.Kind.TIMESTAMPTZ;
+            case 12 -> Column.Kind.LIST;
+            case 13 -> Column.Kind.STRUCT;
+            case 17 -> Column.Kind.MAP;
+            default -> throw new StromException("This connector does not know Arrow's type " + tag + ". Upgrade it.");
+        };
+    }
+
+    private boolean bit(int buffer, int index) {
+        return (bytes.get(buffer + index / 8) >> index % 8 & 1) == 1;
+    }
+
+    /** A field of a struct that the answer lacks is in none of its records. */
+    private IntFunction<Object> reader(Vector vector, Column column) {
+        if (vector == null) {
+            return index -> null;
+        }
+        if (vector.kind != (column.kind() == Column.Kind.VARIANT ? Column.Kind.STRUCT : column.kind().stored())) {
+            throw new StromException("The column " + column.name() + " has changed from " + column.kind() + " to "
+                    + vector.kind + ". Submit the query again.");
+        }
+        IntFunction<?> values = values(vector, column);
+        return index -> vector.validity < 0 || bit(vector.validity, index) ? values.apply(index) : null;
+    }
+
+    private IntFunction<?> values(Vector vector, Column column) {
+        int at = vector.values;
+        return switch (column.kind()) {
+            case BOOLEAN -> index -> bit(at, index);
+            case INT, DATE -> index -> (long) bytes.getInt(at + 4 * index);
+            case FLOAT -> index -> bytes.getFloat(at + 4 * index);
+            case DOUBLE -> index -> bytes.getDouble(at + 8 * index);
+            case DECIMAL -> index -> decimal(at + 16 * index, vector.scale);
+            case STRING, BINARY ->
+                index -> Arrays.copyOfRange(bytes.array(), at + start(vector, index), at + start(vector, index + 1));
+            case VARIANT ->
+                struct(vector,
+                        List.of(Column.of("metadata", Column.Kind.BINARY), Column.of("value", Column.Kind.BINARY)));
+            case STRUCT -> struct(vector, column.fields());
+            case LIST -> list(vector, reader(vector.children.get("element"), column.fields().get(0)));
+            case MAP -> list(vector, struct(vector.children.get("entries"), column.fields()));
+            default -> index -> bytes.getLong(at + 8 * index);
+        };
+    }
+
+    private BigDecimal decimal(int at, int scale) {
+        return new BigDecimal(
+                new BigInteger(
+                        ByteBuffer.allocate(16).putLong(bytes.getLong(at + 8)).putLong(bytes.getLong(at)).array()),
+                scale);
+    }
+
+    private int start(Vector vector, int index) {
+        return bytes.getInt(vector.offsets + 4 * index);
+    }
+
+    private IntFunction<Object[]> list(Vector vector, IntFunction<?> elements) {
+        return index -> IntStream.range(start(vector, index), start(vector, index + 1)).mapToObj(elements).toArray();
+    }
+
+    private IntFunction<Object[]> struct(Vector vector, List<Column> fields) {
+        return struct(fields.stream().map(field -> reader(vector.children.get(field.name()), field)).toList());
+    }
+
+    private static IntFunction<Object[]> struct(List<IntFunction<Object>> readers) {
+        return index -> {
+            Object[] values = new Object[readers.size()];
+            for (int field = 0; field < values.length; field++) {
+                values[field] = readers.get(field).apply(index);
+            }
+            return values;
+        };
+    }
+}

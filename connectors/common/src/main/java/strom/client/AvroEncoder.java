@@ -1,0 +1,192 @@
+package strom.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/** Compiles an Avro schema into a function that writes the values of a column in Avro's binary form. */
+final class AvroEncoder {
+    /** Appends a value. */
+    interface Writer extends BiConsumer<Object, ByteArrayOutputStream> {}
+
+    /** The named types by their simple names. */
+    private final Map<String, Json> named = new HashMap<>();
+
+    private AvroEncoder() {}
+
+    static Writer compile(Json schema, Column column) {
+        return new AvroEncoder().writer(schema, column);
+    }
+
+    private static StromException misfit(Column column, String reason) {
+        return new StromException("Cannot write the column " + column.name() + ": " + reason + ".");
+    }
+
+    private Writer writer(Json schema, Column column) {
+        boolean isUnion = schema.value() instanceof List;
+        List<Json> branches = isUnion ? schema.items() : List.of(schema);
+        List<Json> others = branches.stream().filter(each -> !each.text().equals("null")).toList();
+        int nullBranch = branches.indexOf(new Json("null"));
+        Writer present =
+                others.size() == 1 ? plain(others.get(0), column) : refusal(column, "its type is a union of several");
+        return (value, out) -> {
+            if (value == null && nullBranch < 0) {
+                throw misfit(column, "its field cannot be null");
+            }
+            if (isUnion) {
+                number(value == null ? nullBranch : nullBranch == 0 ? 1 : 0, out);
+            }
+            if (value != null) {
+                present.accept(value, out);
+            }
+        };
+    }
+
+    /** A type that cannot be written is no obstacle as long as its values are null. */
+    private static Writer refusal(Column column, String reason) {
+        return (value, out) -> {
+            throw misfit(column, reason);
+        };
+    }
+
+    private Writer plain(Json given, Column column) {
+        Json schema = named.getOrDefault(simple(given.text()), given);
+        if (schema.has("name")) {
+            named.put(simple(schema.get("name").text()), schema);
+        }
+        String type = schema.has("type") ? schema.get("type").text() : schema.text();
+        return switch (type + " " + column.kind().stored()) {
+            case "boolean BOOLEAN" -> (value, out) -> out.write((Boolean) value ? 1 : 0);
+            case "int LONG", "long LONG", "int DATE", "long TIMESTAMP", "long TIMESTAMPTZ" ->
+                integer(schema, type, column);
+            case "float FLOAT" -> (value, out) -> fixed(Float.floatToIntBits((Float) value), 4, out);
+            case "double DOUBLE" -> (value, out) -> fixed(Double.doubleToLongBits((Double) value), 8, out);
+            case "string STRING", "bytes BINARY", "bytes DECIMAL", "fixed BINARY", "fixed DECIMAL" ->
+                bytes(schema, column);
+            case "enum STRING" -> symbol(schema.get("symbols").texts(), column);
+            case "record STRUCT" -> record (schema, column);
+            case "array LIST" -> block(writer(schema.get("items"), column.fields().get(0)));
+            case "map MAP" -> block(entry(writer(schema.get("values"), column.fields().get(1)), column));
+            default -> refusal(column, "the connector has no mapping from " + column.kind() + " to Avro's " + type);
+        };
+    }
+
+    private static String simple(String name) {
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    private static Writer integer(Json schema, String type, Column column) {
+        String connect = simple(schema.get("connect.name").text());
+        long divisor = schema.get("logicalType").text().endsWith("timestamp-millis") || connect.equals("Timestamp")
+                ? column.kind().nanos()
+                : 1;
+        long factor = connect.equals("NanoTimestamp") ? column.kind().nanos() : 1;
+        boolean isShort = type.equals("int");
+        return (value, out) -> {
+            long number = Math.multiplyExact((Long) value / divisor, factor);
+            if ((Long) value % divisor != 0 || isShort && number != (int) number) {
+                throw misfit(column, column.json(value) + " does not fit its field, " + schema);
+            }
+            number(number, out);
+        };
+    }
+
+    private static Writer bytes(Json schema, Column column) {
+        int size = schema.has("size") ? (int) schema.get("size").number() : -1;
+        long precision = schema.has("precision") ? schema.get("precision").number() : column.precision();
+        return (value, out) -> {
+            BigDecimal decimal = value instanceof BigDecimal number ? number : null;
+            byte[] bytes = decimal == null ? (byte[]) value : decimal.unscaledValue().toByteArray();
+            if (decimal == null ? size >= 0 && bytes.length != size : decimal.precision() > precision) {
+                throw misfit(column, "a value does not have the size of its field, " + schema);
+            }
+            if (size < 0) {
+                number(bytes.length, out);
+            }
+            for (int count = bytes.length; count < size; count++) {
+                out.write(bytes[0] >> 7);
+            }
+            out.writeBytes(bytes);
+        };
+    }
+
+    private static Writer symbol(List<String> symbols, Column column) {
+        return (value, out) -> {
+            int index = symbols.indexOf(new String((byte[]) value, UTF_8));
+            if (index < 0) {
+                throw misfit(column, "a value is none of " + symbols);
+            }
+            number(index, out);
+        };
+    }
+
+    private Writer record(Json schema, Column column) {
+        List<Writer> writers = new ArrayList<>();
+        List<Column> unused = new ArrayList<>(column.fields());
+        for (Json field : schema.get("fields").items()) {
+            String name = field.get("name").text();
+            // A field whose type has changed has several columns, of which the newest comes last.
+            Column source = unused.stream()
+                                    .filter(each -> each.sourceNames().contains(name))
+                                    .reduce((first, later) -> later)
+                                    .orElseThrow(()
+                                                         -> misfit(column,
+                                                                 "its schema has the new field " + name
+                                                                         + ", so submit the query again"));
+            unused.remove(source);
+            int position = column.fields().indexOf(source);
+            Writer writer = writer(field.get("type"), source);
+            writers.add((value, out) -> writer.accept(((Object[]) value)[position], out));
+        }
+        int[] dropped = unused.stream().mapToInt(column.fields()::indexOf).toArray();
+        return (value, out) -> {
+            for (int position : dropped) {
+                if (((Object[]) value)[position] != null) {
+                    throw misfit(column.fields().get(position), "the schema has no field for it");
+                }
+            }
+            writers.forEach(writer -> writer.accept(value, out));
+        };
+    }
+
+    private static Writer entry(Writer values, Column column) {
+        Writer keys = bytes(new Json("string"), column);
+        return (pair, out) -> {
+            keys.accept(column.mapKey((Object[]) pair), out);
+            values.accept(((Object[]) pair)[1], out);
+        };
+    }
+
+    private static Writer block(Writer items) {
+        return (value, out) -> {
+            Object[] all = (Object[]) value;
+            if (all.length > 0) {
+                number(all.length, out);
+            }
+            for (Object item : all) {
+                items.accept(item, out);
+            }
+            out.write(0);
+        };
+    }
+
+    private static void number(long number, ByteArrayOutputStream out) {
+        long folded = number << 1 ^ number >> 63;
+        for (; folded >>> 7 != 0; folded >>>= 7) {
+            out.write((int) folded | 0x80);
+        }
+        out.write((int) folded);
+    }
+
+    private static void fixed(long bits, int count, ByteArrayOutputStream out) {
+        for (int index = 0; index < count; index++) {
+            out.write((int) (bits >> 8 * index));
+        }
+    }
+}

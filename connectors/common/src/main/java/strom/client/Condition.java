@@ -1,0 +1,109 @@
+package strom.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.Serializable;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A condition that the broker applies, and the partitions, offsets and times to which it limits a scan.
+ *
+ * <p>It only has to let all wanted rows pass, because the engines check their filters again. So what cannot be
+ * translated becomes {@link #ALWAYS}, and there is no negation.
+ *
+ * @param partitions null for all
+ * @param minTime in milliseconds; no upper bound helps, since a record of any time may come later
+ */
+public record Condition(String text, Set<Long> partitions, long minOffset, long maxOffset, long minTime)
+        implements Serializable {
+    public static final Condition ALWAYS = of("");
+
+    /** The broker's limits are 4,096 bytes and 32 levels, and the text must fit into a URL. */
+    private static final int MAX_BYTES = 3000;
+    private static final int MAX_GROUPS = 30;
+
+    private static Condition of(String text) {
+        return new Condition(fits(text) ? text : "", null, 0, Long.MAX_VALUE, 0);
+    }
+
+    private static boolean fits(String text) {
+        return text.getBytes(UTF_8).length <= MAX_BYTES
+                && text.chars().filter(letter -> letter == '(').count() <= MAX_GROUPS;
+    }
+
+    private static String name(TableField field) {
+        return '"' + field.path().replace(".", "\".\"") + '"';
+    }
+
+    public static Condition isNull(TableField field, boolean wanted) {
+        return of(name(field) + (wanted ? " is null" : " is not null"));
+    }
+
+    /** The sign that a comparison has after its sides were swapped. */
+    public static String swapped(String sign) {
+        return Map.of("<", ">", "<=", ">=", ">", "<", ">=", "<=").getOrDefault(sign, sign);
+    }
+
+    /** Compares a field with a value of its column, by one of SQL's signs. */
+    public static Condition compare(TableField field, String sign, Object value) {
+        String literal = value == null ? null : literal(field.column(), value);
+        if (literal == null) {
+            return ALWAYS;
+        }
+        String text = name(field) + " " + sign + " " + literal;
+        if (sign.equals("<>") || !(value instanceof Long number)) {
+            return of(text);
+        }
+        long least = sign.contains("<") ? 0 : Math.max(0, number + (sign.equals(">") ? 1 : 0));
+        long most = sign.contains(">") ? Long.MAX_VALUE : Math.max(0, number) - (sign.equals("<") ? 1 : 0);
+        boolean isOffset = field.equals(TableField.OFFSET);
+        return new Condition(text, field.equals(TableField.PARTITION) && sign.equals("=") ? Set.of(number) : null,
+                isOffset ? least : 0, isOffset ? most : Long.MAX_VALUE,
+                field.equals(TableField.TIMESTAMP) ? least / 1000 : 0);
+    }
+
+    /** Returns null for a value that a filter cannot spell. */
+    private static String literal(Column column, Object value) {
+        if (value instanceof Object[] || column.kind() == Column.Kind.BINARY) {
+            return null;
+        }
+        Object json = column.json(value);
+        if (!(json instanceof String text)) {
+            return new Json(json).toString();
+        }
+        boolean isPlain = column.kind() == Column.Kind.STRING
+                ? text.chars().allMatch(letter -> letter >= ' ' && letter != 0xfffd)
+                : text.matches("(?!0000)\\d{4}-.*");
+        return isPlain ? "'" + text.replace("'", "''") + "'" : null;
+    }
+
+    public Condition and(Condition other) {
+        String both =
+                text.isEmpty() || other.text.isEmpty() ? text + other.text : grouped() + " and " + other.grouped();
+        Set<Long> shared = partitions == null ? other.partitions
+                                              : partitions.stream().filter(other::admits).collect(Collectors.toSet());
+        return new Condition(fits(both) ? both : text, shared, Math.max(minOffset, other.minOffset),
+                Math.min(maxOffset, other.maxOffset), Math.max(minTime, other.minTime));
+    }
+
+    public Condition or(Condition other) {
+        String either = text + " or " + other.text;
+        Set<Long> all = partitions == null || other.partitions == null
+                ? null
+                : Stream.concat(partitions.stream(), other.partitions.stream()).collect(Collectors.toSet());
+        return new Condition(text.isEmpty() || other.text.isEmpty() || !fits(either) ? "" : either, all,
+                Math.min(minOffset, other.minOffset), Math.max(maxOffset, other.maxOffset),
+                Math.min(minTime, other.minTime));
+    }
+
+    private String grouped() {
+        return text.contains(" or ") ? "(" + text + ")" : text;
+    }
+
+    boolean admits(long partition) {
+        return partitions == null || partitions.contains(partition);
+    }
+}

@@ -1,0 +1,181 @@
+package strom.client;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A value of JSON: null, a Boolean, a Number, a String, a List or a Map. A member that is missing reads as null.
+ *
+ * <p>Flink and Spark bring different versions of Jackson under different names, so the connectors use neither.
+ */
+public record Json(Object value) {
+    public static Json parse(String text) {
+        return new Json(new Parser(text).whole());
+    }
+
+    public Json get(String name) {
+        return new Json(value instanceof Map<?, ?> members ? members.get(name) : null);
+    }
+
+    public boolean has(String name) {
+        return value instanceof Map < ?, ? > members && members.containsKey(name);
+    }
+
+    public List<Json> items() {
+        return value instanceof List<?> items ? items.stream().map(Json::new).toList() : List.of();
+    }
+
+    /** The string, or an empty one for any other value. */
+    public String text() {
+        return value instanceof String text ? text : "";
+    }
+
+    public List<String> texts() {
+        return items().stream().map(Json::text).toList();
+    }
+
+    public Map<String, String> textMembers() {
+        Map<String, String> found = new HashMap<>();
+        if (value instanceof Map<?, ?> members) {
+            members.forEach((name, member) -> found.put((String) name, new Json(member).text()));
+        }
+        return found;
+    }
+
+    /** The number, or 0 for any other value. */
+    public long number() {
+        return value instanceof Number number ? number.longValue() : 0;
+    }
+
+    public boolean isTrue() {
+        return Boolean.TRUE.equals(value);
+    }
+
+    @Override
+    public String toString() {
+        return write(value, new StringBuilder()).toString();
+    }
+
+    private static StringBuilder write(Object value, StringBuilder out) {
+        String separator = "";
+        if (value instanceof Map<?, ?> members) {
+            out.append('{');
+            for (Map.Entry<?, ?> member : members.entrySet()) {
+                write(member.getValue(), write(member.getKey(), out.append(separator)).append(':'));
+                separator = ",";
+            }
+            return out.append('}');
+        }
+        if (value instanceof Collection<?> items) {
+            out.append('[');
+            for (Object item : items) {
+                write(item, out.append(separator));
+                separator = ",";
+            }
+            return out.append(']');
+        }
+        if (value instanceof String text) {
+            out.append('"');
+            for (char letter : text.toCharArray()) {
+                if (letter < ' ') {
+                    out.append("\\u").append(HexFormat.of().toHexDigits(letter));
+                } else {
+                    out.append(letter == '"' || letter == '\\' ? "\\" : "").append(letter);
+                }
+            }
+            return out.append('"');
+        }
+        return out.append(value instanceof BigDecimal number ? number.toPlainString() : value);
+    }
+
+    private static final class Parser {
+        private final String text;
+        private int position;
+
+        Parser(String text) {
+            this.text = text.strip();
+        }
+
+        Object whole() {
+            try {
+                Object value = value();
+                require(position == text.length());
+                return value;
+            } catch (IndexOutOfBoundsException | IllegalArgumentException error) {
+                throw new StromException("This is not JSON: " + text.substring(0, Math.min(100, text.length())), error);
+            }
+        }
+
+        private Object value() {
+            if (take("{")) {
+                Map<Object, Object> members = new LinkedHashMap<>();
+                while (!take("}")) {
+                    require((members.isEmpty() || take(",")) && take("\""));
+                    String name = string();
+                    require(take(":"));
+                    members.put(name, value());
+                }
+                return members;
+            }
+            if (take("[")) {
+                List<Object> items = new ArrayList<>();
+                while (!take("]")) {
+                    require(items.isEmpty() || take(","));
+                    items.add(value());
+                }
+                return items;
+            }
+            for (Boolean word : Arrays.asList(true, false, null)) {
+                if (take(String.valueOf(word))) {
+                    return word;
+                }
+            }
+            return take("\"") ? string() : number();
+        }
+
+        private BigDecimal number() {
+            int start = position;
+            while (position < text.length() && "+-.0123456789eE".indexOf(text.charAt(position)) >= 0) {
+                position++;
+            }
+            return new BigDecimal(text.substring(start, position));
+        }
+
+        private String string() {
+            StringBuilder found = new StringBuilder();
+            for (char letter = text.charAt(position++); letter != '"'; letter = text.charAt(position++)) {
+                if (letter != '\\') {
+                    found.append(letter);
+                } else if (text.charAt(position) == 'u') {
+                    found.append((char) HexFormat.fromHexDigits(text, position + 1, position + 5));
+                    position += 5;
+                } else {
+                    found.append("\"\\/\b\f\n\r\t".charAt("\"\\/bfnrt".indexOf(text.charAt(position++))));
+                }
+            }
+            return found.toString();
+        }
+
+        private boolean take(String token) {
+            while (Character.isWhitespace(text.charAt(position))) {
+                position++;
+            }
+            boolean comes = text.startsWith(token, position);
+            position += comes ? token.length() : 0;
+            return comes;
+        }
+
+        private void require(boolean holds) {
+            if (!holds) {
+                throw new IllegalArgumentException("unexpected text at position " + position);
+            }
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package strom.client;
+
+/** Why Strom or a connector refuses something; the message is written for the user of the engine. */
+public final class StromException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final int status;
+
+    public StromException(String message) {
+        this(0, message);
+    }
+
+    public StromException(String message, Throwable cause) {
+        super(message, cause);
+        status = 0;
+    }
+
+    StromException(int status, String message) {
+        super(message);
+        this.status = status;
+    }
+
+    /** The HTTP status of the broker's answer, or 0 if the error is not a broker's. */
+    public int status() {
+        return status;
+    }
+}

@@ -1,0 +1,190 @@
+package strom.client;
+
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A topic as a table, as a broker has described it at one moment. */
+public final class TopicTable implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    /** The offsets of a partition's rows; `atTime` is the first that may have the time which was asked for, or 0. */
+    public record Partition(int index, long start, long end, long compacted, long atTime) {}
+
+    private final Connection connection;
+    /** The parsed JSON, which consists of serializable collections. */
+    private final Serializable description;
+
+    private TopicTable(Connection connection, Json description) {
+        this.connection = connection;
+        this.description = (Serializable) description.value();
+    }
+
+    public static Optional<TopicTable> find(Connection connection, String topic) {
+        if (!topic.matches("[\\w.-]{1,249}")) {
+            return Optional.empty();
+        }
+        return Api.of(connection)
+                .find("GET", Api.topicPath(topic) + "/table")
+                .map(json -> new TopicTable(connection, json));
+    }
+
+    /**
+     * Describes the topic again, and refuses another one of its name. A positive time, in milliseconds, is looked up.
+     */
+    public TopicTable reload(long time) {
+        String query = "/table?topicId=" + id() + (time > 0 ? "&time=" + time : "");
+        return new TopicTable(connection, api().call("GET", Api.topicPath(topic()) + query, null));
+    }
+
+    /** Refuses the state of a reader that has read an earlier topic of this name. */
+    public void requireId(String id) {
+        if (!id.equals(id())) {
+            throw new StromException("The topic " + topic()
+                    + " was deleted and created again, so the offsets of the checkpoint mean nothing in it.");
+        }
+    }
+
+    Api api() {
+        Api api = Api.of(connection);
+        api.learn(get("urls").textMembers());
+        return api;
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    Json get(String name) {
+        return new Json(description).get(name);
+    }
+
+    public String topic() {
+        return get("topic").text();
+    }
+
+    public String id() {
+        return get("topicId").text();
+    }
+
+    /** Whether a record replaces the row of its key. */
+    public boolean isKeyed() {
+        return !get("key").items().isEmpty();
+    }
+
+    public boolean keepsChanges() {
+        return get("changes").isTrue();
+    }
+
+    public boolean hasDeletes() {
+        return get("deletes").isTrue();
+    }
+
+    /** The value of strom.table.definition; empty if there is none. */
+    public String definition() {
+        return get("definition").text();
+    }
+
+    public long estimatedRows() {
+        return get("estimatedRows").number();
+    }
+
+    public long estimatedBytes() {
+        return get("estimatedBytes").number();
+    }
+
+    public List<Partition> partitions() {
+        return get("partitions")
+                .items()
+                .stream()
+                .map(each
+                        -> new Partition((int) each.get("partition").number(), each.get("startOffset").number(),
+                                each.get("endOffset").number(), each.get("compactedOffset").number(),
+                                each.get("offsetAtTime").number()))
+                .toList();
+    }
+
+    /** The columns that are decoded from the "key" or the "value". */
+    List<Column> columns(String part) {
+        return get("columns")
+                .items()
+                .stream()
+                .filter(each -> each.get("part").text().equals(part))
+                .map(Column::of)
+                .toList();
+    }
+
+    /** The primary key; empty unless the topic is keyed. */
+    public List<TableField> key() {
+        List<TableField> choices = new ArrayList<>(List.of(TableField.KEY));
+        for (Column whole : columns("key")) {
+            choices.add(new TableField(whole.name(), whole));
+            whole.fields().forEach(field -> choices.add(new TableField(whole.name() + "." + field.name(), field)));
+        }
+        return choices.stream().filter(each -> get("key").texts().contains(each.path())).toList();
+    }
+
+    /** The fields of the key and of the value; a name that both have is one field. */
+    public List<TableField> fields() {
+        List<Column> values = columns("value");
+        List<TableField> fields =
+                new ArrayList<>(values.stream().map(each -> new TableField(each.name(), each)).toList());
+        List<TableField> front = new ArrayList<>();
+        for (TableField part : key()) {
+            int twin = Column.find(values, part.name());
+            if (twin < 0) {
+                front.add(part);
+            } else {
+                fields.set(twin, part);
+            }
+        }
+        if (values.isEmpty()) {
+            fields.addAll(isKeyed() ? List.of(TableField.VALUE) : List.of(TableField.KEY, TableField.VALUE));
+        }
+        fields.addAll(0, front);
+        return fields;
+    }
+
+    /** The fields that an engine calls by these names. */
+    public List<TableField> fields(List<String> names) {
+        List<TableField> all = fields();
+        List<Column> columns = all.stream().map(TableField::column).toList();
+        List<TableField> found = new ArrayList<>();
+        for (String name : names) {
+            int position = Column.find(columns, name);
+            if (position < 0) {
+                throw new StromException("The topic " + topic() + " has no column " + name + ". It has "
+                        + columns.stream().map(Column::name).toList() + ".");
+            }
+            found.add(all.get(position));
+        }
+        return found;
+    }
+
+    /** For each index, the key's first, the names of its columns in the API and their fields. */
+    public Map<List<String>, List<TableField>> indexes() {
+        Map<List<String>, List<TableField>> indexes = new LinkedHashMap<>();
+        List<TableField> all = isKeyed() ? fields() : List.of();
+        for (Json index : get("indexes").items()) {
+            List<TableField> found =
+                    index.texts()
+                            .stream()
+                            .flatMap(path
+                                    -> all.stream().filter(
+                                            each -> each.path().equals(path) || each.name().equals(path)))
+                            .toList();
+            if (found.size() == index.items().size() && !indexes.containsValue(found)) {
+                indexes.put(index.texts(), found);
+            }
+        }
+        return indexes;
+    }
+
+    @Override
+    public String toString() {
+        return topic();
+    }
+}

@@ -1,0 +1,174 @@
+package strom.flink;
+
+import java.io.Serializable;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.data.ArrayData;
+import org.apache.flink.table.data.DecimalData;
+import org.apache.flink.table.data.GenericArrayData;
+import org.apache.flink.table.data.GenericMapData;
+import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.MapData;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.data.StringData;
+import org.apache.flink.table.data.TimestampData;
+import org.apache.flink.table.types.logical.DecimalType;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+import org.apache.flink.types.RowKind;
+import org.apache.flink.types.variant.BinaryVariant;
+import strom.client.Column;
+import strom.client.StromException;
+import strom.client.TableField;
+
+/**
+ * Converts the values of a column to Flink's internal form and back. A value that does not fit its type is an error.
+ */
+final class Converter implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    private final LogicalType type;
+    private final Column column;
+    private final Converter[] parts;
+    /** For each field of a row, its position in the column's struct, and how to read it from Flink's row. */
+    private final int[] positions;
+    private final RowData.FieldGetter[] getters;
+
+    Converter(LogicalType type, Column column) {
+        this(type, column,
+                type instanceof RowType row
+                        ? row.getFieldNames().stream().mapToInt(name -> Column.find(column.fields(), name))
+                        : IntStream.range(0, type.getChildren().size()));
+    }
+
+    private Converter(LogicalType type, Column column, IntStream order) {
+        this.type = type;
+        this.column = column;
+        positions = order.toArray();
+        if (Arrays.stream(positions).anyMatch(position -> position < 0)
+                || !column.name().isEmpty() && !FlinkTypes.fits(type, column)) {
+            throw new ValidationException("The column " + column.name() + " is " + FlinkTypes.of(column)
+                    + " in its topic, and cannot be used as " + type + ".");
+        }
+        List<LogicalType> types = type.getChildren();
+        parts = new Converter[positions.length];
+        getters = new RowData.FieldGetter[positions.length];
+        Arrays.setAll(parts, index -> new Converter(types.get(index), column.fields().get(positions[index])));
+        Arrays.setAll(getters, index -> RowData.createFieldGetter(types.get(index).copy(true), index));
+    }
+
+    /** The converter of rows that begin with these fields, in this order. */
+    static Converter ofRows(List<LogicalType> types, List<TableField> fields) {
+        Column whole =
+                Column.of("", Column.Kind.STRUCT, fields.stream().map(TableField::column).toArray(Column[] ::new));
+        return new Converter(RowType.of(types.toArray(LogicalType[] ::new)), whole, IntStream.range(0, types.size()));
+    }
+
+    /** Only the key is known of a row that a tombstone deletes, so its other fields may be null. */
+    GenericRowData row(Object[] values, RowKind kind) {
+        GenericRowData row = new GenericRowData(kind, parts.length);
+        for (int index = 0; index < parts.length; index++) {
+            Object value = values[positions[index]];
+            row.setField(index, value == null && kind == RowKind.DELETE ? null : parts[index].toFlink(value));
+        }
+        return row;
+    }
+
+    Object[] values(RowData row) {
+        Object[] values = new Object[column.fields().size()];
+        for (int index = 0; index < parts.length; index++) {
+            values[positions[index]] = parts[index].toStrom(getters[index].getFieldOrNull(row));
+        }
+        return values;
+    }
+
+    private Object toFlink(Object value) {
+        Object converted = value == null ? null : present(value);
+        boolean isCut =
+                value instanceof Long whole && converted instanceof Number number && number.longValue() != whole;
+        if (isCut || converted == null && (value != null || !type.isNullable())) {
+            throw new StromException(
+                    "The column " + column.name() + " has the value " + value + ", which does not fit " + type + ".");
+        }
+        return converted;
+    }
+
+    private Object present(Object value) {
+        return switch (type.getTypeRoot()) {
+            case TINYINT -> ((Long) value).byteValue();
+            case SMALLINT -> ((Long) value).shortValue();
+            case INTEGER, DATE, TIME_WITHOUT_TIME_ZONE -> ((Long) value).intValue();
+            case DECIMAL ->
+                DecimalData.fromBigDecimal((BigDecimal) value, ((DecimalType) type).getPrecision(), column.scale());
+            case CHAR, VARCHAR -> StringData.fromBytes((byte[]) value);
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> timestamp((Long) value);
+            case VARIANT -> new BinaryVariant((byte[]) ((Object[]) value)[1], (byte[]) ((Object[]) value)[0]);
+            case ROW -> row((Object[]) value, RowKind.INSERT);
+            case ARRAY -> new GenericArrayData(Arrays.stream((Object[]) value).map(parts[0] ::toFlink).toArray());
+            case MAP -> map((Object[]) value);
+            default -> value;
+        };
+    }
+
+    private long unitsInMillisecond() {
+        return 1_000_000 / column.kind().nanos();
+    }
+
+    /** Flink's timestamps of up to three digits must be whole milliseconds. */
+    private TimestampData timestamp(long count) {
+        boolean isCompact = TimestampData.isCompact(LogicalTypeChecks.getPrecision(type));
+        long nanos = isCompact ? 0 : Math.floorMod(count, unitsInMillisecond()) * column.kind().nanos();
+        return TimestampData.fromEpochMillis(Math.floorDiv(count, unitsInMillisecond()), (int) nanos);
+    }
+
+    private GenericMapData map(Object[] pairs) {
+        Map<Object, Object> map = new LinkedHashMap<>();
+        for (Object pair : pairs) {
+            map.put(parts[0].toFlink(((Object[]) pair)[0]), parts[1].toFlink(((Object[]) pair)[1]));
+        }
+        return new GenericMapData(map);
+    }
+
+    private Object toStrom(Object value) {
+        if (value == null) {
+            return null;
+        }
+        return switch (type.getTypeRoot()) {
+            case TINYINT, SMALLINT, INTEGER, DATE, TIME_WITHOUT_TIME_ZONE -> ((Number) value).longValue();
+            case DECIMAL -> ((DecimalData) value).toBigDecimal();
+            case CHAR, VARCHAR -> ((StringData) value).toBytes();
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> count((TimestampData) value);
+            case ROW -> values((RowData) value);
+            case ARRAY -> parts[0].elements((ArrayData) value);
+            case MAP ->
+                pairs(parts[0].elements(((MapData) value).keyArray()),
+                        parts[1].elements(((MapData) value).valueArray()));
+            default -> value;
+        };
+    }
+
+    private long count(TimestampData time) {
+        if (Math.abs(time.getMillisecond()) >= Long.MAX_VALUE / unitsInMillisecond()) {
+            throw new StromException(
+                    "The column " + column.name() + " cannot hold " + time + "; nanoseconds reach from 1678 to 2261.");
+        }
+        return time.getMillisecond() * unitsInMillisecond() + time.getNanoOfMillisecond() / column.kind().nanos();
+    }
+
+    private Object[] elements(ArrayData array) {
+        ArrayData.ElementGetter getter = ArrayData.createElementGetter(type.copy(true));
+        return IntStream.range(0, array.size())
+                .mapToObj(index -> toStrom(getter.getElementOrNull(array, index)))
+                .toArray();
+    }
+
+    private static Object[] pairs(Object[] keys, Object[] values) {
+        return IntStream.range(0, keys.length).mapToObj(index -> new Object[] {keys[index], values[index]}).toArray();
+    }
+}

@@ -1,0 +1,29 @@
+package strom.flink;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.util.function.Function;
+import org.apache.flink.core.io.SimpleVersionedSerializer;
+import strom.client.Json;
+
+/** Stores state in checkpoints as JSON, which later versions of the connector can extend. */
+record JsonSerializer<T>(Function<T, Object> write, Function<Json, T> read) implements SimpleVersionedSerializer<T> {
+    @Override
+    public int getVersion() {
+        return 1;
+    }
+
+    @Override
+    public byte[] serialize(T state) {
+        return new Json(write.apply(state)).toString().getBytes(UTF_8);
+    }
+
+    @Override
+    public T deserialize(int version, byte[] bytes) throws IOException {
+        if (version != getVersion()) {
+            throw new IOException("A newer version of Strom's connector has written this checkpoint.");
+        }
+        return read.apply(Json.parse(new String(bytes, UTF_8)));
+    }
+}

@@ -1,0 +1,25 @@
+package strom.flink;
+
+import java.util.Map;
+import org.apache.flink.api.connector.source.SourceSplit;
+import strom.client.Json;
+import strom.client.RowRange;
+
+/** What is left to read of a partition of the topic with this id. */
+record PartitionSplit(String topicId, RowRange range) implements SourceSplit {
+    @Override
+    public String splitId() {
+        return Integer.toString(range.partition());
+    }
+
+    Object json() {
+        return Map.of("topicId", topicId, "partition", range.partition(), "from", range.from(), "to", range.to(),
+                "snapshot", range.snapshot(), "logVersion", range.logVersion());
+    }
+
+    static PartitionSplit of(Json json) {
+        return new PartitionSplit(json.get("topicId").text(),
+                new RowRange((int) json.get("partition").number(), json.get("from").number(), json.get("to").number(),
+                        json.get("snapshot").number(), json.get("logVersion").text()));
+    }
+}

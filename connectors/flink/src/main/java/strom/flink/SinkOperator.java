@@ -1,0 +1,111 @@
+package strom.flink;
+
+import org.apache.flink.api.common.TaskInfo;
+import org.apache.flink.api.common.state.ListState;
+import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.runtime.state.StateSnapshotContext;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
+import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
+import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.types.RowKind;
+import strom.client.RecordEncoder;
+import strom.client.RowProducer;
+import strom.client.Transactions;
+
+/**
+ * Writes the rows of one subtask, and flushes them at each checkpoint. With a prefix, each checkpoint has a
+ * transaction.
+ *
+ * <p>It is an operator and no Sink, whose writers neither learn of completed checkpoints nor see each other's state.
+ * {@link TransactionPool} needs both.
+ */
+final class SinkOperator extends AbstractStreamOperator<Void> implements OneInputStreamOperator<RowData, Void> {
+    private static final long serialVersionUID = 1L;
+
+    private final RecordEncoder encoder;
+    private final Converter converter;
+    private final String prefix;
+    private final boolean ignoresLost;
+    private transient RowProducer producer;
+    /** Null unless it writes exactly once. */
+    private transient TransactionPool pool;
+    private transient ListState<String> prepared;
+
+    SinkOperator(RecordEncoder encoder, Converter converter, String prefix, boolean ignoresLost) {
+        this.encoder = encoder;
+        this.converter = converter;
+        this.prefix = prefix;
+        this.ignoresLost = ignoresLost;
+    }
+
+    @Override
+    public void initializeState(StateInitializationContext context) throws Exception {
+        super.initializeState(context);
+        if (prefix != null) {
+            TaskInfo task = getRuntimeContext().getTaskInfo();
+            prepared = context.getOperatorStateStore().getUnionListState(
+                    new ListStateDescriptor<>("prepared", Types.STRING));
+            pool = new TransactionPool(new Transactions(encoder), prefix, task.getIndexOfThisSubtask(),
+                    task.getNumberOfParallelSubtasks());
+            pool.restore(prepared.get(), ignoresLost);
+        }
+    }
+
+    @Override
+    public void processElement(StreamRecord<RowData> element) {
+        RowKind kind = element.getValue().getRowKind();
+        if (producer == null) {
+            producer = new RowProducer(encoder, pool == null ? null : pool.begin());
+        }
+        producer.send(converter.values(element.getValue()), kind == RowKind.DELETE || kind == RowKind.UPDATE_BEFORE);
+    }
+
+    @Override
+    public void finish() {
+        flush();
+    }
+
+    private void flush() {
+        if (producer == null) {
+            return;
+        }
+        producer.flush();
+        if (pool != null) {
+            pool.prepare();
+            producer.detach();
+            producer = null;
+        }
+    }
+
+    @Override
+    public void prepareSnapshotPreBarrier(long checkpoint) {
+        flush();
+    }
+
+    @Override
+    public void snapshotState(StateSnapshotContext context) throws Exception {
+        super.snapshotState(context);
+        if (pool != null) {
+            prepared.update(pool.snapshot(context.getCheckpointId()));
+        }
+    }
+
+    @Override
+    public void notifyCheckpointComplete(long checkpoint) throws Exception {
+        super.notifyCheckpointComplete(checkpoint);
+        if (pool != null) {
+            pool.complete(checkpoint);
+        }
+    }
+
+    @Override
+    public void close() throws Exception {
+        if (producer != null) {
+            producer.close();
+        }
+        super.close();
+    }
+}

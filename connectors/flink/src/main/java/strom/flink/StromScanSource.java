@@ -1,0 +1,135 @@
+package strom.flink;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.datastream.DataStreamSource;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.connector.ProviderContext;
+import org.apache.flink.table.connector.source.DataStreamScanProvider;
+import org.apache.flink.table.connector.source.DynamicTableSource;
+import org.apache.flink.table.connector.source.ScanTableSource;
+import org.apache.flink.table.connector.source.abilities.SupportsLimitPushDown;
+import org.apache.flink.table.connector.source.abilities.SupportsWatermarkPushDown;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.types.RowKind;
+import strom.client.Condition;
+import strom.client.RowScan;
+import strom.client.TableField;
+import strom.client.TopicTable;
+
+/**
+ * A topic, or one of its histories, as the planner scans it. {@link StromTableSource} adds what only the rows allow.
+ */
+class StromScanSource implements ScanTableSource, SupportsLimitPushDown, SupportsWatermarkPushDown, Cloneable {
+    protected final TopicTable table;
+    protected final RowScan.Mode mode;
+    /**
+     * The fields that are read, and their types in Flink. The lists are replaced and never changed, so copies share
+     * them.
+     */
+    protected List<TableField> fields;
+    protected List<LogicalType> types;
+    protected Condition condition = Condition.ALWAYS;
+    private final TableView view;
+    private final RowType physical;
+    private final Configuration options;
+    private long limit = Long.MAX_VALUE;
+    private WatermarkStrategy<RowData> watermarks = WatermarkStrategy.noWatermarks();
+
+    StromScanSource(TopicTable table, TableView view, RowType physical, Configuration options) {
+        this.table = table;
+        this.view = view;
+        this.physical = physical;
+        this.options = options;
+        fields = table.fields(view.rowType(physical).getFieldNames());
+        types = view.rowType(physical).getChildren();
+        if (view != TableView.ROWS) {
+            mode = RowScan.Mode.HISTORY;
+        } else if (table.isKeyed() && options.get(StromOptions.BOUNDED)) {
+            mode = RowScan.Mode.CURRENT;
+        } else {
+            mode = table.keepsChanges() ? RowScan.Mode.CHANGES : RowScan.Mode.RECORDS;
+        }
+    }
+
+    /** Old rows are declared only if they are sent, or sums would be wrong. */
+    @Override
+    public ChangelogMode getChangelogMode() {
+        if (!table.isKeyed() || mode == RowScan.Mode.CURRENT || mode == RowScan.Mode.HISTORY) {
+            return ChangelogMode.insertOnly();
+        }
+        ChangelogMode.Builder kinds =
+                ChangelogMode.newBuilder().addContainedKind(RowKind.INSERT).addContainedKind(RowKind.UPDATE_AFTER);
+        if (mode == RowScan.Mode.CHANGES) {
+            kinds.addContainedKind(RowKind.UPDATE_BEFORE);
+        }
+        if (table.hasDeletes()) {
+            kinds.addContainedKind(RowKind.DELETE).keyOnlyDeletes(mode == RowScan.Mode.RECORDS);
+        }
+        return kinds.build();
+    }
+
+    /** The scan of the fields, and of some more behind them. */
+    protected RowScan scan(List<TableField> more) {
+        return new RowScan(table, mode, Stream.concat(fields.stream(), more.stream()).toList(), condition, limit,
+                options.get(StromOptions.BAD_RECORDS) == StromOptions.BadRecords.SKIP);
+    }
+
+    @Override
+    public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
+        RowEmitter emitter = new RowEmitter(view, Converter.ofRows(types, fields),
+                Set.copyOf(getChangelogMode().getContainedKinds()), mode == RowScan.Mode.CURRENT);
+        StromSource source =
+                new StromSource(scan(RowEmitter.FIELDS), emitter, RowScan.start(options.get(StromOptions.START)),
+                        options.get(StromOptions.BOUNDED), options.get(StromOptions.DISCOVERY));
+        return new DataStreamScanProvider() {
+            @Override
+            public DataStream<RowData> produceDataStream(ProviderContext ids, StreamExecutionEnvironment environment) {
+                DataStreamSource<RowData> stream = environment.fromSource(source, watermarks, table.topic(),
+                        context.createTypeInformation(DataTypes.of(
+                                view == TableView.ROWS ? RowType.of(types.toArray(LogicalType[] ::new)) : physical)));
+                ids.generateUid("strom-source").ifPresent(stream::uid);
+                return stream;
+            }
+
+            @Override
+            public boolean isBounded() {
+                return source.isBounded();
+            }
+        };
+    }
+
+    @Override
+    public void applyLimit(long count) {
+        if (getChangelogMode().containsOnly(RowKind.INSERT)) {
+            limit = count;
+        }
+    }
+
+    @Override
+    public void applyWatermark(WatermarkStrategy<RowData> strategy) {
+        watermarks = strategy;
+    }
+
+    @Override
+    public DynamicTableSource copy() {
+        try {
+            return (DynamicTableSource) clone();
+        } catch (CloneNotSupportedException error) {
+            throw new AssertionError(error);
+        }
+    }
+
+    @Override
+    public String asSummaryString() {
+        return "Strom";
+    }
+}

@@ -1,0 +1,146 @@
+package strom.spark;
+
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
+import org.apache.spark.sql.catalyst.util.ArrayBasedMapData;
+import org.apache.spark.sql.catalyst.util.ArrayData;
+import org.apache.spark.sql.catalyst.util.GenericArrayData;
+import org.apache.spark.sql.catalyst.util.MapData;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.ByteType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.Decimal;
+import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.MapType;
+import org.apache.spark.sql.types.ShortType;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.types.VarcharType;
+import org.apache.spark.unsafe.types.UTF8String;
+import org.apache.spark.unsafe.types.VariantVal;
+import strom.client.Column;
+import strom.client.StromException;
+import strom.client.TableField;
+
+/** Maps Spark's types and internal values to those of Strom's columns, and back. */
+final class SparkTypes {
+    private static final Map<Column.Kind, DataType> PLAIN = Map.of(Column.Kind.BOOLEAN, DataTypes.BooleanType,
+            Column.Kind.INT, DataTypes.IntegerType, Column.Kind.LONG, DataTypes.LongType, Column.Kind.FLOAT,
+            DataTypes.FloatType, Column.Kind.DOUBLE, DataTypes.DoubleType, Column.Kind.STRING, DataTypes.StringType,
+            Column.Kind.BINARY, DataTypes.BinaryType, Column.Kind.DATE, DataTypes.DateType, Column.Kind.TIMESTAMP,
+            DataTypes.TimestampNTZType, Column.Kind.TIMESTAMPTZ, DataTypes.TimestampType);
+
+    private SparkTypes() {}
+
+    /** The type that Spark also has for the column in the topic's lake table. */
+    static DataType of(Column column) {
+        List<Column> parts = column.fields();
+        return switch (column.kind()) {
+            case DECIMAL -> DataTypes.createDecimalType(column.precision(), column.scale());
+            case VARIANT -> DataTypes.VariantType;
+            case STRUCT ->
+                DataTypes.createStructType(
+                        parts.stream().map(part -> DataTypes.createStructField(part.name(), of(part), true)).toList());
+            case LIST -> DataTypes.createArrayType(of(parts.get(0)));
+            case MAP -> DataTypes.createMapType(of(parts.get(0)), of(parts.get(1)));
+            default -> PLAIN.get(column.kind().stored());
+        };
+    }
+
+    /** The struct of a row with these fields. */
+    static Column row(List<TableField> fields) {
+        return Column.of("", Column.Kind.STRUCT, fields.stream().map(TableField::column).toArray(Column[] ::new));
+    }
+
+    /** The column that a new table gets for a type. */
+    static Column column(String name, DataType type) {
+        if (type instanceof DecimalType decimal) {
+            return Column.decimal(name, decimal.precision(), decimal.scale());
+        }
+        if (type instanceof StructType struct) {
+            return Column.of(name, Column.Kind.STRUCT,
+                    Arrays.stream(struct.fields())
+                            .map(field -> column(field.name(), field.dataType()))
+                            .toArray(Column[] ::new));
+        }
+        if (type instanceof ArrayType array) {
+            return Column.of(name, Column.Kind.LIST, column(name, array.elementType()));
+        }
+        if (type instanceof MapType map) {
+            return Column.of(name, Column.Kind.MAP, column(name, map.keyType()), column(name, map.valueType()));
+        }
+        DataType wide = type instanceof ByteType || type instanceof ShortType ? DataTypes.IntegerType
+                : type instanceof VarcharType                                 ? DataTypes.StringType
+                                                                              : type;
+        return PLAIN.entrySet()
+                .stream()
+                .filter(each -> each.getValue().equals(wide))
+                .map(each -> Column.of(name, each.getKey()))
+                .findFirst()
+                .orElseThrow(()
+                                     -> new StromException("The column " + name
+                                             + " cannot be stored: Strom has no type for " + type.sql() + "."));
+    }
+
+    static Object toSpark(Column column, Object value) {
+        if (value == null) {
+            return null;
+        }
+        List<Column> parts = column.fields();
+        Object[] items = value instanceof Object[] nested ? nested : null;
+        return switch (column.kind()) {
+            case INT, DATE -> ((Long) value).intValue();
+            case DECIMAL -> Decimal.apply((BigDecimal) value, column.precision(), column.scale());
+            case STRING -> UTF8String.fromBytes((byte[]) value);
+            case VARIANT -> new VariantVal((byte[]) items[1], (byte[]) items[0]);
+            case STRUCT ->
+                new GenericInternalRow(array(parts.size(), index -> toSpark(parts.get(index), items[index])));
+            case LIST -> new GenericArrayData(array(items.length, index -> toSpark(parts.get(0), items[index])));
+            case MAP -> new ArrayBasedMapData(half(column, items, 0), half(column, items, 1));
+            default -> value;
+        };
+    }
+
+    private static ArrayData half(Column map, Object[] pairs, int side) {
+        return new GenericArrayData(
+                array(pairs.length, index -> toSpark(map.fields().get(side), ((Object[]) pairs[index])[side])));
+    }
+
+    static Object toStrom(DataType type, Object value) {
+        if (value instanceof InternalRow row && type instanceof StructType struct) {
+            return array(struct.size(), index -> toStrom(struct.fields()[index].dataType(), row, index));
+        }
+        if (value instanceof ArrayData items && type instanceof ArrayType list) {
+            return array(items.numElements(), index -> toStrom(list.elementType(), items, index));
+        }
+        if (value instanceof MapData pairs && type instanceof MapType map) {
+            return array(pairs.numElements(),
+                    index
+                    -> new Object[] {toStrom(map.keyType(), pairs.keyArray(), index),
+                            toStrom(map.valueType(), pairs.valueArray(), index)});
+        }
+        if (value instanceof Decimal number && type instanceof DecimalType decimal) {
+            return number.toJavaBigDecimal().setScale(decimal.scale());
+        }
+        if (value instanceof Integer number) {
+            return number.longValue();
+        }
+        return value instanceof UTF8String text ? text.getBytes() : value;
+    }
+
+    private static Object toStrom(DataType type, SpecializedGetters holder, int index) {
+        return holder.isNullAt(index) ? null : toStrom(type, holder.get(index, type));
+    }
+
+    private static Object[] array(int count, IntFunction<Object> item) {
+        Object[] items = new Object[count];
+        Arrays.setAll(items, item);
+        return items;
+    }
+}

@@ -1,0 +1,134 @@
+package strom.spark;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.spark.sql.connector.expressions.Expression;
+import org.apache.spark.sql.connector.expressions.Literal;
+import org.apache.spark.sql.connector.expressions.NamedReference;
+import org.apache.spark.sql.connector.expressions.filter.Predicate;
+import org.apache.spark.sql.connector.read.Scan;
+import org.apache.spark.sql.connector.read.SupportsPushDownLimit;
+import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
+import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import strom.client.Condition;
+import strom.client.RowScan;
+import strom.client.StromException;
+import strom.client.TableField;
+import strom.client.TopicTable;
+
+/** Collects what Spark pushes down. Spark checks all filters and the limit again. */
+final class StromScanBuilder
+        implements SupportsPushDownRequiredColumns, SupportsPushDownV2Filters, SupportsPushDownLimit {
+    private static final List<String> OPTIONS =
+            List.of("scan.start", "scan.bad-records", "scan.max-offsets-per-trigger");
+    /** Users know these options from Kafka's source, and would not notice that they have no effect. */
+    private static final String OTHERS =
+            "scan\\..*|(starting|ending)(offsets|timestamp).*|(max|min)offsetspertrigger|failondataloss";
+
+    private final TopicTable table;
+    private final CaseInsensitiveStringMap options;
+    private final Map<String, TableField> named = new HashMap<>();
+    private final List<Predicate> pushed = new ArrayList<>();
+    private List<TableField> fields;
+    private Condition condition = Condition.ALWAYS;
+    private long limit = Long.MAX_VALUE;
+
+    StromScanBuilder(TopicTable table, CaseInsensitiveStringMap options) {
+        this.table = table;
+        this.options = options;
+        fields = table.fields();
+        Stream.concat(StromTable.METADATA.stream(), fields.stream()).forEach(field -> named.put(field.name(), field));
+        for (String name : options.keySet()) {
+            if (name.matches(OTHERS) && !OPTIONS.contains(name)) {
+                throw new StromException("The option '" + name + "' is not known. These are: " + OPTIONS);
+            }
+        }
+    }
+
+    @Override
+    public void pruneColumns(StructType required) {
+        fields = Arrays.stream(required.fieldNames()).map(named::get).toList();
+    }
+
+    @Override
+    public Predicate[] pushPredicates(Predicate[] predicates) {
+        for (Predicate predicate : predicates) {
+            Condition translated = translate(predicate);
+            if (!translated.equals(Condition.ALWAYS)) {
+                pushed.add(predicate);
+                condition = condition.and(translated);
+            }
+        }
+        return predicates;
+    }
+
+    private Condition translate(Expression expression) {
+        if (!(expression instanceof Predicate predicate)) {
+            return Condition.ALWAYS;
+        }
+        Expression[] parts = predicate.children();
+        String sign = predicate.name();
+        return switch (sign) {
+            case "AND" -> translate(parts[0]).and(translate(parts[1]));
+            case "OR" -> translate(parts[0]).or(translate(parts[1]));
+            case "IS_NULL", "IS_NOT_NULL" ->
+                field(parts[0]).map(field -> Condition.isNull(field, sign.equals("IS_NULL"))).orElse(Condition.ALWAYS);
+            case "=", "<>", "<", "<=", ">", ">=" ->
+                compare(parts[0], sign, parts[1]).and(compare(parts[1], Condition.swapped(sign), parts[0]));
+            case "IN" ->
+                Arrays.stream(parts)
+                        .skip(1)
+                        .map(each -> compare(parts[0], "=", each))
+                        .reduce(Condition::or)
+                        .orElse(Condition.ALWAYS);
+            default -> Condition.ALWAYS;
+        };
+    }
+
+    private Optional<TableField> field(Expression expression) {
+        boolean isColumn = expression instanceof NamedReference reference && reference.fieldNames().length == 1;
+        return Optional.ofNullable(isColumn ? named.get(((NamedReference) expression).fieldNames()[0]) : null);
+    }
+
+    private Condition compare(Expression reference, String sign, Expression other) {
+        if (!(other instanceof Literal<?> literal)) {
+            return Condition.ALWAYS;
+        }
+        return field(reference)
+                .filter(field -> SparkTypes.of(field.column()).equals(literal.dataType()))
+                .map(field -> Condition.compare(field, sign, SparkTypes.toStrom(literal.dataType(), literal.value())))
+                .orElse(Condition.ALWAYS);
+    }
+
+    @Override
+    public Predicate[] pushedPredicates() {
+        return pushed.toArray(Predicate[] ::new);
+    }
+
+    @Override
+    public boolean pushLimit(int count) {
+        limit = count;
+        return true;
+    }
+
+    @Override
+    public Scan build() {
+        String policy = options.getOrDefault("scan.bad-records", "fail").toLowerCase(Locale.ROOT);
+        String most = options.getOrDefault("scan.max-offsets-per-trigger", "1000000");
+        if (!policy.matches("fail|skip") || !most.matches("[1-9]\\d{0,17}")) {
+            throw new StromException("The option scan.bad-records must be fail or skip, and "
+                    + "scan.max-offsets-per-trigger a positive number.");
+        }
+        RowScan scan = new RowScan(table, table.isKeyed() ? RowScan.Mode.CURRENT : RowScan.Mode.RECORDS, fields,
+                condition, limit, policy.equals("skip"));
+        return new StromScan(scan, RowScan.start(options.getOrDefault("scan.start", "earliest")), Long.parseLong(most));
+    }
+}

@@ -1,0 +1,158 @@
+package strom.spark;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.connector.read.InputPartition;
+import org.apache.spark.sql.connector.read.PartitionReaderFactory;
+import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
+import org.apache.spark.sql.connector.read.streaming.Offset;
+import org.apache.spark.sql.connector.read.streaming.ReadLimit;
+import org.apache.spark.sql.connector.read.streaming.ReadMaxRows;
+import org.apache.spark.sql.connector.read.streaming.SupportsTriggerAvailableNow;
+import strom.client.Json;
+import strom.client.PageReader;
+import strom.client.RowRange;
+import strom.client.RowScan;
+import strom.client.TopicTable;
+
+/**
+ * Cuts a topic into micro-batches. Spark stores the offsets of each before it runs, so a restart repeats it exactly.
+ */
+final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow {
+    /** The next offset of each partition. One that is not listed yet is read from its beginning. */
+    private final class Position extends Offset {
+        private final List<Long> offsets;
+
+        Position(List<Long> offsets) {
+            this.offsets = offsets;
+        }
+
+        long of(int partition) {
+            return partition < offsets.size() ? offsets.get(partition) : 0;
+        }
+
+        @Override
+        public String json() {
+            return new Json(new TreeMap<>(Map.of("topicId", scan.table().id(), "offsets", offsets))).toString();
+        }
+    }
+
+    private final RowScan scan;
+    private final long start;
+    private final long maxOffsets;
+    private final String checkpoint;
+    /** The ends of the partitions when they were last asked for. */
+    private Position ends;
+    private boolean areEndsFixed;
+
+    StromStream(RowScan scan, long start, long maxOffsets, String checkpoint) {
+        this.scan = scan;
+        this.start = start;
+        this.maxOffsets = maxOffsets;
+        this.checkpoint = checkpoint;
+    }
+
+    /** Spark stores no start for the first batch, so a restart within it must find the same one here. */
+    @Override
+    public Offset initialOffset() {
+        var file = new org.apache.hadoop.fs.Path(checkpoint, "start");
+        try {
+            var files = file.getFileSystem(SparkSession.active().sessionState().newHadoopConf());
+            if (!files.exists(file)) {
+                Position first = new Position(scan.plan(start, true).stream().map(RowRange::from).toList());
+                try (OutputStream out = files.create(file.suffix(".new"))) {
+                    out.write(first.json().getBytes(UTF_8));
+                }
+                files.rename(file.suffix(".new"), file);
+            }
+            try (InputStream in = files.open(file)) {
+                return deserializeOffset(new String(in.readAllBytes(), UTF_8));
+            }
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
+        }
+    }
+
+    @Override
+    public Offset deserializeOffset(String text) {
+        Json json = Json.parse(text);
+        scan.table().requireId(json.get("topicId").text());
+        return new Position(json.get("offsets").items().stream().map(Json::number).toList());
+    }
+
+    @Override
+    public void prepareForTriggerAvailableNow() {
+        latestOffset();
+        areEndsFixed = true;
+    }
+
+    @Override
+    public Offset latestOffset() {
+        if (!areEndsFixed) {
+            ends = new Position(scan.table().reload(0).partitions().stream().map(TopicTable.Partition::end).toList());
+        }
+        return ends;
+    }
+
+    @Override
+    public Offset reportLatestOffset() {
+        return ends;
+    }
+
+    @Override
+    public ReadLimit getDefaultReadLimit() {
+        return ReadLimit.maxRows(maxOffsets);
+    }
+
+    /** Each partition gets its share of the limit, and at least one offset. */
+    @Override
+    public Offset latestOffset(Offset after, ReadLimit limit) {
+        Position from = (Position) after;
+        Position end = (Position) latestOffset();
+        long[] lags = IntStream.range(0, Math.max(from.offsets.size(), end.offsets.size()))
+                              .mapToLong(index -> end.of(index) - from.of(index))
+                              .toArray();
+        for (int index = 0; index < lags.length; index++) {
+            if (lags[index] < 0) {
+                // The broker refuses this if the partition has lost records, and not only changed its leader.
+                new PageReader(scan, new RowRange(index, from.of(index), from.of(index), -1, "")).next(0);
+                lags[index] = 0;
+            }
+        }
+        double share = limit instanceof ReadMaxRows most
+                ? (double) most.maxRows() / Math.max(1, Arrays.stream(lags).sum())
+                : 1;
+        return new Position(IntStream.range(0, lags.length)
+                        .mapToObj(index
+                                -> from.of(index) + Math.min(lags[index], Math.max(1, (long) (share * lags[index]))))
+                        .toList());
+    }
+
+    @Override
+    public InputPartition[] planInputPartitions(Offset from, Offset to) {
+        Position end = (Position) to;
+        return RangeReader.partitions(IntStream.range(0, end.offsets.size())
+                        .mapToObj(index -> new RowRange(index, ((Position) from).of(index), end.of(index), -1, "")));
+    }
+
+    @Override
+    public PartitionReaderFactory createReaderFactory() {
+        return new RangeReader.Factory(scan);
+    }
+
+    @Override
+    public void commit(Offset end) {}
+
+    @Override
+    public void stop() {}
+}

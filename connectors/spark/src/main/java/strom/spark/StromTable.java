@@ -1,0 +1,75 @@
+package strom.spark;
+
+import java.util.List;
+import java.util.Set;
+import org.apache.spark.sql.connector.catalog.MetadataColumn;
+import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
+import org.apache.spark.sql.connector.catalog.SupportsRead;
+import org.apache.spark.sql.connector.catalog.SupportsWrite;
+import org.apache.spark.sql.connector.catalog.TableCapability;
+import org.apache.spark.sql.connector.read.ScanBuilder;
+import org.apache.spark.sql.connector.write.LogicalWriteInfo;
+import org.apache.spark.sql.connector.write.WriteBuilder;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.IntegerType;
+import org.apache.spark.sql.types.LongType;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import strom.client.RecordEncoder;
+import strom.client.StromException;
+import strom.client.TableField;
+import strom.client.TopicTable;
+
+/** A topic as a table of Spark. */
+record StromTable(TopicTable table) implements SupportsRead, SupportsWrite, SupportsMetadataColumns {
+    static final List<TableField> METADATA = List.of(TableField.PARTITION, TableField.OFFSET, TableField.TIMESTAMP,
+            TableField.KEY, TableField.HEADERS, TableField.CHANGE);
+
+    private record Metadata(String name, DataType dataType) implements MetadataColumn {}
+
+    @Override
+    public String name() {
+        return table.topic();
+    }
+
+    /** Spark 4.0 requires this method, and later versions derive their columns from it. */
+    @Override
+    @SuppressWarnings("deprecation")
+    public StructType schema() {
+        return (StructType) SparkTypes.of(SparkTypes.row(table.fields()));
+    }
+
+    @Override
+    public MetadataColumn[] metadataColumns() {
+        return METADATA.stream()
+                .map(field -> new Metadata(field.name(), SparkTypes.of(field.column())))
+                .toArray(MetadataColumn[] ::new);
+    }
+
+    @Override
+    public Set<TableCapability> capabilities() {
+        return Set.of(TableCapability.BATCH_READ, TableCapability.MICRO_BATCH_READ, TableCapability.BATCH_WRITE,
+                TableCapability.STREAMING_WRITE);
+    }
+
+    @Override
+    public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+        return new StromScanBuilder(table, options);
+    }
+
+    @Override
+    public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
+        List<TableField> fields = table.fields(List.of(info.schema().fieldNames()));
+        for (int index = 0; index < fields.size(); index++) {
+            // Spark casts the rows of a batch to the table's types, but not those of a stream.
+            DataType given = info.schema().fields()[index].dataType();
+            DataType own = SparkTypes.of(fields.get(index).column());
+            if (!DataType.equalsIgnoreNullability(given, own)
+                    && !(given instanceof IntegerType && own instanceof LongType)) {
+                throw new StromException("The column " + fields.get(index).name() + " of " + table + " is " + own.sql()
+                        + ". Cast the " + given.sql() + " to that.");
+            }
+        }
+        return new StromWrite(new RecordEncoder(table, fields), info.schema());
+    }
+}
