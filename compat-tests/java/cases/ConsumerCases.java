@@ -1,3 +1,8 @@
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.common.TopicPartition;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -5,10 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.SubscriptionPattern;
-import org.apache.kafka.common.TopicPartition;
 
 /** The consumer, with the classic protocol and with that of KIP-848. */
 final class ConsumerCases {
@@ -33,9 +34,17 @@ final class ConsumerCases {
         brokers.createTopic("other", 1);
         try (var member = member(brokers, "consumer")) {
             member.subscribe(new SubscriptionPattern("orders-\\d+"));
-            Expect.eventually("it gets the first topic", () -> member.poll(Expect.TURN).isEmpty() && member.assignment().equals(matching));
+            Expect.eventually(
+                    "it gets the first topic",
+                    () ->
+                            member.poll(Expect.TURN).isEmpty()
+                                    && member.assignment().equals(matching));
             matching.addAll(brokers.createTopic("orders-2", 1));
-            Expect.eventually("it gets the new topic", () -> member.poll(Expect.TURN).isEmpty() && member.assignment().equals(matching));
+            Expect.eventually(
+                    "it gets the new topic",
+                    () ->
+                            member.poll(Expect.TURN).isEmpty()
+                                    && member.assignment().equals(matching));
         }
     }
 
@@ -46,48 +55,76 @@ final class ConsumerCases {
             try (var leaving = member(brokers, protocol)) {
                 var members = List.of(staying, leaving);
                 members.forEach(member -> member.subscribe(List.of("numbers")));
-                Expect.eventually("each has three partitions", () -> {
-                    members.forEach(member -> member.poll(Expect.TURN));
-                    return members.stream().allMatch(member -> member.assignment().size() == 3);
-                });
+                Expect.eventually(
+                        "each has three partitions",
+                        () -> {
+                            members.forEach(member -> member.poll(Expect.TURN));
+                            return members.stream()
+                                    .allMatch(member -> member.assignment().size() == 3);
+                        });
                 brokers.write(partitions, Expect.numbers(0, 600));
                 readUntil(600, members, records);
                 members.forEach(KafkaConsumer::commitSync);
-                var group = brokers.admin.describeConsumerGroups(List.of("readers")).all().get().get("readers");
+                var group =
+                        brokers.admin
+                                .describeConsumerGroups(List.of("readers"))
+                                .all()
+                                .get()
+                                .get("readers");
                 Expect.equal(protocol, group.type().toString().toLowerCase(), "the group's type");
-                var described = group.members().stream().map(member -> member.assignment().topicPartitions());
-                Expect.equal(Set.of(staying.assignment(), leaving.assignment()), described.collect(Collectors.toSet()), "the assignments");
+                var described =
+                        group.members().stream()
+                                .map(member -> member.assignment().topicPartitions());
+                Expect.equal(
+                        Set.of(staying.assignment(), leaving.assignment()),
+                        described.collect(Collectors.toSet()),
+                        "the assignments");
             }
-            Expect.eventually("the other takes over", () -> {
-                staying.poll(Expect.TURN).forEach(records::add);
-                return staying.assignment().size() == 6;
-            });
+            Expect.eventually(
+                    "the other takes over",
+                    () -> {
+                        staying.poll(Expect.TURN).forEach(records::add);
+                        return staying.assignment().size() == 6;
+                    });
             brokers.write(partitions, Expect.numbers(600, 1200));
             readUntil(1200, List.of(staying), records);
         }
         Expect.eachOnce(Expect.numbers(0, 1200), records);
     }
 
-    /** The member commits after each poll. It would read records again if a restart cost it its partitions and an offset. */
+    /**
+     * The member commits after each poll. It would read records again if a restart cost it its
+     * partitions and an offset.
+     */
     private static void readThroughRestarts(Brokers brokers, String protocol) throws Exception {
         var partitions = brokers.createTopic("numbers", 6);
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         AtomicInteger written = new AtomicInteger(6);
         brokers.write(partitions, Expect.numbers(0, 6));
-        try (var member = member(brokers, protocol); var producer = brokers.producer()) {
+        try (var member = member(brokers, protocol);
+                var producer = brokers.producer()) {
             member.subscribe(List.of("numbers"));
             readUntil(6, List.of(member), records);
             String id = member.groupMetadata().memberId();
-            brokers.whileRestarting(() -> {
-                producer.send(Brokers.record(partitions, written.getAndIncrement()));
-                member.poll(Expect.TURN).forEach(records::add);
-                member.commitSync();
-            });
+            brokers.whileRestarting(
+                    () -> {
+                        producer.send(Brokers.record(partitions, written.getAndIncrement()));
+                        member.poll(Expect.TURN).forEach(records::add);
+                        member.commitSync();
+                    });
             readUntil(written.get(), List.of(member), records);
             member.commitSync();
             Expect.equal(id, member.groupMetadata().memberId(), "the member's id");
-            var offsets = brokers.admin.listConsumerGroupOffsets("readers").partitionsToOffsetAndMetadata().get();
-            var committed = offsets.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().offset()));
+            var offsets =
+                    brokers.admin
+                            .listConsumerGroupOffsets("readers")
+                            .partitionsToOffsetAndMetadata()
+                            .get();
+            var committed =
+                    offsets.entrySet().stream()
+                            .collect(
+                                    Collectors.toMap(
+                                            Map.Entry::getKey, each -> each.getValue().offset()));
             Expect.equal(member.endOffsets(partitions), committed, "the committed offsets");
         }
         Expect.eachOnce(Expect.numbers(0, written.get()), records);
@@ -97,11 +134,16 @@ final class ConsumerCases {
         return brokers.consumer("group.id=readers", "group.protocol=" + protocol);
     }
 
-    private static void readUntil(int count, List<KafkaConsumer<String, String>> members, List<ConsumerRecord<String, String>> records)
-        throws Exception {
-        Expect.eventually(count + " records come", () -> {
-            members.forEach(member -> member.poll(Expect.TURN).forEach(records::add));
-            return records.size() >= count;
-        });
+    private static void readUntil(
+            int count,
+            List<KafkaConsumer<String, String>> members,
+            List<ConsumerRecord<String, String>> records)
+            throws Exception {
+        Expect.eventually(
+                count + " records come",
+                () -> {
+                    members.forEach(member -> member.poll(Expect.TURN).forEach(records::add));
+                    return records.size() >= count;
+                });
     }
 }

@@ -1,3 +1,5 @@
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -5,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** The assertions of the cases, whose records have numbers as values. */
 final class Expect {
@@ -22,7 +23,8 @@ final class Expect {
 
     static void equal(Object expected, Object actual, String what) {
         if (!Objects.equals(expected, actual)) {
-            throw new AssertionError(what + ": expected %.1000s, but got %.1000s".formatted(expected, actual));
+            throw new AssertionError(
+                    what + ": expected %.1000s, but got %.1000s".formatted(expected, actual));
         }
     }
 
@@ -47,13 +49,18 @@ final class Expect {
     }
 
     /** The records have exactly these numbers, each once, in any order. */
-    static void eachOnce(List<Integer> expected, Collection<ConsumerRecord<String, String>> records) {
+    static void eachOnce(
+            List<Integer> expected, Collection<ConsumerRecord<String, String>> records) {
         List<Integer> actual = records.stream().map(Expect::number).sorted().toList();
         int same = 0;
-        while (same < Math.min(expected.size(), actual.size()) && expected.get(same).equals(actual.get(same))) {
+        while (same < Math.min(expected.size(), actual.size())
+                && expected.get(same).equals(actual.get(same))) {
             same++;
         }
-        equal(expected.subList(same, expected.size()), actual.subList(same, actual.size()), "after " + same + " right records");
+        equal(
+                expected.subList(same, expected.size()),
+                actual.subList(same, actual.size()),
+                "after " + same + " right records");
     }
 
     static int number(ConsumerRecord<String, String> record) {

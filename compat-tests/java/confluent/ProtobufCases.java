@@ -1,10 +1,14 @@
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
+
 import io.confluent.connect.protobuf.ProtobufConverter;
 import io.confluent.kafka.schemaregistry.client.rest.entities.SchemaReference;
 import io.confluent.kafka.schemaregistry.protobuf.ProtobufSchema;
 import io.confluent.kafka.serializers.protobuf.KafkaProtobufDeserializer;
 import io.confluent.kafka.serializers.protobuf.KafkaProtobufSerializer;
+
+import org.apache.kafka.connect.data.Struct;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipFile;
-import org.apache.kafka.connect.data.Struct;
 
 final class ProtobufCases {
     private ProtobufCases() {}
@@ -24,8 +27,15 @@ final class ProtobufCases {
         for (String path : System.getProperty("java.class.path").split(":")) {
             if (path.contains("/proto-google-")) {
                 try (ZipFile jar = new ZipFile(path)) {
-                    for (var entry : jar.stream().filter(each -> each.getName().endsWith(".proto")).toList()) {
-                        files.put(entry.getName(), new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.UTF_8));
+                    for (var entry :
+                            jar.stream()
+                                    .filter(each -> each.getName().endsWith(".proto"))
+                                    .toList()) {
+                        files.put(
+                                entry.getName(),
+                                new String(
+                                        jar.getInputStream(entry).readAllBytes(),
+                                        StandardCharsets.UTF_8));
                     }
                 }
             }
@@ -42,7 +52,8 @@ final class ProtobufCases {
     static void testAnyLayoutIsFound(Registry registry) throws Exception {
         for (int round = 0; round < 100; round++) {
             boolean isProto2 = round % 2 == 0;
-            registry.expectReprintsFound("s" + round, "PROTOBUF", file(registry, round, isProto2), List.of());
+            registry.expectReprintsFound(
+                    "s" + round, "PROTOBUF", file(registry, round, isProto2), List.of());
         }
     }
 
@@ -59,21 +70,40 @@ final class ProtobufCases {
                 String topic = "t" + round;
                 Descriptor outer = new ProtobufSchema(file(registry, round, false)).toDescriptor();
                 List<Descriptor> types = new ArrayList<>(List.of(outer));
-                outer.getNestedTypes().stream().filter(type -> !type.getOptions().getMapEntry()).forEach(types::add);
+                outer.getNestedTypes().stream()
+                        .filter(type -> !type.getOptions().getMapEntry())
+                        .forEach(types::add);
                 for (Descriptor type : types) {
-                    var message = DynamicMessage.newBuilder(type).setField(type.findFieldByName("id"), topic).build();
+                    var message =
+                            DynamicMessage.newBuilder(type)
+                                    .setField(type.findFieldByName("id"), topic)
+                                    .build();
                     for (var serializer : List.of(registering, latest)) {
                         byte[] bytes = serializer.serialize(topic, message);
-                        Expect.equal(type.getFullName(), deserializer.deserialize(topic, bytes).getDescriptorForType().getFullName(), "the message");
-                        Expect.equal(topic, ((Struct) converter.toConnectData(topic, bytes).value()).get("id"), "the field");
+                        Expect.equal(
+                                type.getFullName(),
+                                deserializer
+                                        .deserialize(topic, bytes)
+                                        .getDescriptorForType()
+                                        .getFullName(),
+                                "the message");
+                        Expect.equal(
+                                topic,
+                                ((Struct) converter.toConnectData(topic, bytes).value()).get("id"),
+                                "the field");
                     }
                 }
-                Expect.equal(List.of(1), registry.client().getAllVersions(topic + "-value"), "the versions");
+                Expect.equal(
+                        List.of(1),
+                        registry.client().getAllVersions(topic + "-value"),
+                        "the versions");
             }
         }
     }
 
-    private static void register(Registry registry, String name, Map<String, String> files, Set<String> done) throws Exception {
+    private static void register(
+            Registry registry, String name, Map<String, String> files, Set<String> done)
+            throws Exception {
         if (!done.add(name)) {
             return;
         }
@@ -91,7 +121,8 @@ final class ProtobufCases {
     }
 
     private static String file(Registry registry, int round, boolean isProto2) {
-        return "syntax = \"proto%d\"; package p%d; message M %s".formatted(isProto2 ? 2 : 3, round, body(registry, isProto2, 2));
+        return "syntax = \"proto%d\"; package p%d; message M %s"
+                .formatted(isProto2 ? 2 : 3, round, body(registry, isProto2, 2));
     }
 
     /** The members of a message in a random order; `#` stands for a number of their own. */
@@ -99,17 +130,25 @@ final class ProtobufCases {
         String label = isProto2 ? "optional " : "";
         List<String> members = new ArrayList<>(List.of(label + "string id = 1;"));
         for (int number = 2; number < 7; number++) {
-            String member = registry.any(
-                    "map<string, int64> m# = #;",
-                    depth == 0 ? "reserved #, #00 to #09;" : "message N# " + body(registry, isProto2, depth - 1),
-                    "enum E# { A# = 0; C# = 2; B# = 1; } " + label + "E# e# = #;",
-                    "oneof o# { string b# = #0; int32 a# = #; }",
-                    "repeated int32 r# = # [packed = false, json_name = \"it's#\", deprecated = true];",
-                    !isProto2 ? "optional double d# = #;" : registry.any(
-                            "optional group G# = # { optional int32 a = 1; }",
-                            "oneof o# { group G# = # { optional int32 a = 1; } bool a# = #0; }",
-                            "optional double d# = # [default = 1e3];",
-                            "optional string s# = # [default = \"\u00e4\\n\\001\"];"));
+            String member =
+                    registry.any(
+                            "map<string, int64> m# = #;",
+                            depth == 0
+                                    ? "reserved #, #00 to #09;"
+                                    : "message N# " + body(registry, isProto2, depth - 1),
+                            "enum E# { A# = 0; C# = 2; B# = 1; } " + label + "E# e# = #;",
+                            "oneof o# { string b# = #0; int32 a# = #; }",
+                            "repeated int32 r# = # [packed = false, json_name = \"it's#\","
+                                + " deprecated = true];",
+                            !isProto2
+                                    ? "optional double d# = #;"
+                                    : registry.any(
+                                            "optional group G# = # { optional int32 a = 1; }",
+                                            "oneof o# { group G# = # { optional int32 a = 1; } bool"
+                                                + " a# = #0; }",
+                                            "optional double d# = # [default = 1e3];",
+                                            "optional string s# = # [default = \"\u00e4\\n"
+                                                + "\\001\"];"));
             members.add(member.replace("#", String.valueOf(number)));
         }
         Collections.shuffle(members, registry.random());
