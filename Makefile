@@ -16,7 +16,7 @@ HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --ht
 RELEASED = 20ceb15 af1d1d95
 
 .DEFAULT_GOAL := help
-.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build test-build-some simulate-build test-dependencies sanitize lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults operator upgrade upgrade-from bench bench-full bench-build bench-test package package-test install dependencies clean
+.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build test-build-some simulate-build test-dependencies sanitize lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
@@ -72,10 +72,10 @@ sanitize: test-dependencies ## Runs unit tests with a sanitizer (SANITIZER=addre
 	SWIFT=$(SWIFT) scripts/sanitize $(or $(SANITIZER),address)
 
 LINTED = $(if $(CHANGED),$(sort Package.swift $(wildcard $(filter $(SOURCES:=/%.swift),$(shell scripts/changed-files)))),$(SOURCES))
-lint: ## Checks the format of Swift, C and JavaScript, and lints C, JavaScript, shell, Python and links (CHANGED=yes: only changed Swift files).
+lint: ## Checks the format of Swift, C, Java and JavaScript, and lints C, JavaScript, shell, Python and links (CHANGED=yes: only changed Swift files).
 	@status=0; $(SWIFT) format lint --strict --recursive --parallel $(LINTED) || status=1; scripts/lint || status=1; scripts/check-links || status=1; exit $$status
 
-format: ## Formats Swift, C and JavaScript files.
+format: ## Formats Swift, C, Java and JavaScript files.
 	$(SWIFT) format --in-place --recursive --parallel $(SOURCES)
 	scripts/lint --format
 
@@ -159,6 +159,10 @@ bench-build:
 
 bench-test:
 	$(SWIFT) test --package-path benchmarks
+
+connectors: ## Builds the jars for Flink and Spark in dist.
+	scripts/install-dependencies default-jdk-headless python3-venv
+	connectors/build.py dist
 
 package: DEBUG_INFO = dwarf
 package: $(if $(STROM),,dependencies release) ## Builds the Debian package, a tarball, the Python wheel and their symbols in dist (STROM=PATH packages that binary).

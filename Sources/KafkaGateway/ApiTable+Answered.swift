@@ -39,7 +39,6 @@ extension ApiTable {
             needs: [.write(.transactionalID), .write(.topic), .clusterAction]),
         Row(AddOffsetsToTxn.self, needs: [.write(.transactionalID), .read(.group)]),
         Row(EndTxn.self, needs: [.write(.transactionalID)]),
-        Row(PrepareTxn.self, needs: [.write(.transactionalID), .twoPhaseCommit]),
         Row(WriteTxnMarkers.self, needs: [.alter(.cluster), .clusterAction]),
         Row(TxnOffsetCommit.self, needs: [.write(.transactionalID), .read(.group), .read(.topic)]),
         Row(DescribeAcls.self, needs: [.describe(.cluster)]),
@@ -119,6 +118,7 @@ extension ApiTable {
         Row(AlterLakeTable.self, needs: [.clusterAction]),
         Row(ActForClient.self, needs: [.clusterAction]),
         Row(DescribeHistory.self, needs: [.describe(.cluster)]),
+        Row(PrepareTxn.self, needs: [.write(.transactionalID), .twoPhaseCommit]),
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.

@@ -152,7 +152,7 @@ def test_6_a_stream_from_the_lake_into_the_log_has_each_offset_once(flink):
                 saved = job.stop()
     assert rows(flink, "seen", "n") == [(n,) for n in range(120000)]
     topic.configure({"strom.lake": None})
-    until(lambda: strom(flink.api.broker, "lake", "drop", "events", "--yes"), "the drop")
+    until(lambda: strom(flink.api.broker, "lake", "drop", "events"), "the drop")
     with flink.start(copying, restored=saved) as job:
         assert "no longer has offset 120000" in failure(job.until, lambda: False, "the failure")
     flink.api.delete("/topics/events")

@@ -5,11 +5,9 @@ import re
 import time
 
 from lib.certificates import Certificates
-from lib.commands import strom
-from lib.lake import catalog
 from lib.strom import Broker
 from record_cases import write
-from row_cases import EVERY_TYPE, Topic, of_every_type, random_filter, read, tuples
+from row_cases import EVERY_TYPE, Topic, of_every_type, random_filter, read, read_lake, tuples
 from row_cases.lookups import with_protobuf_zeros, with_two_key_schemas
 from shells import failure, plain
 
@@ -30,8 +28,7 @@ def on_conflict(flink):
 
 
 def rows_of_lake(api, topic):
-    strom(api.broker, "lake", "flush", topic)
-    return plain(catalog(api.broker).load_table(f"strom.{topic}").scan().to_arrow().select(["id", *EVERY_TYPE]).sort_by("id").to_pylist())
+    return plain(read_lake(api, topic).select(["id", *EVERY_TYPE]).to_pylist())
 
 
 def test_1_rows_equal_those_of_the_lake_and_are_written_back_unchanged(flink):

@@ -9,6 +9,8 @@ from decimal import Decimal
 import fastavro
 import pyarrow
 from lib.cluster import until
+from lib.commands import strom as command
+from lib.lake import attached
 from record_cases import create, register, request, write
 
 import strom
@@ -101,6 +103,12 @@ def arrow(api, path, body, status, **query):
 
 def read(api, topic, *columns, **options):
     return strom.read(f"http://{api.broker.admin}", topic, columns=columns or None, headers=api.headers, **options)
+
+
+def read_lake(api, topic):
+    """The rows of the lake table by their ids. DuckDB reads them, because pyiceberg turns some null lists into empty ones."""
+    command(api.broker, "lake", "flush", topic)
+    return pyarrow.table(attached(api.broker).sql(f"SELECT * FROM lake.strom.{topic} ORDER BY id"))
 
 
 def tuples(table):

@@ -10,11 +10,10 @@ import duckdb
 from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import strom
-from lib.lake import catalog
 from lib.losses import going_back
 from record_cases import create, request, served, write
 
-from . import EAGER, Topic, apply, of_every_type, random_filter, read, record, tuples, updates
+from . import EAGER, Topic, apply, of_every_type, random_filter, read, read_lake, record, tuples, updates
 
 
 def world():
@@ -25,8 +24,7 @@ def test_rows_equal_those_of_the_lake_for_every_type(api):
     of_every_type(api, "types")
     without_lake = read(api, "types").sort_by("id")
     strom(api.broker, "config", "set", "--topic", "types", "strom.lake=iceberg")
-    strom(api.broker, "lake", "flush", "types")
-    lake = catalog(api.broker).load_table("strom.types").scan().to_arrow().sort_by("id")
+    lake = read_lake(api, "types")
     assert without_lake.column_names == lake.column_names and len(lake) == 300
     assert without_lake.to_pylist() == lake.to_pylist()
     api.post("/topics/types/delete-records", {"before": "offset", "value": 100})
@@ -130,7 +128,7 @@ def test_interleaved_files_of_the_lake_lead_into_the_log(api):
     assert topic.page(columns="n")[1] < 9000
     assert [topic.describe(time=at)["partitions"][0]["offsetAtTime"] for at in (1, now + 1)] == [0, 10000]
     topic.configure({"strom.lake": None})
-    until(lambda: strom(api.broker, "lake", "drop", "union", "--yes"), "the drop")
+    until(lambda: strom(api.broker, "lake", "drop", "union"), "the drop")
     assert "no longer has offset 5" in topic.page(410, **{"from": 5})
 
 

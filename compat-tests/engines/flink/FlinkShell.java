@@ -20,7 +20,8 @@ import org.apache.flink.types.Row;
 import strom.client.Json;
 
 /**
- * Runs statements in local Flink clusters. Each line of input is a request in JSON, and gets one line as its answer.
+ * Runs statements in local Flink clusters. Each line of input is a request in JSON, and gets one
+ * line as its answer.
  */
 public final class FlinkShell {
     private final Map<String, JobClient> jobs = new HashMap<>();
@@ -46,10 +47,20 @@ public final class FlinkShell {
         return switch (request.get("verb").text()) {
             case "check" -> isRunning(job);
             case "cancel" ->
-                job.cancel().thenCompose(done -> job.getJobExecutionResult()).handle((result, error) -> null).get();
-            case "save" -> job.triggerSavepoint(request.get("folder").text(), SavepointFormatType.CANONICAL).get();
+                    job.cancel()
+                            .thenCompose(done -> job.getJobExecutionResult())
+                            .handle((result, error) -> null)
+                            .get();
+            case "save" ->
+                    job.triggerSavepoint(
+                                    request.get("folder").text(), SavepointFormatType.CANONICAL)
+                            .get();
             case "stop" ->
-                job.stopWithSavepoint(false, request.get("folder").text(), SavepointFormatType.CANONICAL).get();
+                    job.stopWithSavepoint(
+                                    false,
+                                    request.get("folder").text(),
+                                    SavepointFormatType.CANONICAL)
+                            .get();
             default -> run(request);
         };
     }
@@ -61,7 +72,8 @@ public final class FlinkShell {
 
     private Object run(Json request) throws Exception {
         TableEnvironment session =
-                TableEnvironment.create(Configuration.fromMap(request.get("settings").textMembers()));
+                TableEnvironment.create(
+                        Configuration.fromMap(request.get("settings").textMembers()));
         session.createTemporarySystemFunction("fragile", Fragile.class);
         List<String> statements = request.get("statements").texts();
         statements.subList(0, statements.size() - 1).forEach(session::executeSql);
@@ -81,26 +93,40 @@ public final class FlinkShell {
     }
 
     /**
-     * Does to a materialized table what the SQL gateway does after it has started the job, and returns its former
-     * state.
+     * Does to a materialized table what the SQL gateway does after it has started the job, and
+     * returns its former state.
      */
     @SuppressWarnings("deprecation")
     private static Object activate(TableEnvironmentInternal session, String name) throws Exception {
-        var table = (CatalogMaterializedTable) session.getCatalog("strom").orElseThrow().getTable(
-                new ObjectPath("strom", name));
+        var table =
+                (CatalogMaterializedTable)
+                        session.getCatalog("strom")
+                                .orElseThrow()
+                                .getTable(new ObjectPath("strom", name));
         var status = CatalogMaterializedTable.RefreshStatus.ACTIVATED;
         byte[] handler = {0, -1, 7};
-        session.getCatalogManager().alterTable(table.copy(status, "job", handler),
-                List.of(TableChange.modifyRefreshStatus(status), TableChange.modifyRefreshHandler("job", handler)),
-                ObjectIdentifier.of("strom", "strom", name), false);
-        return Arrays.asList(table.getRefreshStatus().name(), plain(table.getSerializedRefreshHandler()),
+        session.getCatalogManager()
+                .alterTable(
+                        table.copy(status, "job", handler),
+                        List.of(
+                                TableChange.modifyRefreshStatus(status),
+                                TableChange.modifyRefreshHandler("job", handler)),
+                        ObjectIdentifier.of("strom", "strom", name),
+                        false);
+        return Arrays.asList(
+                table.getRefreshStatus().name(),
+                plain(table.getSerializedRefreshHandler()),
                 table.getDefinitionQuery());
     }
 
     private static Object plain(Object value) {
-        return Shell.plain(value,
-                each
-                -> each instanceof Row row ? IntStream.range(0, row.getArity()).mapToObj(row::getField).toArray()
-                                           : each);
+        return Shell.plain(
+                value,
+                each ->
+                        each instanceof Row row
+                                ? IntStream.range(0, row.getArity())
+                                        .mapToObj(row::getField)
+                                        .toArray()
+                                : each);
     }
 }

@@ -20,7 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import strom.client.Json;
 
-/** What the shells of both engines share: the loop over requests, and the form of values in answers. */
+/**
+ * What the shells of both engines share: the loop over requests, and the form of values in answers.
+ */
 final class Shell {
     interface Engine {
         Object answer(Json request) throws Exception;
@@ -31,28 +33,48 @@ final class Shell {
     static void serve(Engine engine) {
         PrintStream answers = new PrintStream(System.out, true, UTF_8);
         System.setOut(System.err);
-        new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().forEach(line -> {
-            try {
-                answers.println(new Json(Collections.singletonMap("result", engine.answer(Json.parse(line)))));
-            } catch (Exception | LinkageError | AssertionError error) {
-                error.printStackTrace();
-                Stream<Throwable> causes = Stream.iterate(error, Objects::nonNull, Throwable::getCause);
-                answers.println(
-                        new Json(Map.of("error", causes.map(Throwable::toString).collect(Collectors.joining("\n")))));
-            }
-        });
+        new BufferedReader(new InputStreamReader(System.in, UTF_8))
+                .lines()
+                .forEach(
+                        line -> {
+                            try {
+                                answers.println(
+                                        new Json(
+                                                Collections.singletonMap(
+                                                        "result",
+                                                        engine.answer(Json.parse(line)))));
+                            } catch (Exception | LinkageError | AssertionError error) {
+                                error.printStackTrace();
+                                Stream<Throwable> causes =
+                                        Stream.iterate(
+                                                error, Objects::nonNull, Throwable::getCause);
+                                answers.println(
+                                        new Json(
+                                                Map.of(
+                                                        "error",
+                                                        causes.map(Throwable::toString)
+                                                                .collect(
+                                                                        Collectors.joining(
+                                                                                "\n")))));
+                            }
+                        });
         Runtime.getRuntime().halt(0);
     }
 
-    /** A value as `plain` in shells.py makes it; `open` turns an engine's own containers into arrays and maps. */
+    /**
+     * A value as `plain` in shells.py makes it; `open` turns an engine's own containers into arrays
+     * and maps.
+     */
     static Object plain(Object given, UnaryOperator<Object> open) {
-        Object value = given instanceof LocalDateTime wall ? wall.toInstant(ZoneOffset.UTC) : open.apply(given);
+        Object value =
+                given instanceof LocalDateTime wall
+                        ? wall.toInstant(ZoneOffset.UTC)
+                        : open.apply(given);
         if (value instanceof Map<?, ?> map) {
             return new TreeMap<>(map)
-                    .entrySet()
-                    .stream()
-                    .map(each -> plain(new Object[] {each.getKey(), each.getValue()}, open))
-                    .toList();
+                    .entrySet().stream()
+                            .map(each -> plain(new Object[] {each.getKey(), each.getValue()}, open))
+                            .toList();
         }
         if (value instanceof Object[] items) {
             return Arrays.stream(items).map(item -> plain(item, open)).toList();
@@ -67,7 +89,9 @@ final class Shell {
             return HexFormat.of().formatHex(bytes);
         }
         boolean isJson =
-                value == null || value instanceof Boolean || value instanceof Number && !(value instanceof BigDecimal);
+                value == null
+                        || value instanceof Boolean
+                        || value instanceof Number && !(value instanceof BigDecimal);
         return isJson ? value : value.toString();
     }
 }

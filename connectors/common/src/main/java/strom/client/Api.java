@@ -23,10 +23,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Calls the HTTP API of a cluster. It repeats a call at other brokers while that may help. Any thread may use it. */
+/**
+ * Calls the HTTP API of a cluster. It repeats a call at other brokers while that may help. Any
+ * thread may use it.
+ */
 public final class Api {
     private static final Map<Connection, Api> SHARED = new ConcurrentHashMap<>();
     private static final Set<Integer> RETRIABLE = Set.of(429, 502, 503, 504);
+
     /** A broker that has not answered is avoided for so long. */
     private static final Duration REST = Duration.ofSeconds(10);
 
@@ -39,11 +43,12 @@ public final class Api {
     private Api(Connection connection) {
         this.connection = connection;
         urls = new CopyOnWriteArrayList<>(connection.urls());
-        http = HttpClient.newBuilder()
-                       .version(HttpClient.Version.HTTP_1_1)
-                       .connectTimeout(Duration.ofSeconds(5))
-                       .sslContext(connection.sslContext())
-                       .build();
+        http =
+                HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(Duration.ofSeconds(5))
+                        .sslContext(connection.sslContext())
+                        .build();
     }
 
     /** Returns the one client that the tasks of a process share. */
@@ -60,14 +65,19 @@ public final class Api {
         return "/api/v1/topics/" + escape(topic);
     }
 
-    /** Takes the advertised URLs by broker id. A login that was given for HTTPS is never sent without it. */
+    /**
+     * Takes the advertised URLs by broker id. A login that was given for HTTPS is never sent
+     * without it.
+     */
     void learn(Map<String, String> advertised) {
-        advertised.forEach((broker, url) -> {
-            if (url.startsWith("https:") || !urls.get(0).regionMatches(true, 0, "https:", 0, 6)) {
-                urlsOfBrokers.put(broker, url);
-                urls.addIfAbsent(url);
-            }
-        });
+        advertised.forEach(
+                (broker, url) -> {
+                    if (url.startsWith("https:")
+                            || !urls.get(0).regionMatches(true, 0, "https:", 0, 6)) {
+                        urlsOfBrokers.put(broker, url);
+                        urls.addIfAbsent(url);
+                    }
+                });
     }
 
     /** Throws soon if no broker answers, so that a wrong address is not retried for minutes. */
@@ -91,26 +101,32 @@ public final class Api {
         }
     }
 
-    /** Returns a successful answer; it asks the broker with the given id first, if its URL is known. */
+    /**
+     * Returns a successful answer; it asks the broker with the given id first, if its URL is known.
+     */
     HttpResponse<byte[]> send(String method, String path, Object body, String broker) {
         return send(method, path, body, broker, connection.retryTimeout());
     }
 
-    private HttpResponse<byte[]> send(String method, String path, Object body, String broker, Duration patience) {
+    private HttpResponse<byte[]> send(
+            String method, String path, Object body, String broker, Duration patience) {
         Instant end = Instant.now().plus(patience);
         List<String> order = new ArrayList<>(urls);
         Instant now = Instant.now();
-        order.sort(Comparator.comparing((String url) -> restEnds.getOrDefault(url, now).isAfter(now))
+        order.sort(
+                Comparator.comparing((String url) -> restEnds.getOrDefault(url, now).isAfter(now))
                         .thenComparing(url -> !url.equals(urlsOfBrokers.get(broker))));
         try {
-            for (int attempt = 0;; attempt++) {
+            for (int attempt = 0; ; attempt++) {
                 try {
                     return exchange(method, order.get(attempt % order.size()), path, body);
                 } catch (StromException error) {
                     boolean mayPass = error.status() == 0 || RETRIABLE.contains(error.status());
                     boolean mayDiffer = mayPass || error.status() == 404;
                     // Another broker may already know a new topic.
-                    if (attempt + 1 < order.size() ? !mayDiffer : !mayPass || Instant.now().isAfter(end)) {
+                    if (attempt + 1 < order.size()
+                            ? !mayDiffer
+                            : !mayPass || Instant.now().isAfter(end)) {
                         throw error;
                     }
                 }
@@ -125,10 +141,14 @@ public final class Api {
     private HttpResponse<byte[]> exchange(String method, String url, String path, Object body)
             throws InterruptedException {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(url + path)).header("Content-Type", "application/json");
-        request.method(method, HttpRequest.BodyPublishers.ofString(body == null ? "" : new Json(body).toString()));
+                HttpRequest.newBuilder(URI.create(url + path))
+                        .header("Content-Type", "application/json");
+        request.method(
+                method,
+                HttpRequest.BodyPublishers.ofString(body == null ? "" : new Json(body).toString()));
         connection.authorization().ifPresent(value -> request.header("Authorization", value));
-        // A request's own timeout ends with the headers, and would not notice a broker that stops within a body.
+        // A request's own timeout ends with the headers, and would not notice a broker that stops
+        // within a body.
         CompletableFuture<HttpResponse<byte[]>> call =
                 http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
         HttpResponse<byte[]> answer;
@@ -136,7 +156,10 @@ public final class Api {
             answer = call.get(45, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException error) {
             restEnds.put(url, Instant.now().plus(REST));
-            throw new StromException("Cannot reach Strom's HTTP API at " + url + ": "
+            throw new StromException(
+                    "Cannot reach Strom's HTTP API at "
+                            + url
+                            + ": "
                             + Objects.requireNonNullElse(error.getCause(), error),
                     error);
         } finally {
@@ -151,8 +174,12 @@ public final class Api {
             Json error = json.has("error") ? json.get("error") : json;
             text = (error.get("message").text() + ". " + error.get("advice").text()).strip();
         }
-        throw new StromException(answer.statusCode(),
-                url + " answers " + answer.statusCode() + ": "
+        throw new StromException(
+                answer.statusCode(),
+                url
+                        + " answers "
+                        + answer.statusCode()
+                        + ": "
                         + text.replace("badRecords=skip", "the option scan.bad-records=skip"));
     }
 }

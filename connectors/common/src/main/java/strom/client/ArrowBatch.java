@@ -16,19 +16,27 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Reads an answer of the broker in Arrow's streaming format, which has one schema and one record batch.
+ * Reads an answer of the broker in Arrow's streaming format, which has one schema and one record
+ * batch.
  *
- * <p>Arrow's own library would need its allocator, Netty and flags for the JVM, and would clash with Spark's copy.
+ * <p>Arrow's own library would need its allocator, Netty and flags for the JVM, and would clash
+ * with Spark's copy.
  */
 final class ArrowBatch {
     /** An array with the positions of its buffers; that of a missing bitmap of validity is -1. */
-    private record
-            Vector(Column.Kind kind, int scale, int validity, int offsets, int values, Map<String, Vector> children) {}
+    private record Vector(
+            Column.Kind kind,
+            int scale,
+            int validity,
+            int offsets,
+            int values,
+            Map<String, Vector> children) {}
 
     private final ByteBuffer bytes;
     private final int body;
     private final int rowCount;
     private final Map<String, Vector> columns;
+
     /** Where the next buffer is described. */
     private int nextBuffer;
 
@@ -45,7 +53,10 @@ final class ArrowBatch {
     /** The rows, each with the values of these fields. They are decoded when they are asked for. */
     List<Object[]> rows(List<TableField> fields) {
         IntFunction<Object[]> reader =
-                struct(fields.stream().map(each -> reader(columns.get(each.path()), each.column())).toList());
+                struct(
+                        fields.stream()
+                                .map(each -> reader(columns.get(each.path()), each.column()))
+                                .toList());
         return new AbstractList<>() {
             @Override
             public Object[] get(int row) {
@@ -62,7 +73,10 @@ final class ArrowBatch {
     /** The position of a field of a table of FlatBuffers, or 0 if it is left out. */
     private int field(int table, int number) {
         int vtable = table - bytes.getInt(table);
-        int offset = 4 + 2 * number < bytes.getShort(vtable) ? bytes.getShort(vtable + 4 + 2 * number) : 0;
+        int offset =
+                4 + 2 * number < bytes.getShort(vtable)
+                        ? bytes.getShort(vtable + 4 + 2 * number)
+                        : 0;
         return offset == 0 ? 0 : table + offset;
     }
 
@@ -85,10 +99,20 @@ final class ArrowBatch {
             boolean isList = kind == Column.Kind.LIST || kind == Column.Kind.MAP;
             int scale = kind == Column.Kind.DECIMAL ? bytes.getInt(field(type, 1)) : 0;
             int validity = takeBuffer();
-            int offsets = isList || kind == Column.Kind.STRING || kind == Column.Kind.BINARY ? takeBuffer() : 0;
+            int offsets =
+                    isList || kind == Column.Kind.STRING || kind == Column.Kind.BINARY
+                            ? takeBuffer()
+                            : 0;
             int values = isList || kind == Column.Kind.STRUCT ? 0 : Math.max(0, takeBuffer());
-            vectors.put(new String(bytes.array(), name + 4, bytes.getInt(name), UTF_8),
-                    new Vector(kind, scale, validity, offsets, values, vectors(follow(field(field, 5)))));
+            vectors.put(
+                    new String(bytes.array(), name + 4, bytes.getInt(name), UTF_8),
+                    new Vector(
+                            kind,
+                            scale,
+                            validity,
+                            offsets,
+                            values,
+                            vectors(follow(field(field, 5)))));
         }
         return vectors;
     }
@@ -107,7 +131,9 @@ final class ArrowBatch {
             case 12 -> Column.Kind.LIST;
             case 13 -> Column.Kind.STRUCT;
             case 17 -> Column.Kind.MAP;
-            default -> throw new StromException("This connector does not know Arrow's type " + tag + ". Upgrade it.");
+            default ->
+                    throw new StromException(
+                            "This connector does not know Arrow's type " + tag + ". Upgrade it.");
         };
     }
 
@@ -120,12 +146,22 @@ final class ArrowBatch {
         if (vector == null) {
             return index -> null;
         }
-        if (vector.kind != (column.kind() == Column.Kind.VARIANT ? Column.Kind.STRUCT : column.kind().stored())) {
-            throw new StromException("The column " + column.name() + " has changed from " + column.kind() + " to "
-                    + vector.kind + ". Submit the query again.");
+        if (vector.kind
+                != (column.kind() == Column.Kind.VARIANT
+                        ? Column.Kind.STRUCT
+                        : column.kind().stored())) {
+            throw new StromException(
+                    "The column "
+                            + column.name()
+                            + " has changed from "
+                            + column.kind()
+                            + " to "
+                            + vector.kind
+                            + ". Submit the query again.");
         }
         IntFunction<?> values = values(vector, column);
-        return index -> vector.validity < 0 || bit(vector.validity, index) ? values.apply(index) : null;
+        return index ->
+                vector.validity < 0 || bit(vector.validity, index) ? values.apply(index) : null;
     }
 
     private IntFunction<?> values(Vector vector, Column column) {
@@ -137,12 +173,20 @@ final class ArrowBatch {
             case DOUBLE -> index -> bytes.getDouble(at + 8 * index);
             case DECIMAL -> index -> decimal(at + 16 * index, vector.scale);
             case STRING, BINARY ->
-                index -> Arrays.copyOfRange(bytes.array(), at + start(vector, index), at + start(vector, index + 1));
+                    index ->
+                            Arrays.copyOfRange(
+                                    bytes.array(),
+                                    at + start(vector, index),
+                                    at + start(vector, index + 1));
             case VARIANT ->
-                struct(vector,
-                        List.of(Column.of("metadata", Column.Kind.BINARY), Column.of("value", Column.Kind.BINARY)));
+                    struct(
+                            vector,
+                            List.of(
+                                    Column.of("metadata", Column.Kind.BINARY),
+                                    Column.of("value", Column.Kind.BINARY)));
             case STRUCT -> struct(vector, column.fields());
-            case LIST -> list(vector, reader(vector.children.get("element"), column.fields().get(0)));
+            case LIST ->
+                    list(vector, reader(vector.children.get("element"), column.fields().get(0)));
             case MAP -> list(vector, struct(vector.children.get("entries"), column.fields()));
             default -> index -> bytes.getLong(at + 8 * index);
         };
@@ -151,7 +195,10 @@ final class ArrowBatch {
     private BigDecimal decimal(int at, int scale) {
         return new BigDecimal(
                 new BigInteger(
-                        ByteBuffer.allocate(16).putLong(bytes.getLong(at + 8)).putLong(bytes.getLong(at)).array()),
+                        ByteBuffer.allocate(16)
+                                .putLong(bytes.getLong(at + 8))
+                                .putLong(bytes.getLong(at))
+                                .array()),
                 scale);
     }
 
@@ -160,11 +207,17 @@ final class ArrowBatch {
     }
 
     private IntFunction<Object[]> list(Vector vector, IntFunction<?> elements) {
-        return index -> IntStream.range(start(vector, index), start(vector, index + 1)).mapToObj(elements).toArray();
+        return index ->
+                IntStream.range(start(vector, index), start(vector, index + 1))
+                        .mapToObj(elements)
+                        .toArray();
     }
 
     private IntFunction<Object[]> struct(Vector vector, List<Column> fields) {
-        return struct(fields.stream().map(field -> reader(vector.children.get(field.name()), field)).toList());
+        return struct(
+                fields.stream()
+                        .map(field -> reader(vector.children.get(field.name()), field))
+                        .toList());
     }
 
     private static IntFunction<Object[]> struct(List<IntFunction<Object>> readers) {

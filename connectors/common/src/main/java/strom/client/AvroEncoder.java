@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Compiles an Avro schema into a function that writes the values of a column in Avro's binary form. */
+/**
+ * Compiles an Avro schema into a function that writes the values of a column in Avro's binary form.
+ */
 final class AvroEncoder {
     /** Appends a value. */
     interface Writer extends BiConsumer<Object, ByteArrayOutputStream> {}
@@ -34,7 +36,9 @@ final class AvroEncoder {
         List<Json> others = branches.stream().filter(each -> !each.text().equals("null")).toList();
         int nullBranch = branches.indexOf(new Json("null"));
         Writer present =
-                others.size() == 1 ? plain(others.get(0), column) : refusal(column, "its type is a union of several");
+                others.size() == 1
+                        ? plain(others.get(0), column)
+                        : refusal(column, "its type is a union of several");
         return (value, out) -> {
             if (value == null && nullBranch < 0) {
                 throw misfit(column, "its field cannot be null");
@@ -64,16 +68,29 @@ final class AvroEncoder {
         return switch (type + " " + column.kind().stored()) {
             case "boolean BOOLEAN" -> (value, out) -> out.write((Boolean) value ? 1 : 0);
             case "int LONG", "long LONG", "int DATE", "long TIMESTAMP", "long TIMESTAMPTZ" ->
-                integer(schema, type, column);
-            case "float FLOAT" -> (value, out) -> fixed(Float.floatToIntBits((Float) value), 4, out);
-            case "double DOUBLE" -> (value, out) -> fixed(Double.doubleToLongBits((Double) value), 8, out);
-            case "string STRING", "bytes BINARY", "bytes DECIMAL", "fixed BINARY", "fixed DECIMAL" ->
-                bytes(schema, column);
+                    integer(schema, type, column);
+            case "float FLOAT" ->
+                    (value, out) -> fixed(Float.floatToIntBits((Float) value), 4, out);
+            case "double DOUBLE" ->
+                    (value, out) -> fixed(Double.doubleToLongBits((Double) value), 8, out);
+            case "string STRING",
+                    "bytes BINARY",
+                    "bytes DECIMAL",
+                    "fixed BINARY",
+                    "fixed DECIMAL" ->
+                    bytes(schema, column);
             case "enum STRING" -> symbol(schema.get("symbols").texts(), column);
-            case "record STRUCT" -> record (schema, column);
+            case "record STRUCT" -> record(schema, column);
             case "array LIST" -> block(writer(schema.get("items"), column.fields().get(0)));
-            case "map MAP" -> block(entry(writer(schema.get("values"), column.fields().get(1)), column));
-            default -> refusal(column, "the connector has no mapping from " + column.kind() + " to Avro's " + type);
+            case "map MAP" ->
+                    block(entry(writer(schema.get("values"), column.fields().get(1)), column));
+            default ->
+                    refusal(
+                            column,
+                            "the connector has no mapping from "
+                                    + column.kind()
+                                    + " to Avro's "
+                                    + type);
         };
     }
 
@@ -83,9 +100,11 @@ final class AvroEncoder {
 
     private static Writer integer(Json schema, String type, Column column) {
         String connect = simple(schema.get("connect.name").text());
-        long divisor = schema.get("logicalType").text().endsWith("timestamp-millis") || connect.equals("Timestamp")
-                ? column.kind().nanos()
-                : 1;
+        long divisor =
+                schema.get("logicalType").text().endsWith("timestamp-millis")
+                                || connect.equals("Timestamp")
+                        ? column.kind().nanos()
+                        : 1;
         long factor = connect.equals("NanoTimestamp") ? column.kind().nanos() : 1;
         boolean isShort = type.equals("int");
         return (value, out) -> {
@@ -99,11 +118,14 @@ final class AvroEncoder {
 
     private static Writer bytes(Json schema, Column column) {
         int size = schema.has("size") ? (int) schema.get("size").number() : -1;
-        long precision = schema.has("precision") ? schema.get("precision").number() : column.precision();
+        long precision =
+                schema.has("precision") ? schema.get("precision").number() : column.precision();
         return (value, out) -> {
             BigDecimal decimal = value instanceof BigDecimal number ? number : null;
             byte[] bytes = decimal == null ? (byte[]) value : decimal.unscaledValue().toByteArray();
-            if (decimal == null ? size >= 0 && bytes.length != size : decimal.precision() > precision) {
+            if (decimal == null
+                    ? size >= 0 && bytes.length != size
+                    : decimal.precision() > precision) {
                 throw misfit(column, "a value does not have the size of its field, " + schema);
             }
             if (size < 0) {
@@ -132,13 +154,17 @@ final class AvroEncoder {
         for (Json field : schema.get("fields").items()) {
             String name = field.get("name").text();
             // A field whose type has changed has several columns, of which the newest comes last.
-            Column source = unused.stream()
-                                    .filter(each -> each.sourceNames().contains(name))
-                                    .reduce((first, later) -> later)
-                                    .orElseThrow(()
-                                                         -> misfit(column,
-                                                                 "its schema has the new field " + name
-                                                                         + ", so submit the query again"));
+            Column source =
+                    unused.stream()
+                            .filter(each -> each.sourceNames().contains(name))
+                            .reduce((first, later) -> later)
+                            .orElseThrow(
+                                    () ->
+                                            misfit(
+                                                    column,
+                                                    "its schema has the new field "
+                                                            + name
+                                                            + ", so submit the query again"));
             unused.remove(source);
             int position = column.fields().indexOf(source);
             Writer writer = writer(field.get("type"), source);

@@ -9,20 +9,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A condition that the broker applies, and the partitions, offsets and times to which it limits a scan.
+ * A condition that the broker applies, and the partitions, offsets and times to which it limits a
+ * scan.
  *
- * <p>It only has to let all wanted rows pass, because the engines check their filters again. So what cannot be
- * translated becomes {@link #ALWAYS}, and there is no negation.
+ * <p>It only has to let all wanted rows pass, because the engines check their filters again. So
+ * what cannot be translated becomes {@link #ALWAYS}, and there is no negation.
  *
  * @param partitions null for all
  * @param minTime in milliseconds; no upper bound helps, since a record of any time may come later
  */
-public record Condition(String text, Set<Long> partitions, long minOffset, long maxOffset, long minTime)
+public record Condition(
+        String text, Set<Long> partitions, long minOffset, long maxOffset, long minTime)
         implements Serializable {
     public static final Condition ALWAYS = of("");
 
     /** The broker's limits are 4,096 bytes and 32 levels, and the text must fit into a URL. */
     private static final int MAX_BYTES = 3000;
+
     private static final int MAX_GROUPS = 30;
 
     private static Condition of(String text) {
@@ -58,10 +61,16 @@ public record Condition(String text, Set<Long> partitions, long minOffset, long 
             return of(text);
         }
         long least = sign.contains("<") ? 0 : Math.max(0, number + (sign.equals(">") ? 1 : 0));
-        long most = sign.contains(">") ? Long.MAX_VALUE : Math.max(0, number) - (sign.equals("<") ? 1 : 0);
+        long most =
+                sign.contains(">")
+                        ? Long.MAX_VALUE
+                        : Math.max(0, number) - (sign.equals("<") ? 1 : 0);
         boolean isOffset = field.equals(TableField.OFFSET);
-        return new Condition(text, field.equals(TableField.PARTITION) && sign.equals("=") ? Set.of(number) : null,
-                isOffset ? least : 0, isOffset ? most : Long.MAX_VALUE,
+        return new Condition(
+                text,
+                field.equals(TableField.PARTITION) && sign.equals("=") ? Set.of(number) : null,
+                isOffset ? least : 0,
+                isOffset ? most : Long.MAX_VALUE,
                 field.equals(TableField.TIMESTAMP) ? least / 1000 : 0);
     }
 
@@ -74,28 +83,42 @@ public record Condition(String text, Set<Long> partitions, long minOffset, long 
         if (!(json instanceof String text)) {
             return new Json(json).toString();
         }
-        boolean isPlain = column.kind() == Column.Kind.STRING
-                ? text.chars().allMatch(letter -> letter >= ' ' && letter != 0xfffd)
-                : text.matches("(?!0000)\\d{4}-.*");
+        boolean isPlain =
+                column.kind() == Column.Kind.STRING
+                        ? text.chars().allMatch(letter -> letter >= ' ' && letter != 0xfffd)
+                        : text.matches("(?!0000)\\d{4}-.*");
         return isPlain ? "'" + text.replace("'", "''") + "'" : null;
     }
 
     public Condition and(Condition other) {
         String both =
-                text.isEmpty() || other.text.isEmpty() ? text + other.text : grouped() + " and " + other.grouped();
-        Set<Long> shared = partitions == null ? other.partitions
-                                              : partitions.stream().filter(other::admits).collect(Collectors.toSet());
-        return new Condition(fits(both) ? both : text, shared, Math.max(minOffset, other.minOffset),
-                Math.min(maxOffset, other.maxOffset), Math.max(minTime, other.minTime));
+                text.isEmpty() || other.text.isEmpty()
+                        ? text + other.text
+                        : grouped() + " and " + other.grouped();
+        Set<Long> shared =
+                partitions == null
+                        ? other.partitions
+                        : partitions.stream().filter(other::admits).collect(Collectors.toSet());
+        return new Condition(
+                fits(both) ? both : text,
+                shared,
+                Math.max(minOffset, other.minOffset),
+                Math.min(maxOffset, other.maxOffset),
+                Math.max(minTime, other.minTime));
     }
 
     public Condition or(Condition other) {
         String either = text + " or " + other.text;
-        Set<Long> all = partitions == null || other.partitions == null
-                ? null
-                : Stream.concat(partitions.stream(), other.partitions.stream()).collect(Collectors.toSet());
-        return new Condition(text.isEmpty() || other.text.isEmpty() || !fits(either) ? "" : either, all,
-                Math.min(minOffset, other.minOffset), Math.max(maxOffset, other.maxOffset),
+        Set<Long> all =
+                partitions == null || other.partitions == null
+                        ? null
+                        : Stream.concat(partitions.stream(), other.partitions.stream())
+                                .collect(Collectors.toSet());
+        return new Condition(
+                text.isEmpty() || other.text.isEmpty() || !fits(either) ? "" : either,
+                all,
+                Math.min(minOffset, other.minOffset),
+                Math.max(maxOffset, other.maxOffset),
                 Math.min(minTime, other.minTime));
     }
 

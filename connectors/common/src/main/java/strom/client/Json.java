@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A value of JSON: null, a Boolean, a Number, a String, a List or a Map. A member that is missing reads as null.
+ * A value of JSON: null, a Boolean, a Number, a String, a List or a Map. A member that is missing
+ * reads as null.
  *
- * <p>Flink and Spark bring different versions of Jackson under different names, so the connectors use neither.
+ * <p>Flink and Spark bring different versions of Jackson under different names, so the connectors
+ * use neither.
  */
 public record Json(Object value) {
     public static Json parse(String text) {
@@ -25,7 +27,7 @@ public record Json(Object value) {
     }
 
     public boolean has(String name) {
-        return value instanceof Map < ?, ? > members && members.containsKey(name);
+        return value instanceof Map<?, ?> members && members.containsKey(name);
     }
 
     public List<Json> items() {
@@ -109,7 +111,9 @@ public record Json(Object value) {
                 require(position == text.length());
                 return value;
             } catch (IndexOutOfBoundsException | IllegalArgumentException error) {
-                throw new StromException("This is not JSON: " + text.substring(0, Math.min(100, text.length())), error);
+                throw new StromException(
+                        "This is not JSON: " + text.substring(0, Math.min(100, text.length())),
+                        error);
             }
         }
 
@@ -142,7 +146,8 @@ public record Json(Object value) {
 
         private BigDecimal number() {
             int start = position;
-            while (position < text.length() && "+-.0123456789eE".indexOf(text.charAt(position)) >= 0) {
+            while (position < text.length()
+                    && "+-.0123456789eE".indexOf(text.charAt(position)) >= 0) {
                 position++;
             }
             return new BigDecimal(text.substring(start, position));
@@ -150,14 +155,18 @@ public record Json(Object value) {
 
         private String string() {
             StringBuilder found = new StringBuilder();
-            for (char letter = text.charAt(position++); letter != '"'; letter = text.charAt(position++)) {
+            for (char letter = text.charAt(position++);
+                    letter != '"';
+                    letter = text.charAt(position++)) {
                 if (letter != '\\') {
                     found.append(letter);
                 } else if (text.charAt(position) == 'u') {
                     found.append((char) HexFormat.fromHexDigits(text, position + 1, position + 5));
                     position += 5;
                 } else {
-                    found.append("\"\\/\b\f\n\r\t".charAt("\"\\/bfnrt".indexOf(text.charAt(position++))));
+                    found.append(
+                            "\"\\/\b\f\n\r\t"
+                                    .charAt("\"\\/bfnrt".indexOf(text.charAt(position++))));
                 }
             }
             return found.toString();

@@ -13,14 +13,18 @@ import java.util.function.UnaryOperator;
 /**
  * Turns rows into the keys and values of a topic's records.
  *
- * <p>A value gets the newest schema of its subject. A key gets the first, since the schema's id is a part of its
- * bytes, by which partitions are chosen and logs are compacted.
+ * <p>A value gets the newest schema of its subject. A key gets the first, since the schema's id is
+ * a part of its bytes, by which partitions are chosen and logs are compacted.
  */
 public final class RecordEncoder implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    /** The columns of a key or a value, their positions in a row or -1, and the registry's entry if it has a schema. */
-    private record Part(List<Column> columns, int[] positions, Object version) implements Serializable {}
+    /**
+     * The columns of a key or a value, their positions in a row or -1, and the registry's entry if
+     * it has a schema.
+     */
+    private record Part(List<Column> columns, int[] positions, Object version)
+            implements Serializable {}
 
     private final TopicTable table;
     private final Part key;
@@ -30,12 +34,22 @@ public final class RecordEncoder implements Serializable {
     public RecordEncoder(TopicTable table, List<TableField> fields) {
         this.table = table;
         if (!fields.containsAll(table.key())) {
-            throw new StromException("Rows for " + table + " need its whole key, "
-                    + table.key().stream().map(TableField::name).toList() + ".");
+            throw new StromException(
+                    "Rows for "
+                            + table
+                            + " need its whole key, "
+                            + table.key().stream().map(TableField::name).toList()
+                            + ".");
         }
-        key = part("key",
-                table.key().stream().filter(each -> !each.equals(TableField.KEY)).map(TableField::column).toList(),
-                TableField.KEY, fields);
+        key =
+                part(
+                        "key",
+                        table.key().stream()
+                                .filter(each -> !each.equals(TableField.KEY))
+                                .map(TableField::column)
+                                .toList(),
+                        TableField.KEY,
+                        fields);
         value = part("value", table.columns("value"), TableField.VALUE, fields);
         // A schema that cannot be written should fail the query before it starts.
         compile(key);
@@ -47,21 +61,41 @@ public final class RecordEncoder implements Serializable {
             return new Part(List.of(raw.column()), new int[] {fields.indexOf(raw)}, null);
         }
         List<Column> given = fields.stream().map(TableField::column).toList();
-        int[] positions = columns.stream().mapToInt(each -> Column.find(given, each.name())).toArray();
+        int[] positions =
+                columns.stream().mapToInt(each -> Column.find(given, each.name())).toArray();
         String mode = table.get(name + "Mode").text();
         if (mode.matches("string|json") && columns.size() == 1) {
             return new Part(columns, positions, null);
         }
         String path = Tables.subjectPath(table.topic(), name) + "/versions";
         List<Json> numbers = table.api().find("GET", path).map(Json::items).orElse(List.of());
-        Json version = numbers.isEmpty()
-                ? new Json(null)
-                : table.api().call(
-                          "GET", path + "/" + numbers.get(raw == TableField.KEY ? 0 : numbers.size() - 1), null);
-        if (numbers.isEmpty() || !mode.matches("auto|schema") || version.get("schemaType").text().equals("PROTOBUF")) {
-            throw new StromException("Cannot write the " + name + "s of " + table
-                    + ". The connector writes bytes, text, and the Avro or JSON Schema of the subject " + table + "-"
-                    + name + ".");
+        Json version =
+                numbers.isEmpty()
+                        ? new Json(null)
+                        : table.api()
+                                .call(
+                                        "GET",
+                                        path
+                                                + "/"
+                                                + numbers.get(
+                                                        raw == TableField.KEY
+                                                                ? 0
+                                                                : numbers.size() - 1),
+                                        null);
+        if (numbers.isEmpty()
+                || !mode.matches("auto|schema")
+                || version.get("schemaType").text().equals("PROTOBUF")) {
+            throw new StromException(
+                    "Cannot write the "
+                            + name
+                            + "s of "
+                            + table
+                            + ". The connector writes bytes, text, and the Avro or JSON Schema of"
+                            + " the subject "
+                            + table
+                            + "-"
+                            + name
+                            + ".");
         }
         return new Part(columns, positions, version.value());
     }
@@ -79,23 +113,35 @@ public final class RecordEncoder implements Serializable {
     }
 
     private static Function<Object[], byte[]> compile(Part part) {
-        UnaryOperator<Object[]> pick = row -> {
-            Object[] own = new Object[part.positions.length];
-            Arrays.setAll(own, index -> part.positions[index] < 0 ? null : row[part.positions[index]]);
-            return own;
-        };
+        UnaryOperator<Object[]> pick =
+                row -> {
+                    Object[] own = new Object[part.positions.length];
+                    Arrays.setAll(
+                            own,
+                            index -> part.positions[index] < 0 ? null : row[part.positions[index]]);
+                    return own;
+                };
         if (part.version == null) {
             return row -> (byte[]) pick.apply(row)[0];
         }
         Json version = new Json(part.version);
         Json schema = Json.parse(version.get("schema").text());
-        boolean isStruct = schema.has("fields") || schema.has("properties") || part.columns.size() > 1
-                || !part.columns.get(0).name().matches("value|__key_decoded");
-        Column root = isStruct
-                ? Column.of(version.get("subject").text(), Column.Kind.STRUCT, part.columns.toArray(Column[] ::new))
-                : part.columns.get(0);
-        AvroEncoder.Writer writer = version.get("schemaType").text().equals("JSON") ? jsonWriter(root, schema)
-                                                                                    : AvroEncoder.compile(schema, root);
+        boolean isStruct =
+                schema.has("fields")
+                        || schema.has("properties")
+                        || part.columns.size() > 1
+                        || !part.columns.get(0).name().matches("value|__key_decoded");
+        Column root =
+                isStruct
+                        ? Column.of(
+                                version.get("subject").text(),
+                                Column.Kind.STRUCT,
+                                part.columns.toArray(Column[]::new))
+                        : part.columns.get(0);
+        AvroEncoder.Writer writer =
+                version.get("schemaType").text().equals("JSON")
+                        ? jsonWriter(root, schema)
+                        : AvroEncoder.compile(schema, root);
         byte[] frame = ByteBuffer.allocate(5).putInt(1, (int) version.get("id").number()).array();
         return row -> {
             ByteArrayOutputStream out = new ByteArrayOutputStream(128);
@@ -107,7 +153,10 @@ public final class RecordEncoder implements Serializable {
 
     private static AvroEncoder.Writer jsonWriter(Column root, Json schema) {
         if (schema.toString().contains("\"connect.")) {
-            throw new StromException("Cannot write " + root.name() + ", whose JSON Schema has types of Kafka Connect.");
+            throw new StromException(
+                    "Cannot write "
+                            + root.name()
+                            + ", whose JSON Schema has types of Kafka Connect.");
         }
         return (value, out) -> {
             requireFinite(value);

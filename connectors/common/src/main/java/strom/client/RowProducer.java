@@ -22,13 +22,16 @@ public final class RowProducer implements AutoCloseable {
         topic = table.topic();
         keys = encoder.keys();
         values = encoder.values();
-        Map<String, Object> settings = table.connection().producerSettings(table.get("listeners").items());
+        Map<String, Object> settings =
+                table.connection().producerSettings(table.get("listeners").items());
         if (transactionalId != null) {
             settings.put("transactional.id", transactionalId);
-            // It must last until the next checkpoint, and this is the most that brokers allow by default.
+            // It must last until the next checkpoint, and this is the most that brokers allow by
+            // default.
             settings.putIfAbsent("transaction.timeout.ms", 900_000);
         }
-        producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        producer =
+                new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
         if (transactionalId != null) {
             try {
                 producer.initTransactions();
@@ -43,7 +46,8 @@ public final class RowProducer implements AutoCloseable {
     /** Sends a row, or a tombstone for its key. */
     public void send(Object[] row, boolean deletes) {
         producer.send(
-                new ProducerRecord<>(topic, keys.apply(row), deletes ? null : values.apply(row)), (place, error) -> {
+                new ProducerRecord<>(topic, keys.apply(row), deletes ? null : values.apply(row)),
+                (place, error) -> {
                     if (error != null) {
                         failure.compareAndSet(null, error);
                     }

@@ -14,8 +14,14 @@ import java.util.stream.Stream;
  *
  * @param limit a reader may end after so many rows
  */
-public record RowScan(TopicTable table, Mode mode, List<TableField> fields, Condition condition, long limit,
-        boolean skipsBadRecords) implements Serializable {
+public record RowScan(
+        TopicTable table,
+        Mode mode,
+        List<TableField> fields,
+        Condition condition,
+        long limit,
+        boolean skipsBadRecords)
+        implements Serializable {
     /** Which rows a scan gives. */
     public enum Mode {
         /** One for each record. */
@@ -28,8 +34,12 @@ public record RowScan(TopicTable table, Mode mode, List<TableField> fields, Cond
         HISTORY
     }
 
-    /** The start of a scan that reads all rows, and of one that reads only new ones; any other is a time. */
+    /**
+     * The start of a scan that reads all rows, and of one that reads only new ones; any other is a
+     * time.
+     */
     public static final long EARLIEST = 0;
+
     public static final long LATEST = -1;
 
     /** Reads the option scan.start. */
@@ -39,41 +49,63 @@ public record RowScan(TopicTable table, Mode mode, List<TableField> fields, Cond
                 case "earliest" -> EARLIEST;
                 case "latest" -> LATEST;
                 default ->
-                    Math.max(EARLIEST,
-                            text.matches("\\d{1,18}")
-                                    ? Long.parseLong(text)
-                                    : OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant().toEpochMilli());
+                        Math.max(
+                                EARLIEST,
+                                text.matches("\\d{1,18}")
+                                        ? Long.parseLong(text)
+                                        : OffsetDateTime.parse(text.strip().replace(' ', 'T'))
+                                                .toInstant()
+                                                .toEpochMilli());
             };
         } catch (DateTimeParseException error) {
-            throw new StromException("The option scan.start must be earliest, latest, milliseconds since 1970, or a "
+            throw new StromException(
+                    "The option scan.start must be earliest, latest, milliseconds since 1970, or a "
                             + "time with a zone, such as 2026-12-01T10:00Z.",
                     error);
         }
     }
 
-    /** Asks for the offsets, and returns a range for every partition; those that the condition excludes are done. */
+    /**
+     * Asks for the offsets, and returns a range for every partition; those that the condition
+     * excludes are done.
+     */
     public List<RowRange> plan(long start, boolean isBounded) {
-        // The place and the time of a keyed row change with its updates, so only the partition says something.
+        // The place and the time of a keyed row change with its updates, so only the partition says
+        // something.
         Condition bounds = table.isKeyed() ? Condition.ALWAYS : condition;
         List<RowRange> ranges = new ArrayList<>();
-        for (TopicTable.Partition each : table.reload(Math.max(start, bounds.minTime())).partitions()) {
+        for (TopicTable.Partition each :
+                table.reload(Math.max(start, bounds.minTime())).partitions()) {
             long first = Math.max(start == LATEST ? each.end() : each.start(), each.atTime());
-            long from = mode == Mode.HISTORY && start == EARLIEST
-                    ? -1
-                    : Math.max(first, Math.min(bounds.minOffset(), each.end()));
+            long from =
+                    mode == Mode.HISTORY && start == EARLIEST
+                            ? -1
+                            : Math.max(first, Math.min(bounds.minOffset(), each.end()));
             long to = isBounded ? Math.min(each.end() - 1, bounds.maxOffset()) + 1 : Long.MAX_VALUE;
             boolean hasSnapshot = mode == Mode.CURRENT || mode == Mode.CHANGES && start == EARLIEST;
-            ranges.add(new RowRange(
-                    each.index(), from, condition.admits(each.index()) ? to : from, hasSnapshot ? each.end() : -1, ""));
+            ranges.add(
+                    new RowRange(
+                            each.index(),
+                            from,
+                            condition.admits(each.index()) ? to : from,
+                            hasSnapshot ? each.end() : -1,
+                            ""));
         }
         return ranges;
     }
 
     /** The parameters of a call that returns these columns. */
     String query(List<TableField> columns, Condition filter) {
-        String names = columns.stream().map(TableField::path).distinct().collect(Collectors.joining(","));
-        return "?topicId=" + table.id() + "&badRecords=" + (skipsBadRecords ? "skip" : "fail")
-                + "&columns=" + Api.escape(names).replace("%2C", ",") + "&filter=" + Api.escape(filter.text());
+        String names =
+                columns.stream().map(TableField::path).distinct().collect(Collectors.joining(","));
+        return "?topicId="
+                + table.id()
+                + "&badRecords="
+                + (skipsBadRecords ? "skip" : "fail")
+                + "&columns="
+                + Api.escape(names).replace("%2C", ",")
+                + "&filter="
+                + Api.escape(filter.text());
     }
 
     /** The scan's fields, followed by others. */

@@ -1,6 +1,8 @@
 package strom.client;
 
-/** Why Strom or a connector refuses something; the message is written for the user of the engine. */
+/**
+ * Why Strom or a connector refuses something; the message is written for the user of the engine.
+ */
 public final class StromException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

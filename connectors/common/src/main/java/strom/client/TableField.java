@@ -3,7 +3,8 @@ package strom.client;
 import java.io.Serializable;
 
 /**
- * A column as engines see it. A field of a keyed topic's key is read from the key, since a delete has nothing else.
+ * A column as engines see it. A field of a keyed topic's key is read from the key, since a delete
+ * has nothing else.
  *
  * @param path its name in the API, such as {@code __key_decoded.id}
  */
@@ -13,12 +14,19 @@ public record TableField(String path, Column column) implements Serializable {
     public static final TableField TIMESTAMP = own("__timestamp", Column.Kind.TIMESTAMPTZ);
     public static final TableField KEY = own("__key", Column.Kind.BINARY);
     public static final TableField VALUE = own("__value", Column.Kind.BINARY);
-    public static final TableField HEADERS = own("__headers", Column.Kind.LIST,
-            Column.of("element", Column.Kind.STRUCT, Column.of("key", Column.Kind.STRING),
-                    Column.of("value", Column.Kind.BINARY)));
+    public static final TableField HEADERS =
+            own(
+                    "__headers",
+                    Column.Kind.LIST,
+                    Column.of(
+                            "element",
+                            Column.Kind.STRUCT,
+                            Column.of("key", Column.Kind.STRING),
+                            Column.of("value", Column.Kind.BINARY)));
     public static final TableField CHANGE = own("__change", Column.Kind.STRING);
     public static final TableField CHANGE_OFFSET = own("__change_offset", Column.Kind.LONG);
-    public static final TableField CHANGE_TIMESTAMP = own("__change_timestamp", Column.Kind.TIMESTAMPTZ);
+    public static final TableField CHANGE_TIMESTAMP =
+            own("__change_timestamp", Column.Kind.TIMESTAMPTZ);
     static final TableField LOOKUP = own("__lookup", Column.Kind.INT);
 
     private static TableField own(String name, Column.Kind kind, Column... parts) {

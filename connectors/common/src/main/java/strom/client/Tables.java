@@ -13,8 +13,13 @@ import java.util.TreeMap;
 public final class Tables {
     /** The topic's setting in which Flink's catalog keeps the definition of a table. */
     public static final String DEFINITION = "strom.table.definition";
-    /** The options of a table that concern its topic, besides the settings with {@link #SETTING_PREFIXES}. */
+
+    /**
+     * The options of a table that concern its topic, besides the settings with {@link
+     * #SETTING_PREFIXES}.
+     */
     public static final List<String> OPTIONS = List.of("partitions", "replicas", "format", "index");
+
     public static final List<String> SETTING_PREFIXES = List.of("strom.", "topic.");
 
     private final Connection connection;
@@ -38,17 +43,15 @@ public final class Tables {
     }
 
     public List<String> list() {
-        return api.call("GET", "/api/v1/topics", null)
-                .get("topics")
-                .items()
-                .stream()
+        return api.call("GET", "/api/v1/topics", null).get("topics").items().stream()
                 .map(each -> each.get("topic").text())
                 .filter(name -> !name.equals("_schemas"))
                 .toList();
     }
 
     /** Returns false if the topic exists already. */
-    public boolean create(String topic, List<Column> columns, List<String> key, Map<String, String> options) {
+    public boolean create(
+            String topic, List<Column> columns, List<String> key, Map<String, String> options) {
         String format = options.getOrDefault("format", "avro").toLowerCase(Locale.ROOT);
         if (!format.matches("avro|json")) {
             throw new StromException("The option 'format' must be avro or json.");
@@ -57,9 +60,12 @@ public final class Tables {
                 new TreeMap<>(Map.of("value", NewSchema.of(columns, false, format.equals("json"))));
         Map<String, String> settings = new HashMap<>();
         if (!key.isEmpty()) {
-            schemas.put("key",
+            schemas.put(
+                    "key",
                     NewSchema.of(
-                            key.stream().map(name -> column(columns, name)).toList(), true, format.equals("json")));
+                            key.stream().map(name -> column(columns, name)).toList(),
+                            true,
+                            format.equals("json")));
             settings.put("strom.index", "key");
         }
         settings.put("cleanup.policy", key.isEmpty() ? "delete" : "compact");
@@ -67,23 +73,40 @@ public final class Tables {
         Map<String, Object> body = new HashMap<>(Map.of("topic", topic, "configs", settings));
         for (String name : List.of("partitions", "replicas")) {
             Optional.ofNullable(options.get(name))
-                    .ifPresent(text -> body.put(name, text.matches("\\d{1,9}") ? (Object) Long.valueOf(text) : text));
+                    .ifPresent(
+                            text ->
+                                    body.put(
+                                            name,
+                                            text.matches("\\d{1,9}")
+                                                    ? (Object) Long.valueOf(text)
+                                                    : text));
         }
         if (TopicTable.find(connection, topic).isPresent()) {
             return false;
         }
         for (String part : List.of("key", "value")) {
             if (api.find("GET", subjectPath(topic, part) + "/versions").isPresent()) {
-                throw new StromException("The subject " + topic + "-" + part
-                        + " exists without its topic. Delete it, or create the topic with `strom topic create`.");
+                throw new StromException(
+                        "The subject "
+                                + topic
+                                + "-"
+                                + part
+                                + " exists without its topic. Delete it, or create the topic with"
+                                + " `strom topic create`.");
             }
         }
         api.call("POST", "/api/v1/topics", body);
         try {
-            schemas.forEach((part, schema) -> api.call("POST", subjectPath(topic, part) + "/versions", schema));
+            schemas.forEach(
+                    (part, schema) ->
+                            api.call("POST", subjectPath(topic, part) + "/versions", schema));
         } catch (StromException error) {
-            StromException failure = new StromException("Cannot register the schemas of " + topic
-                    + ", for which strom.admin.services must have registry: " + error.getMessage());
+            StromException failure =
+                    new StromException(
+                            "Cannot register the schemas of "
+                                    + topic
+                                    + ", for which strom.admin.services must have registry: "
+                                    + error.getMessage());
             try {
                 drop(topic);
             } catch (StromException other) {
@@ -102,47 +125,70 @@ public final class Tables {
     }
 
     /** The settings of the topic that a table's options ask for. */
-    private static Map<String, String> settings(List<Column> columns, List<String> key, Map<String, String> options) {
+    private static Map<String, String> settings(
+            List<Column> columns, List<String> key, Map<String, String> options) {
         Map<String, String> settings = new HashMap<>();
         for (String name : names(options.get("index"))) {
             if (key.isEmpty()) {
                 throw new StromException("The option 'index' needs a primary key.");
             }
-            String field = (key.contains(name) ? ",key." : ",value.") + Column.avroName(column(columns, name).name());
+            String field =
+                    (key.contains(name) ? ",key." : ",value.")
+                            + Column.avroName(column(columns, name).name());
             settings.put("strom.index", settings.getOrDefault("strom.index", "key") + field);
         }
-        options.forEach((name, value) -> {
-            if (SETTING_PREFIXES.stream().anyMatch(name::startsWith)) {
-                settings.put(name.replaceFirst("^topic\\.", ""), value);
-            }
-        });
+        options.forEach(
+                (name, value) -> {
+                    if (SETTING_PREFIXES.stream().anyMatch(name::startsWith)) {
+                        settings.put(name.replaceFirst("^topic\\.", ""), value);
+                    }
+                });
         return settings;
     }
 
-    /** Adds the columns that a table lacks, and changes the settings in which two sets of options differ. */
-    public void alter(TopicTable table, List<Column> columns, List<String> key, Map<String, String> before,
+    /**
+     * Adds the columns that a table lacks, and changes the settings in which two sets of options
+     * differ.
+     */
+    public void alter(
+            TopicTable table,
+            List<Column> columns,
+            List<String> key,
+            Map<String, String> before,
             Map<String, String> after) {
         for (String name : List.of("partitions", "replicas", "format")) {
             if (!Objects.equals(before.get(name), after.get(name))) {
-                throw new StromException("The option '" + name + "' applies only when a table is created.");
+                throw new StromException(
+                        "The option '" + name + "' applies only when a table is created.");
             }
         }
         Map<String, String> old = settings(columns, key, before);
         Map<String, String> changes = settings(columns, key, after);
-        old.keySet().forEach(name -> changes.putIfAbsent(name, name.equals("strom.index") ? "key" : null));
+        old.keySet()
+                .forEach(
+                        name ->
+                                changes.putIfAbsent(
+                                        name, name.equals("strom.index") ? "key" : null));
         changes.entrySet().removeAll(old.entrySet());
         List<Column> known = table.fields().stream().map(TableField::column).toList();
         if (columns.stream().anyMatch(each -> Column.find(known, each.name()) < 0)) {
             String path = subjectPath(table.topic(), "value") + "/versions";
             Json latest = api.find("GET", path + "/latest").orElse(new Json(null));
             if (!latest.get("schema").text().contains(NewSchema.NAMESPACE)) {
-                throw new StromException("The columns of " + table
-                        + " come from its producers. Register a schema with the new field first.");
+                throw new StromException(
+                        "The columns of "
+                                + table
+                                + " come from its producers. Register a schema with the new field"
+                                + " first.");
             }
-            api.call("POST", path, NewSchema.of(columns, false, latest.get("schemaType").text().equals("JSON")));
+            api.call(
+                    "POST",
+                    path,
+                    NewSchema.of(columns, false, latest.get("schemaType").text().equals("JSON")));
         }
         if (!changes.isEmpty()) {
-            api.call("PATCH", Api.topicPath(table.topic()) + "/configs", Map.of("configs", changes));
+            api.call(
+                    "PATCH", Api.topicPath(table.topic()) + "/configs", Map.of("configs", changes));
         }
     }
 

@@ -11,10 +11,14 @@ import java.util.Optional;
 public final class TopicTable implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    /** The offsets of a partition's rows; `atTime` is the first that may have the time which was asked for, or 0. */
+    /**
+     * The offsets of a partition's rows; `atTime` is the first that may have the time which was
+     * asked for, or 0.
+     */
     public record Partition(int index, long start, long end, long compacted, long atTime) {}
 
     private final Connection connection;
+
     /** The parsed JSON, which consists of serializable collections. */
     private final Serializable description;
 
@@ -33,7 +37,8 @@ public final class TopicTable implements Serializable {
     }
 
     /**
-     * Describes the topic again, and refuses another one of its name. A positive time, in milliseconds, is looked up.
+     * Describes the topic again, and refuses another one of its name. A positive time, in
+     * milliseconds, is looked up.
      */
     public TopicTable reload(long time) {
         String query = "/table?topicId=" + id() + (time > 0 ? "&time=" + time : "");
@@ -43,8 +48,11 @@ public final class TopicTable implements Serializable {
     /** Refuses the state of a reader that has read an earlier topic of this name. */
     public void requireId(String id) {
         if (!id.equals(id())) {
-            throw new StromException("The topic " + topic()
-                    + " was deleted and created again, so the offsets of the checkpoint mean nothing in it.");
+            throw new StromException(
+                    "The topic "
+                            + topic()
+                            + " was deleted and created again, so the offsets of the checkpoint"
+                            + " mean nothing in it.");
         }
     }
 
@@ -97,21 +105,21 @@ public final class TopicTable implements Serializable {
     }
 
     public List<Partition> partitions() {
-        return get("partitions")
-                .items()
-                .stream()
-                .map(each
-                        -> new Partition((int) each.get("partition").number(), each.get("startOffset").number(),
-                                each.get("endOffset").number(), each.get("compactedOffset").number(),
-                                each.get("offsetAtTime").number()))
+        return get("partitions").items().stream()
+                .map(
+                        each ->
+                                new Partition(
+                                        (int) each.get("partition").number(),
+                                        each.get("startOffset").number(),
+                                        each.get("endOffset").number(),
+                                        each.get("compactedOffset").number(),
+                                        each.get("offsetAtTime").number()))
                 .toList();
     }
 
     /** The columns that are decoded from the "key" or the "value". */
     List<Column> columns(String part) {
-        return get("columns")
-                .items()
-                .stream()
+        return get("columns").items().stream()
                 .filter(each -> each.get("part").text().equals(part))
                 .map(Column::of)
                 .toList();
@@ -122,7 +130,12 @@ public final class TopicTable implements Serializable {
         List<TableField> choices = new ArrayList<>(List.of(TableField.KEY));
         for (Column whole : columns("key")) {
             choices.add(new TableField(whole.name(), whole));
-            whole.fields().forEach(field -> choices.add(new TableField(whole.name() + "." + field.name(), field)));
+            whole.fields()
+                    .forEach(
+                            field ->
+                                    choices.add(
+                                            new TableField(
+                                                    whole.name() + "." + field.name(), field)));
         }
         return choices.stream().filter(each -> get("key").texts().contains(each.path())).toList();
     }
@@ -131,7 +144,8 @@ public final class TopicTable implements Serializable {
     public List<TableField> fields() {
         List<Column> values = columns("value");
         List<TableField> fields =
-                new ArrayList<>(values.stream().map(each -> new TableField(each.name(), each)).toList());
+                new ArrayList<>(
+                        values.stream().map(each -> new TableField(each.name(), each)).toList());
         List<TableField> front = new ArrayList<>();
         for (TableField part : key()) {
             int twin = Column.find(values, part.name());
@@ -142,7 +156,10 @@ public final class TopicTable implements Serializable {
             }
         }
         if (values.isEmpty()) {
-            fields.addAll(isKeyed() ? List.of(TableField.VALUE) : List.of(TableField.KEY, TableField.VALUE));
+            fields.addAll(
+                    isKeyed()
+                            ? List.of(TableField.VALUE)
+                            : List.of(TableField.KEY, TableField.VALUE));
         }
         fields.addAll(0, front);
         return fields;
@@ -156,8 +173,14 @@ public final class TopicTable implements Serializable {
         for (String name : names) {
             int position = Column.find(columns, name);
             if (position < 0) {
-                throw new StromException("The topic " + topic() + " has no column " + name + ". It has "
-                        + columns.stream().map(Column::name).toList() + ".");
+                throw new StromException(
+                        "The topic "
+                                + topic()
+                                + " has no column "
+                                + name
+                                + ". It has "
+                                + columns.stream().map(Column::name).toList()
+                                + ".");
             }
             found.add(all.get(position));
         }
@@ -170,11 +193,15 @@ public final class TopicTable implements Serializable {
         List<TableField> all = isKeyed() ? fields() : List.of();
         for (Json index : get("indexes").items()) {
             List<TableField> found =
-                    index.texts()
-                            .stream()
-                            .flatMap(path
-                                    -> all.stream().filter(
-                                            each -> each.path().equals(path) || each.name().equals(path)))
+                    index.texts().stream()
+                            .flatMap(
+                                    path ->
+                                            all.stream()
+                                                    .filter(
+                                                            each ->
+                                                                    each.path().equals(path)
+                                                                            || each.name()
+                                                                                    .equals(path)))
                             .toList();
             if (found.size() == index.items().size() && !indexes.containsValue(found)) {
                 indexes.put(index.texts(), found);

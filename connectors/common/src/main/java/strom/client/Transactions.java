@@ -21,13 +21,23 @@ public final class Transactions {
     /** Prepares a transaction whose rows are flushed. */
     public Prepared prepare(String id) {
         Json answer = call(id, "prepare", null);
-        return new Prepared(id, answer.get("producerId").number(), answer.get("producerEpoch").number());
+        return new Prepared(
+                id, answer.get("producerId").number(), answer.get("producerEpoch").number());
     }
 
-    /** Commits it. That can be repeated until its id is used again; afterwards the error has the status 410. */
+    /**
+     * Commits it. That can be repeated until its id is used again; afterwards the error has the
+     * status 410.
+     */
     public void commit(Prepared prepared) {
-        call(prepared.id(), "commit",
-                Map.of("producerId", prepared.producerId(), "producerEpoch", prepared.producerEpoch()));
+        call(
+                prepared.id(),
+                "commit",
+                Map.of(
+                        "producerId",
+                        prepared.producerId(),
+                        "producerEpoch",
+                        prepared.producerEpoch()));
     }
 
     public void abort(String id) {
@@ -38,9 +48,13 @@ public final class Transactions {
     public List<String> listOpen() {
         Json answer = api.call("GET", "/api/v1/transactions?state=Ongoing", null);
         if (!answer.get("unreachable").items().isEmpty()) {
-            throw new StromException("The open transactions are not known while the brokers "
-                    + answer.get("unreachable") + " do not answer.");
+            throw new StromException(
+                    "The open transactions are not known while the brokers "
+                            + answer.get("unreachable")
+                            + " do not answer.");
         }
-        return answer.get("transactions").items().stream().map(each -> each.get("transactionalId").text()).toList();
+        return answer.get("transactions").items().stream()
+                .map(each -> each.get("transactionalId").text())
+                .toList();
     }
 }

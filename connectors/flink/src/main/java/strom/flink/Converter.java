@@ -28,7 +28,8 @@ import strom.client.StromException;
 import strom.client.TableField;
 
 /**
- * Converts the values of a column to Flink's internal form and back. A value that does not fit its type is an error.
+ * Converts the values of a column to Flink's internal form and back. A value that does not fit its
+ * type is an error.
  */
 final class Converter implements Serializable {
     private static final long serialVersionUID = 1L;
@@ -36,14 +37,22 @@ final class Converter implements Serializable {
     private final LogicalType type;
     private final Column column;
     private final Converter[] parts;
-    /** For each field of a row, its position in the column's struct, and how to read it from Flink's row. */
+
+    /**
+     * For each field of a row, its position in the column's struct, and how to read it from Flink's
+     * row.
+     */
     private final int[] positions;
+
     private final RowData.FieldGetter[] getters;
 
     Converter(LogicalType type, Column column) {
-        this(type, column,
+        this(
+                type,
+                column,
                 type instanceof RowType row
-                        ? row.getFieldNames().stream().mapToInt(name -> Column.find(column.fields(), name))
+                        ? row.getFieldNames().stream()
+                                .mapToInt(name -> Column.find(column.fields(), name))
                         : IntStream.range(0, type.getChildren().size()));
     }
 
@@ -53,21 +62,36 @@ final class Converter implements Serializable {
         positions = order.toArray();
         if (Arrays.stream(positions).anyMatch(position -> position < 0)
                 || !column.name().isEmpty() && !FlinkTypes.fits(type, column)) {
-            throw new ValidationException("The column " + column.name() + " is " + FlinkTypes.of(column)
-                    + " in its topic, and cannot be used as " + type + ".");
+            throw new ValidationException(
+                    "The column "
+                            + column.name()
+                            + " is "
+                            + FlinkTypes.of(column)
+                            + " in its topic, and cannot be used as "
+                            + type
+                            + ".");
         }
         List<LogicalType> types = type.getChildren();
         parts = new Converter[positions.length];
         getters = new RowData.FieldGetter[positions.length];
-        Arrays.setAll(parts, index -> new Converter(types.get(index), column.fields().get(positions[index])));
-        Arrays.setAll(getters, index -> RowData.createFieldGetter(types.get(index).copy(true), index));
+        Arrays.setAll(
+                parts,
+                index -> new Converter(types.get(index), column.fields().get(positions[index])));
+        Arrays.setAll(
+                getters, index -> RowData.createFieldGetter(types.get(index).copy(true), index));
     }
 
     /** The converter of rows that begin with these fields, in this order. */
     static Converter ofRows(List<LogicalType> types, List<TableField> fields) {
         Column whole =
-                Column.of("", Column.Kind.STRUCT, fields.stream().map(TableField::column).toArray(Column[] ::new));
-        return new Converter(RowType.of(types.toArray(LogicalType[] ::new)), whole, IntStream.range(0, types.size()));
+                Column.of(
+                        "",
+                        Column.Kind.STRUCT,
+                        fields.stream().map(TableField::column).toArray(Column[]::new));
+        return new Converter(
+                RowType.of(types.toArray(LogicalType[]::new)),
+                whole,
+                IntStream.range(0, types.size()));
     }
 
     /** Only the key is known of a row that a tombstone deletes, so its other fields may be null. */
@@ -75,7 +99,9 @@ final class Converter implements Serializable {
         GenericRowData row = new GenericRowData(kind, parts.length);
         for (int index = 0; index < parts.length; index++) {
             Object value = values[positions[index]];
-            row.setField(index, value == null && kind == RowKind.DELETE ? null : parts[index].toFlink(value));
+            row.setField(
+                    index,
+                    value == null && kind == RowKind.DELETE ? null : parts[index].toFlink(value));
         }
         return row;
     }
@@ -91,10 +117,18 @@ final class Converter implements Serializable {
     private Object toFlink(Object value) {
         Object converted = value == null ? null : present(value);
         boolean isCut =
-                value instanceof Long whole && converted instanceof Number number && number.longValue() != whole;
+                value instanceof Long whole
+                        && converted instanceof Number number
+                        && number.longValue() != whole;
         if (isCut || converted == null && (value != null || !type.isNullable())) {
             throw new StromException(
-                    "The column " + column.name() + " has the value " + value + ", which does not fit " + type + ".");
+                    "The column "
+                            + column.name()
+                            + " has the value "
+                            + value
+                            + ", which does not fit "
+                            + type
+                            + ".");
         }
         return converted;
     }
@@ -105,12 +139,20 @@ final class Converter implements Serializable {
             case SMALLINT -> ((Long) value).shortValue();
             case INTEGER, DATE, TIME_WITHOUT_TIME_ZONE -> ((Long) value).intValue();
             case DECIMAL ->
-                DecimalData.fromBigDecimal((BigDecimal) value, ((DecimalType) type).getPrecision(), column.scale());
+                    DecimalData.fromBigDecimal(
+                            (BigDecimal) value,
+                            ((DecimalType) type).getPrecision(),
+                            column.scale());
             case CHAR, VARCHAR -> StringData.fromBytes((byte[]) value);
-            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> timestamp((Long) value);
-            case VARIANT -> new BinaryVariant((byte[]) ((Object[]) value)[1], (byte[]) ((Object[]) value)[0]);
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
+                    timestamp((Long) value);
+            case VARIANT ->
+                    new BinaryVariant(
+                            (byte[]) ((Object[]) value)[1], (byte[]) ((Object[]) value)[0]);
             case ROW -> row((Object[]) value, RowKind.INSERT);
-            case ARRAY -> new GenericArrayData(Arrays.stream((Object[]) value).map(parts[0] ::toFlink).toArray());
+            case ARRAY ->
+                    new GenericArrayData(
+                            Arrays.stream((Object[]) value).map(parts[0]::toFlink).toArray());
             case MAP -> map((Object[]) value);
             default -> value;
         };
@@ -123,8 +165,10 @@ final class Converter implements Serializable {
     /** Flink's timestamps of up to three digits must be whole milliseconds. */
     private TimestampData timestamp(long count) {
         boolean isCompact = TimestampData.isCompact(LogicalTypeChecks.getPrecision(type));
-        long nanos = isCompact ? 0 : Math.floorMod(count, unitsInMillisecond()) * column.kind().nanos();
-        return TimestampData.fromEpochMillis(Math.floorDiv(count, unitsInMillisecond()), (int) nanos);
+        long nanos =
+                isCompact ? 0 : Math.floorMod(count, unitsInMillisecond()) * column.kind().nanos();
+        return TimestampData.fromEpochMillis(
+                Math.floorDiv(count, unitsInMillisecond()), (int) nanos);
     }
 
     private GenericMapData map(Object[] pairs) {
@@ -140,15 +184,18 @@ final class Converter implements Serializable {
             return null;
         }
         return switch (type.getTypeRoot()) {
-            case TINYINT, SMALLINT, INTEGER, DATE, TIME_WITHOUT_TIME_ZONE -> ((Number) value).longValue();
+            case TINYINT, SMALLINT, INTEGER, DATE, TIME_WITHOUT_TIME_ZONE ->
+                    ((Number) value).longValue();
             case DECIMAL -> ((DecimalData) value).toBigDecimal();
             case CHAR, VARCHAR -> ((StringData) value).toBytes();
-            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> count((TimestampData) value);
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
+                    count((TimestampData) value);
             case ROW -> values((RowData) value);
             case ARRAY -> parts[0].elements((ArrayData) value);
             case MAP ->
-                pairs(parts[0].elements(((MapData) value).keyArray()),
-                        parts[1].elements(((MapData) value).valueArray()));
+                    pairs(
+                            parts[0].elements(((MapData) value).keyArray()),
+                            parts[1].elements(((MapData) value).valueArray()));
             default -> value;
         };
     }
@@ -156,9 +203,14 @@ final class Converter implements Serializable {
     private long count(TimestampData time) {
         if (Math.abs(time.getMillisecond()) >= Long.MAX_VALUE / unitsInMillisecond()) {
             throw new StromException(
-                    "The column " + column.name() + " cannot hold " + time + "; nanoseconds reach from 1678 to 2261.");
+                    "The column "
+                            + column.name()
+                            + " cannot hold "
+                            + time
+                            + "; nanoseconds reach from 1678 to 2261.");
         }
-        return time.getMillisecond() * unitsInMillisecond() + time.getNanoOfMillisecond() / column.kind().nanos();
+        return time.getMillisecond() * unitsInMillisecond()
+                + time.getNanoOfMillisecond() / column.kind().nanos();
     }
 
     private Object[] elements(ArrayData array) {
@@ -169,6 +221,8 @@ final class Converter implements Serializable {
     }
 
     private static Object[] pairs(Object[] keys, Object[] values) {
-        return IntStream.range(0, keys.length).mapToObj(index -> new Object[] {keys[index], values[index]}).toArray();
+        return IntStream.range(0, keys.length)
+                .mapToObj(index -> new Object[] {keys[index], values[index]})
+                .toArray();
     }
 }

@@ -26,7 +26,10 @@ import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
 
-/** Turns Flink's tables into the text of strom.table.definition, and topics with or without that text into tables. */
+/**
+ * Turns Flink's tables into the text of strom.table.definition, and topics with or without that
+ * text into tables.
+ */
 final class Definitions {
     /** This entry of the text marks a materialized table. */
     private static final String MATERIALIZED = "materialized";
@@ -44,10 +47,18 @@ final class Definitions {
     /** Refuses a primary key that is not the topic's, since the planner relies on it. */
     static void checkKey(ResolvedSchema schema, TopicTable table) {
         if (!Set.copyOf(table.fields(key(schema))).equals(Set.copyOf(table.key()))) {
-            String own = table.isKeyed() ? "has the key " + table.key().stream().map(TableField::name).toList()
-                                         : "is not compacted";
+            String own =
+                    table.isKeyed()
+                            ? "has the key " + table.key().stream().map(TableField::name).toList()
+                            : "is not compacted";
             throw new ValidationException(
-                    "The table's primary key is " + key(schema) + ", but the topic " + table + " " + own + ".");
+                    "The table's primary key is "
+                            + key(schema)
+                            + ", but the topic "
+                            + table
+                            + " "
+                            + own
+                            + ".");
         }
     }
 
@@ -56,22 +67,31 @@ final class Definitions {
         if (table instanceof ResolvedCatalogMaterializedTable materialized) {
             if (materialized.getRefreshMode() != CatalogMaterializedTable.RefreshMode.CONTINUOUS) {
                 throw new ValidationException(
-                        "A topic cannot be overwritten, so a materialized table needs REFRESH_MODE = CONTINUOUS.");
+                        "A topic cannot be overwritten, so a materialized table needs REFRESH_MODE"
+                            + " = CONTINUOUS.");
             }
             text.putAll(
-                    CatalogPropertiesUtil.serializeCatalogMaterializedTable(materialized, DefaultSqlFactory.INSTANCE));
+                    CatalogPropertiesUtil.serializeCatalogMaterializedTable(
+                            materialized, DefaultSqlFactory.INSTANCE));
             text.put(MATERIALIZED, "true");
         } else if (table instanceof ResolvedCatalogTable plain) {
-            text.putAll(CatalogPropertiesUtil.serializeCatalogTable(plain, DefaultSqlFactory.INSTANCE));
+            text.putAll(
+                    CatalogPropertiesUtil.serializeCatalogTable(plain, DefaultSqlFactory.INSTANCE));
         } else {
-            throw new ValidationException("A Strom catalog has only topics. Use CREATE TEMPORARY VIEW.");
+            throw new ValidationException(
+                    "A Strom catalog has only topics. Use CREATE TEMPORARY VIEW.");
         }
         if (text.containsKey("partition.keys.0.name")) {
             throw new ValidationException(
-                    "A topic has no PARTITIONED BY. The option 'strom.lake.partition.by' partitions its lake table.");
+                    "A topic has no PARTITIONED BY. The option 'strom.lake.partition.by' partitions"
+                        + " its lake table.");
         }
         // These follow from the topic's settings and from an option, whenever the table is read.
-        text.keySet().removeIf(name -> name.startsWith("schema.index") || name.startsWith("schema.immutable"));
+        text.keySet()
+                .removeIf(
+                        name ->
+                                name.startsWith("schema.index")
+                                        || name.startsWith("schema.immutable"));
         return new Json(text).toString();
     }
 
@@ -114,12 +134,15 @@ final class Definitions {
         List<String> immutable = Tables.names(plain.getOptions().get(StromOptions.IMMUTABLE.key()));
         try {
             if (!immutable.isEmpty()) {
-                Schema.Builder.class.getMethod("immutableColumns", List.class).invoke(schema, immutable);
+                Schema.Builder.class
+                        .getMethod("immutableColumns", List.class)
+                        .invoke(schema, immutable);
             }
         } catch (NoSuchMethodException beforeFlink23) {
             // The planner then keeps the regular join, which is right too.
         } catch (ReflectiveOperationException error) {
-            throw new CatalogException("Cannot declare the immutable columns of " + table + ".", error);
+            throw new CatalogException(
+                    "Cannot declare the immutable columns of " + table + ".", error);
         }
         return CatalogTable.newBuilder()
                 .schema(schema.build())

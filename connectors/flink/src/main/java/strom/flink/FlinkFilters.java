@@ -28,27 +28,44 @@ import strom.client.TableField;
  * @param fields those that a condition may name, by the names of their columns in Flink
  */
 record FlinkFilters(Map<String, TableField> fields) {
-    private static final Map<FunctionDefinition, String> SIGNS = Map.of(BuiltInFunctionDefinitions.EQUALS, "=",
-            BuiltInFunctionDefinitions.NOT_EQUALS, "<>", BuiltInFunctionDefinitions.LESS_THAN, "<",
-            BuiltInFunctionDefinitions.LESS_THAN_OR_EQUAL, "<=", BuiltInFunctionDefinitions.GREATER_THAN, ">",
-            BuiltInFunctionDefinitions.GREATER_THAN_OR_EQUAL, ">=");
+    private static final Map<FunctionDefinition, String> SIGNS =
+            Map.of(
+                    BuiltInFunctionDefinitions.EQUALS,
+                    "=",
+                    BuiltInFunctionDefinitions.NOT_EQUALS,
+                    "<>",
+                    BuiltInFunctionDefinitions.LESS_THAN,
+                    "<",
+                    BuiltInFunctionDefinitions.LESS_THAN_OR_EQUAL,
+                    "<=",
+                    BuiltInFunctionDefinitions.GREATER_THAN,
+                    ">",
+                    BuiltInFunctionDefinitions.GREATER_THAN_OR_EQUAL,
+                    ">=");
 
     Condition translate(ResolvedExpression filter) {
         if (!(filter instanceof CallExpression call) || call.getChildren().isEmpty()) {
-            return field(filter) == null ? Condition.ALWAYS : Condition.compare(field(filter), "=", true);
+            return field(filter) == null
+                    ? Condition.ALWAYS
+                    : Condition.compare(field(filter), "=", true);
         }
         FunctionDefinition function = call.getFunctionDefinition();
         List<ResolvedExpression> parts = call.getResolvedChildren();
-        if (function == BuiltInFunctionDefinitions.AND || function == BuiltInFunctionDefinitions.OR) {
+        if (function == BuiltInFunctionDefinitions.AND
+                || function == BuiltInFunctionDefinitions.OR) {
             return parts.stream()
                     .map(this::translate)
-                    .reduce(function == BuiltInFunctionDefinitions.AND ? Condition::and : Condition::or)
+                    .reduce(
+                            function == BuiltInFunctionDefinitions.AND
+                                    ? Condition::and
+                                    : Condition::or)
                     .orElseThrow();
         }
         if (SIGNS.containsKey(function)) {
             String sign = SIGNS.get(function);
-            return field(parts.get(0)) != null ? compare(parts.get(0), sign, parts.get(1))
-                                               : compare(parts.get(1), Condition.swapped(sign), parts.get(0));
+            return field(parts.get(0)) != null
+                    ? compare(parts.get(0), sign, parts.get(1))
+                    : compare(parts.get(1), Condition.swapped(sign), parts.get(0));
         }
         TableField field = field(parts.get(0));
         if (field != null
@@ -56,43 +73,62 @@ record FlinkFilters(Map<String, TableField> fields) {
                         || function == BuiltInFunctionDefinitions.IS_NOT_NULL)) {
             return Condition.isNull(field, function == BuiltInFunctionDefinitions.IS_NULL);
         }
-        return field != null && function == BuiltInFunctionDefinitions.NOT ? Condition.compare(field, "=", false)
-                                                                           : Condition.ALWAYS;
+        return field != null && function == BuiltInFunctionDefinitions.NOT
+                ? Condition.compare(field, "=", false)
+                : Condition.ALWAYS;
     }
 
     private TableField field(ResolvedExpression expression) {
-        return expression instanceof FieldReferenceExpression reference ? fields.get(reference.getName()) : null;
+        return expression instanceof FieldReferenceExpression reference
+                ? fields.get(reference.getName())
+                : null;
     }
 
     private Condition compare(ResolvedExpression reference, String sign, ResolvedExpression other) {
         TableField field = field(reference);
-        if (field == null || !(other instanceof ValueLiteralExpression literal) || literal.isNull()) {
+        if (field == null
+                || !(other instanceof ValueLiteralExpression literal)
+                || literal.isNull()) {
             return Condition.ALWAYS;
         }
         LogicalType type = reference.getOutputDataType().getLogicalType();
         LogicalType given = literal.getOutputDataType().getLogicalType();
-        if (type.is(LogicalTypeFamily.TIMESTAMP) && given.is(type.getTypeRoot())
+        if (type.is(LogicalTypeFamily.TIMESTAMP)
+                && given.is(type.getTypeRoot())
                 && field.column().kind().nanos() == 1000) {
-            Instant time = type.is(LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE)
-                    ? literal.getValueAs(LocalDateTime.class).orElseThrow().toInstant(ZoneOffset.UTC)
-                    : literal.getValueAs(Instant.class).orElseThrow();
-            // The column may be read in whole milliseconds, so all of the literal's millisecond passes.
+            Instant time =
+                    type.is(LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE)
+                            ? literal.getValueAs(LocalDateTime.class)
+                                    .orElseThrow()
+                                    .toInstant(ZoneOffset.UTC)
+                            : literal.getValueAs(Instant.class).orElseThrow();
+            // The column may be read in whole milliseconds, so all of the literal's millisecond
+            // passes.
             Condition from =
-                    sign.contains("<") ? Condition.ALWAYS : Condition.compare(field, ">=", 1000 * time.toEpochMilli());
-            return sign.contains(">") ? from
-                                      : from.and(Condition.compare(field, "<", 1000 * time.toEpochMilli() + 1000));
+                    sign.contains("<")
+                            ? Condition.ALWAYS
+                            : Condition.compare(field, ">=", 1000 * time.toEpochMilli());
+            return sign.contains(">")
+                    ? from
+                    : from.and(Condition.compare(field, "<", 1000 * time.toEpochMilli() + 1000));
         }
-        Optional<?> value = switch (type.getTypeRoot()) {
-            case TINYINT, SMALLINT, INTEGER, BIGINT, DECIMAL ->
-                literal.getValueAs(Number.class)
-                        .filter(number -> given.is(LogicalTypeFamily.EXACT_NUMERIC))
-                        .map(number -> number instanceof BigDecimal ? number : (Object) number.longValue());
-            case DOUBLE -> literal.getValueAs(Number.class).map(Number::doubleValue);
-            case BOOLEAN -> literal.getValueAs(Boolean.class);
-            case VARCHAR -> literal.getValueAs(String.class).map(text -> text.getBytes(UTF_8));
-            case DATE -> literal.getValueAs(LocalDate.class).map(LocalDate::toEpochDay);
-            default -> Optional.empty();
-        };
+        Optional<?> value =
+                switch (type.getTypeRoot()) {
+                    case TINYINT, SMALLINT, INTEGER, BIGINT, DECIMAL ->
+                            literal.getValueAs(Number.class)
+                                    .filter(number -> given.is(LogicalTypeFamily.EXACT_NUMERIC))
+                                    .map(
+                                            number ->
+                                                    number instanceof BigDecimal
+                                                            ? number
+                                                            : (Object) number.longValue());
+                    case DOUBLE -> literal.getValueAs(Number.class).map(Number::doubleValue);
+                    case BOOLEAN -> literal.getValueAs(Boolean.class);
+                    case VARCHAR ->
+                            literal.getValueAs(String.class).map(text -> text.getBytes(UTF_8));
+                    case DATE -> literal.getValueAs(LocalDate.class).map(LocalDate::toEpochDay);
+                    default -> Optional.empty();
+                };
         return Condition.compare(field, sign, value.orElse(null));
     }
 }

@@ -16,7 +16,9 @@ import strom.client.Column;
 final class FlinkTypes {
     private FlinkTypes() {}
 
-    /** The type for a column. Flink's TIME ends at milliseconds, so finer times of day stay numbers. */
+    /**
+     * The type for a column. Flink's TIME ends at milliseconds, so finer times of day stay numbers.
+     */
     static DataType of(Column column) {
         List<Column> parts = column.fields();
         return switch (column.kind()) {
@@ -35,14 +37,20 @@ final class FlinkTypes {
             case LOCAL_NANOS -> DataTypes.TIMESTAMP(9);
             case TIMESTAMP_NANOS -> DataTypes.TIMESTAMP_LTZ(9);
             case VARIANT -> DataTypes.VARIANT();
-            case STRUCT -> DataTypes.ROW(parts.stream().map(part -> DataTypes.FIELD(part.name(), of(part))).toList());
+            case STRUCT ->
+                    DataTypes.ROW(
+                            parts.stream()
+                                    .map(part -> DataTypes.FIELD(part.name(), of(part)))
+                                    .toList());
             case LIST -> DataTypes.ARRAY(of(parts.get(0)));
             case MAP -> DataTypes.MAP(of(parts.get(0)), of(parts.get(1)));
         };
     }
 
     static List<Column> columns(RowType row) {
-        return row.getFields().stream().map(field -> column(field.getName(), field.getType())).toList();
+        return row.getFields().stream()
+                .map(field -> column(field.getName(), field.getType()))
+                .toList();
     }
 
     /** The column that a new table gets for a type. */
@@ -50,32 +58,42 @@ final class FlinkTypes {
         if (type instanceof DecimalType decimal) {
             return Column.decimal(name, decimal.getPrecision(), decimal.getScale());
         }
-        Column.Kind kind = switch (type.getTypeRoot()) {
-            case BOOLEAN -> Column.Kind.BOOLEAN;
-            case TINYINT, SMALLINT, INTEGER -> Column.Kind.INT;
-            case BIGINT -> Column.Kind.LONG;
-            case FLOAT -> Column.Kind.FLOAT;
-            case DOUBLE -> Column.Kind.DOUBLE;
-            case CHAR, VARCHAR -> Column.Kind.STRING;
-            case BINARY, VARBINARY -> Column.Kind.BINARY;
-            case DATE -> Column.Kind.DATE;
-            case TIME_WITHOUT_TIME_ZONE -> Column.Kind.TIME_MILLIS;
-            case TIMESTAMP_WITHOUT_TIME_ZONE ->
-                LogicalTypeChecks.getPrecision(type) > 6 ? Column.Kind.LOCAL_NANOS : Column.Kind.TIMESTAMP;
-            case TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                LogicalTypeChecks.getPrecision(type) > 6 ? Column.Kind.TIMESTAMP_NANOS : Column.Kind.TIMESTAMPTZ;
-            case VARIANT -> Column.Kind.VARIANT;
-            case ROW -> Column.Kind.STRUCT;
-            case ARRAY -> Column.Kind.LIST;
-            case MAP -> Column.Kind.MAP;
-            default ->
-                throw new ValidationException(
-                        "The column " + name + " cannot be stored: Strom has no type for " + type + ".");
-        };
-        Stream<Column> parts = type instanceof RowType row
-                ? columns(row).stream()
-                : type.getChildren().stream().map(part -> column(name, part));
-        return Column.of(name, kind, parts.toArray(Column[] ::new));
+        Column.Kind kind =
+                switch (type.getTypeRoot()) {
+                    case BOOLEAN -> Column.Kind.BOOLEAN;
+                    case TINYINT, SMALLINT, INTEGER -> Column.Kind.INT;
+                    case BIGINT -> Column.Kind.LONG;
+                    case FLOAT -> Column.Kind.FLOAT;
+                    case DOUBLE -> Column.Kind.DOUBLE;
+                    case CHAR, VARCHAR -> Column.Kind.STRING;
+                    case BINARY, VARBINARY -> Column.Kind.BINARY;
+                    case DATE -> Column.Kind.DATE;
+                    case TIME_WITHOUT_TIME_ZONE -> Column.Kind.TIME_MILLIS;
+                    case TIMESTAMP_WITHOUT_TIME_ZONE ->
+                            LogicalTypeChecks.getPrecision(type) > 6
+                                    ? Column.Kind.LOCAL_NANOS
+                                    : Column.Kind.TIMESTAMP;
+                    case TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
+                            LogicalTypeChecks.getPrecision(type) > 6
+                                    ? Column.Kind.TIMESTAMP_NANOS
+                                    : Column.Kind.TIMESTAMPTZ;
+                    case VARIANT -> Column.Kind.VARIANT;
+                    case ROW -> Column.Kind.STRUCT;
+                    case ARRAY -> Column.Kind.LIST;
+                    case MAP -> Column.Kind.MAP;
+                    default ->
+                            throw new ValidationException(
+                                    "The column "
+                                            + name
+                                            + " cannot be stored: Strom has no type for "
+                                            + type
+                                            + ".");
+                };
+        Stream<Column> parts =
+                type instanceof RowType row
+                        ? columns(row).stream()
+                        : type.getChildren().stream().map(part -> column(name, part));
+        return Column.of(name, kind, parts.toArray(Column[]::new));
     }
 
     /** Whether a column can be declared with a type; the parts of both are not compared. */
@@ -85,8 +103,10 @@ final class FlinkTypes {
             return column.kind() == Column.Kind.DECIMAL && decimal.getScale() == column.scale();
         }
         return type.is(own.getTypeRoot())
-                || Stream.of(LogicalTypeFamily.INTEGER_NUMERIC, LogicalTypeFamily.CHARACTER_STRING,
-                                 LogicalTypeFamily.BINARY_STRING)
-                           .anyMatch(family -> type.is(family) && own.is(family));
+                || Stream.of(
+                                LogicalTypeFamily.INTEGER_NUMERIC,
+                                LogicalTypeFamily.CHARACTER_STRING,
+                                LogicalTypeFamily.BINARY_STRING)
+                        .anyMatch(family -> type.is(family) && own.is(family));
     }
 }

@@ -8,7 +8,8 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 import strom.client.Json;
 
 /** Stores state in checkpoints as JSON, which later versions of the connector can extend. */
-record JsonSerializer<T>(Function<T, Object> write, Function<Json, T> read) implements SimpleVersionedSerializer<T> {
+record JsonSerializer<T>(Function<T, Object> write, Function<Json, T> read)
+        implements SimpleVersionedSerializer<T> {
     @Override
     public int getVersion() {
         return 1;
@@ -22,7 +23,8 @@ record JsonSerializer<T>(Function<T, Object> write, Function<Json, T> read) impl
     @Override
     public T deserialize(int version, byte[] bytes) throws IOException {
         if (version != getVersion()) {
-            throw new IOException("A newer version of Strom's connector has written this checkpoint.");
+            throw new IOException(
+                    "A newer version of Strom's connector has written this checkpoint.");
         }
         return read.apply(Json.parse(new String(bytes, UTF_8)));
     }

@@ -12,22 +12,33 @@ import strom.client.RowRange;
 import strom.client.RowScan;
 import strom.client.StromException;
 
-/** Gives each partition to a reader. Partitions that the topic gets later are read from their beginning. */
-final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, PartitionEnumerator.State> {
+/**
+ * Gives each partition to a reader. Partitions that the topic gets later are read from their
+ * beginning.
+ */
+final class PartitionEnumerator
+        implements SplitEnumerator<PartitionSplit, PartitionEnumerator.State> {
     /** How many partitions it has seen, and the splits that no reader has yet. */
     record State(int partitionCount, List<PartitionSplit> unassigned) {
         Object json() {
-            return Map.of("partitionCount", partitionCount, "unassigned",
+            return Map.of(
+                    "partitionCount",
+                    partitionCount,
+                    "unassigned",
                     unassigned.stream().map(PartitionSplit::json).toList());
         }
 
         static State of(Json json) {
-            return new State((int) json.get("partitionCount").number(),
+            return new State(
+                    (int) json.get("partitionCount").number(),
                     json.get("unassigned").items().stream().map(PartitionSplit::of).toList());
         }
     }
 
-    /** Tells a reader that it has all its splits for now, so that one without any holds no watermark back. */
+    /**
+     * Tells a reader that it has all its splits for now, so that one without any holds no watermark
+     * back.
+     */
     record Assigned() implements SourceEvent {}
 
     private final StromSource source;
@@ -35,7 +46,8 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     private final List<PartitionSplit> unassigned;
     private volatile int partitionCount;
 
-    PartitionEnumerator(StromSource source, SplitEnumeratorContext<PartitionSplit> context, State state) {
+    PartitionEnumerator(
+            StromSource source, SplitEnumeratorContext<PartitionSplit> context, State state) {
         this.source = source;
         this.context = context;
         unassigned = new ArrayList<>(state.unassigned());
@@ -52,13 +64,18 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     }
 
     private List<RowRange> plan() {
-        return source.scan().plan(partitionCount == 0 ? source.start() : RowScan.EARLIEST, source.isBounded());
+        return source.scan()
+                .plan(partitionCount == 0 ? source.start() : RowScan.EARLIEST, source.isBounded());
     }
 
     private void take(List<RowRange> ranges, Throwable error) {
         if (error != null) {
             throw new StromException(
-                    "Cannot find the partitions of " + source.scan().table() + ": " + error.getMessage(), error);
+                    "Cannot find the partitions of "
+                            + source.scan().table()
+                            + ": "
+                            + error.getMessage(),
+                    error);
         }
         if (ranges.size() <= partitionCount) {
             return;
@@ -66,7 +83,10 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
         ranges.stream()
                 .skip(partitionCount)
                 .filter(range -> !range.isDone())
-                .forEach(range -> unassigned.add(new PartitionSplit(source.scan().table().id(), range)));
+                .forEach(
+                        range ->
+                                unassigned.add(
+                                        new PartitionSplit(source.scan().table().id(), range)));
         partitionCount = ranges.size();
         context.registeredReaders().keySet().forEach(this::addReader);
     }
@@ -75,7 +95,10 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     public void addReader(int reader) {
         List<PartitionSplit> own =
                 unassigned.stream()
-                        .filter(split -> split.range().partition() % context.currentParallelism() == reader)
+                        .filter(
+                                split ->
+                                        split.range().partition() % context.currentParallelism()
+                                                == reader)
                         .toList();
         if (!own.isEmpty()) {
             context.assignSplits(new SplitsAssignment<>(Map.of(reader, own)));

@@ -13,13 +13,29 @@ record PartitionSplit(String topicId, RowRange range) implements SourceSplit {
     }
 
     Object json() {
-        return Map.of("topicId", topicId, "partition", range.partition(), "from", range.from(), "to", range.to(),
-                "snapshot", range.snapshot(), "logVersion", range.logVersion());
+        return Map.of(
+                "topicId",
+                topicId,
+                "partition",
+                range.partition(),
+                "from",
+                range.from(),
+                "to",
+                range.to(),
+                "snapshot",
+                range.snapshot(),
+                "logVersion",
+                range.logVersion());
     }
 
     static PartitionSplit of(Json json) {
-        return new PartitionSplit(json.get("topicId").text(),
-                new RowRange((int) json.get("partition").number(), json.get("from").number(), json.get("to").number(),
-                        json.get("snapshot").number(), json.get("logVersion").text()));
+        return new PartitionSplit(
+                json.get("topicId").text(),
+                new RowRange(
+                        (int) json.get("partition").number(),
+                        json.get("from").number(),
+                        json.get("to").number(),
+                        json.get("snapshot").number(),
+                        json.get("logVersion").text()));
     }
 }

@@ -19,7 +19,8 @@ import strom.client.TableField;
  *
  * @param kinds the kinds of change that the planner was promised
  */
-record RowEmitter(TableView view, Converter converter, Set<RowKind> kinds, boolean isSnapshot) implements Serializable {
+record RowEmitter(TableView view, Converter converter, Set<RowKind> kinds, boolean isSnapshot)
+        implements Serializable {
     /** These follow the converter's fields in each row. */
     static final List<TableField> FIELDS =
             List.of(TableField.CHANGE, TableField.CHANGE_TIMESTAMP, TableField.CHANGE_OFFSET);
@@ -40,8 +41,10 @@ record RowEmitter(TableView view, Converter converter, Set<RowKind> kinds, boole
     void emit(Object[] before, Object[] after, SourceOutput<RowData> output) {
         Object[] any = after == null ? before : after;
         if (view == TableView.BINLOG) {
-            GenericRowData both = GenericRowData.of(before == null ? null : converter.row(before, RowKind.INSERT),
-                    after == null ? null : converter.row(after, RowKind.INSERT));
+            GenericRowData both =
+                    GenericRowData.of(
+                            before == null ? null : converter.row(before, RowKind.INSERT),
+                            after == null ? null : converter.row(after, RowKind.INSERT));
             output.collect(history(kind(any).name().replaceFirst("_.*", ""), any, both));
         } else if (before != null && after != null) {
             emit(before, RowKind.UPDATE_BEFORE, output);
@@ -57,15 +60,23 @@ record RowEmitter(TableView view, Converter converter, Set<RowKind> kinds, boole
         } else if (isSnapshot || kinds.contains(kind)) {
             output.collect(converter.row(row, isSnapshot ? RowKind.INSERT : kind));
         } else {
-            throw new StromException("The record at offset " + offset(row) + " is a change of the kind " + kind
-                    + ", which the topic's settings ruled out when the job was planned.");
+            throw new StromException(
+                    "The record at offset "
+                            + offset(row)
+                            + " is a change of the kind "
+                            + kind
+                            + ", which the topic's settings ruled out when the job was planned.");
         }
     }
 
     private static RowData history(String change, Object[] row, RowData rest) {
         TimestampData time =
-                row[row.length - 2] instanceof Long micros ? TimestampData.fromEpochMillis(micros / 1000) : null;
+                row[row.length - 2] instanceof Long micros
+                        ? TimestampData.fromEpochMillis(micros / 1000)
+                        : null;
         return new JoinedRowData(
-                GenericRowData.of(StringData.fromString(change.toLowerCase(Locale.ROOT)), offset(row), time), rest);
+                GenericRowData.of(
+                        StringData.fromString(change.toLowerCase(Locale.ROOT)), offset(row), time),
+                rest);
     }
 }

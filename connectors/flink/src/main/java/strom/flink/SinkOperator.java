@@ -16,13 +16,14 @@ import strom.client.RowProducer;
 import strom.client.Transactions;
 
 /**
- * Writes the rows of one subtask, and flushes them at each checkpoint. With a prefix, each checkpoint has a
- * transaction.
+ * Writes the rows of one subtask, and flushes them at each checkpoint. With a prefix, each
+ * checkpoint has a transaction.
  *
- * <p>It is an operator and no Sink, whose writers neither learn of completed checkpoints nor see each other's state.
- * {@link TransactionPool} needs both.
+ * <p>It is an operator and no Sink, whose writers neither learn of completed checkpoints nor see
+ * each other's state. {@link TransactionPool} needs both.
  */
-final class SinkOperator extends AbstractStreamOperator<Void> implements OneInputStreamOperator<RowData, Void> {
+final class SinkOperator extends AbstractStreamOperator<Void>
+        implements OneInputStreamOperator<RowData, Void> {
     private static final long serialVersionUID = 1L;
 
     private final RecordEncoder encoder;
@@ -30,8 +31,10 @@ final class SinkOperator extends AbstractStreamOperator<Void> implements OneInpu
     private final String prefix;
     private final boolean ignoresLost;
     private transient RowProducer producer;
+
     /** Null unless it writes exactly once. */
     private transient TransactionPool pool;
+
     private transient ListState<String> prepared;
 
     SinkOperator(RecordEncoder encoder, Converter converter, String prefix, boolean ignoresLost) {
@@ -46,10 +49,15 @@ final class SinkOperator extends AbstractStreamOperator<Void> implements OneInpu
         super.initializeState(context);
         if (prefix != null) {
             TaskInfo task = getRuntimeContext().getTaskInfo();
-            prepared = context.getOperatorStateStore().getUnionListState(
-                    new ListStateDescriptor<>("prepared", Types.STRING));
-            pool = new TransactionPool(new Transactions(encoder), prefix, task.getIndexOfThisSubtask(),
-                    task.getNumberOfParallelSubtasks());
+            prepared =
+                    context.getOperatorStateStore()
+                            .getUnionListState(new ListStateDescriptor<>("prepared", Types.STRING));
+            pool =
+                    new TransactionPool(
+                            new Transactions(encoder),
+                            prefix,
+                            task.getIndexOfThisSubtask(),
+                            task.getNumberOfParallelSubtasks());
             pool.restore(prepared.get(), ignoresLost);
         }
     }
@@ -60,7 +68,9 @@ final class SinkOperator extends AbstractStreamOperator<Void> implements OneInpu
         if (producer == null) {
             producer = new RowProducer(encoder, pool == null ? null : pool.begin());
         }
-        producer.send(converter.values(element.getValue()), kind == RowKind.DELETE || kind == RowKind.UPDATE_BEFORE);
+        producer.send(
+                converter.values(element.getValue()),
+                kind == RowKind.DELETE || kind == RowKind.UPDATE_BEFORE);
     }
 
     @Override

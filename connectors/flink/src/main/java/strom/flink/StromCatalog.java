@@ -27,7 +27,10 @@ import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
 
-/** The topics of a cluster as the tables of one database. All that it knows is stored in the cluster. */
+/**
+ * The topics of a cluster as the tables of one database. All that it knows is stored in the
+ * cluster.
+ */
 final class StromCatalog extends TablesOnlyCatalog {
     private final Connection connection;
     private final Tables tables;
@@ -50,8 +53,9 @@ final class StromCatalog extends TablesOnlyCatalog {
 
     private Optional<TopicTable> find(ObjectPath path) {
         String name = path.getObjectName();
-        return databaseExists(path.getDatabaseName()) ? TopicTable.find(connection, TableView.of(name).topic(name))
-                                                      : Optional.empty();
+        return databaseExists(path.getDatabaseName())
+                ? TopicTable.find(connection, TableView.of(name).topic(name))
+                : Optional.empty();
     }
 
     private TopicTable load(ObjectPath path) throws TableNotExistException {
@@ -66,8 +70,7 @@ final class StromCatalog extends TablesOnlyCatalog {
 
     /** This is a method of Catalog from Flink 2.2 on. */
     public List<String> listMaterializedTables(String database) throws DatabaseNotExistException {
-        return listTables(database)
-                .stream()
+        return listTables(database).stream()
                 .flatMap(name -> TopicTable.find(connection, name).stream())
                 .filter(table -> Definitions.read(table) instanceof CatalogMaterializedTable)
                 .map(TopicTable::topic)
@@ -83,39 +86,49 @@ final class StromCatalog extends TablesOnlyCatalog {
     public CatalogBaseTable getTable(ObjectPath path) throws TableNotExistException {
         CatalogBaseTable table = Definitions.read(load(path));
         TableView view = TableView.of(path.getObjectName());
-        return view == TableView.ROWS ? table
-                                      : CatalogTable.newBuilder()
-                                                .schema(view.schema(table.getUnresolvedSchema()))
-                                                .options(table.getOptions())
-                                                .build();
+        return view == TableView.ROWS
+                ? table
+                : CatalogTable.newBuilder()
+                        .schema(view.schema(table.getUnresolvedSchema()))
+                        .options(table.getOptions())
+                        .build();
     }
 
     @Override
-    public CatalogTableStatistics getTableStatistics(ObjectPath path) throws TableNotExistException {
+    public CatalogTableStatistics getTableStatistics(ObjectPath path)
+            throws TableNotExistException {
         TopicTable table = load(path);
         return new CatalogTableStatistics(
-                Math.max(1, table.estimatedRows()), -1, table.estimatedBytes(), table.estimatedBytes());
+                Math.max(1, table.estimatedRows()),
+                -1,
+                table.estimatedBytes(),
+                table.estimatedBytes());
     }
 
     /** The checked options of a table, with its definition and the number of its buckets. */
     private static Map<String, String> options(ResolvedCatalogBaseTable<?> table) {
         Map<String, String> options = new HashMap<>(table.getOptions());
         if (!options.getOrDefault(FactoryUtil.CONNECTOR.key(), StromTableFactory.IDENTIFIER)
-                        .equals(StromTableFactory.IDENTIFIER)) {
+                .equals(StromTableFactory.IDENTIFIER)) {
             throw new ValidationException(
-                    "A Strom catalog has only topics. Use CREATE TEMPORARY TABLE for another connector.");
+                    "A Strom catalog has only topics. Use CREATE TEMPORARY TABLE for another"
+                        + " connector.");
         }
         StromOptions.checked(options);
         if (table instanceof ResolvedCatalogTable plain && plain.getDistribution().isPresent()) {
             throw new ValidationException(
-                    "A topic is distributed by its key. Give it the option 'partitions' in the place of DISTRIBUTED.");
+                    "A topic is distributed by its key. Give it the option 'partitions' in the"
+                        + " place of DISTRIBUTED.");
         }
         List<String> immutable = Tables.names(options.get(StromOptions.IMMUTABLE.key()));
         ResolvedSchema schema = table.getResolvedSchema();
         if (!immutable.isEmpty()
                 && (Definitions.key(schema).isEmpty()
-                        || !Definitions.physicalType(schema).getFieldNames().containsAll(immutable))) {
-            throw new ValidationException("The option 'immutable' takes columns of a table with a primary key.");
+                        || !Definitions.physicalType(schema)
+                                .getFieldNames()
+                                .containsAll(immutable))) {
+            throw new ValidationException(
+                    "The option 'immutable' takes columns of a table with a primary key.");
         }
         options.put(Tables.DEFINITION, Definitions.write(table));
         return options;
@@ -127,24 +140,29 @@ final class StromCatalog extends TablesOnlyCatalog {
         getDatabase(path.getDatabaseName());
         ResolvedCatalogBaseTable<?> resolved = (ResolvedCatalogBaseTable<?>) table;
         ResolvedSchema schema = resolved.getResolvedSchema();
-        if (!tables.create(path.getObjectName(), FlinkTypes.columns(Definitions.physicalType(schema)),
-                    Definitions.key(schema), options(resolved))
+        if (!tables.create(
+                        path.getObjectName(),
+                        FlinkTypes.columns(Definitions.physicalType(schema)),
+                        Definitions.key(schema),
+                        options(resolved))
                 && !ifAbsent) {
             throw new TableAlreadyExistException(getName(), path);
         }
     }
 
     @Override
-    public void alterTable(ObjectPath path, CatalogBaseTable table, List<TableChange> changes, boolean ifPresent)
+    public void alterTable(
+            ObjectPath path, CatalogBaseTable table, List<TableChange> changes, boolean ifPresent)
             throws TableNotExistException {
-        if (changes.stream().anyMatch(TableChange.ModifyColumnName.class ::isInstance)) {
+        if (changes.stream().anyMatch(TableChange.ModifyColumnName.class::isInstance)) {
             throw unsupported("renames of columns");
         }
         alterTable(path, table, ifPresent);
     }
 
     @Override
-    public void alterTable(ObjectPath path, CatalogBaseTable changed, boolean ifPresent) throws TableNotExistException {
+    public void alterTable(ObjectPath path, CatalogBaseTable changed, boolean ifPresent)
+            throws TableNotExistException {
         if (TableView.of(path.getObjectName()) != TableView.ROWS) {
             throw unsupported("changes of histories");
         }
@@ -164,16 +182,23 @@ final class StromCatalog extends TablesOnlyCatalog {
                 new Converter(field.getType(), stored.get(position));
             } else if (!field.getType().isNullable()) {
                 throw new ValidationException(
-                        "The new column " + field.getName() + " is null in older rows, so it cannot be NOT NULL.");
+                        "The new column "
+                                + field.getName()
+                                + " is null in older rows, so it cannot be NOT NULL.");
             }
         }
-        tables.alter(table, FlinkTypes.columns(type), Definitions.key(schema), Definitions.read(table).getOptions(),
+        tables.alter(
+                table,
+                FlinkTypes.columns(type),
+                Definitions.key(schema),
+                Definitions.read(table).getOptions(),
                 options(resolved));
     }
 
     @Override
     public void dropTable(ObjectPath path, boolean ifPresent) throws TableNotExistException {
-        if (!(databaseExists(path.getDatabaseName()) && tables.drop(path.getObjectName())) && !ifPresent) {
+        if (!(databaseExists(path.getDatabaseName()) && tables.drop(path.getObjectName()))
+                && !ifPresent) {
             throw new TableNotExistException(getName(), path);
         }
     }

@@ -24,7 +24,10 @@ public final class StromCatalogFactory implements CatalogFactory {
 
     @Override
     public Set<ConfigOption<?>> optionalOptions() {
-        return Connection.OPTIONS.stream().skip(1).map(StromOptions::text).collect(Collectors.toSet());
+        return Connection.OPTIONS.stream()
+                .skip(1)
+                .map(StromOptions::text)
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -22,6 +22,7 @@ import strom.client.RowLookup;
 /** Looks rows up for a join. The keys that arrive while a call is under way share the next call. */
 public final class StromLookupFunction extends AsyncLookupFunction {
     private static final long serialVersionUID = 1L;
+
     /** A second call lets the broker work while an answer is read. */
     private static final int CALLS = 2;
 
@@ -44,9 +45,10 @@ public final class StromLookupFunction extends AsyncLookupFunction {
     public void open(FunctionContext context) {
         waiting = new LinkedBlockingQueue<>();
         threads = Executors.newFixedThreadPool(CALLS, new ExecutorThreadFactory("strom-lookup"));
-        skippedRows = context.getMetricGroup()
-                              .addGroup("topic", lookup.topic())
-                              .counter("numRecordsInErrors", new ThreadSafeSimpleCounter());
+        skippedRows =
+                context.getMetricGroup()
+                        .addGroup("topic", lookup.topic())
+                        .counter("numRecordsInErrors", new ThreadSafeSimpleCounter());
     }
 
     @Override
@@ -64,12 +66,14 @@ public final class StromLookupFunction extends AsyncLookupFunction {
         }
         try {
             Iterator<List<Object[]>> found =
-                    lookup.find(batch.stream().map(Request::values).toList(), skippedRows::inc).iterator();
+                    lookup.find(batch.stream().map(Request::values).toList(), skippedRows::inc)
+                            .iterator();
             for (Request request : batch) {
-                request.result().complete(found.next()
-                                .stream()
-                                .<RowData>map(row -> rows.row(row, RowKind.INSERT))
-                                .collect(Collectors.toList()));
+                request.result()
+                        .complete(
+                                found.next().stream()
+                                        .<RowData>map(row -> rows.row(row, RowKind.INSERT))
+                                        .collect(Collectors.toList()));
             }
         } catch (RuntimeException error) {
             batch.forEach(request -> request.result().completeExceptionally(error));

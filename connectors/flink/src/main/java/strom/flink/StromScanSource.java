@@ -26,16 +26,20 @@ import strom.client.TableField;
 import strom.client.TopicTable;
 
 /**
- * A topic, or one of its histories, as the planner scans it. {@link StromTableSource} adds what only the rows allow.
+ * A topic, or one of its histories, as the planner scans it. {@link StromTableSource} adds what
+ * only the rows allow.
  */
-class StromScanSource implements ScanTableSource, SupportsLimitPushDown, SupportsWatermarkPushDown, Cloneable {
+class StromScanSource
+        implements ScanTableSource, SupportsLimitPushDown, SupportsWatermarkPushDown, Cloneable {
     protected final TopicTable table;
     protected final RowScan.Mode mode;
+
     /**
-     * The fields that are read, and their types in Flink. The lists are replaced and never changed, so copies share
-     * them.
+     * The fields that are read, and their types in Flink. The lists are replaced and never changed,
+     * so copies share them.
      */
     protected List<TableField> fields;
+
     protected List<LogicalType> types;
     protected Condition condition = Condition.ALWAYS;
     private final TableView view;
@@ -67,7 +71,9 @@ class StromScanSource implements ScanTableSource, SupportsLimitPushDown, Support
             return ChangelogMode.insertOnly();
         }
         ChangelogMode.Builder kinds =
-                ChangelogMode.newBuilder().addContainedKind(RowKind.INSERT).addContainedKind(RowKind.UPDATE_AFTER);
+                ChangelogMode.newBuilder()
+                        .addContainedKind(RowKind.INSERT)
+                        .addContainedKind(RowKind.UPDATE_AFTER);
         if (mode == RowScan.Mode.CHANGES) {
             kinds.addContainedKind(RowKind.UPDATE_BEFORE);
         }
@@ -79,23 +85,45 @@ class StromScanSource implements ScanTableSource, SupportsLimitPushDown, Support
 
     /** The scan of the fields, and of some more behind them. */
     protected RowScan scan(List<TableField> more) {
-        return new RowScan(table, mode, Stream.concat(fields.stream(), more.stream()).toList(), condition, limit,
+        return new RowScan(
+                table,
+                mode,
+                Stream.concat(fields.stream(), more.stream()).toList(),
+                condition,
+                limit,
                 options.get(StromOptions.BAD_RECORDS) == StromOptions.BadRecords.SKIP);
     }
 
     @Override
     public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
-        RowEmitter emitter = new RowEmitter(view, Converter.ofRows(types, fields),
-                Set.copyOf(getChangelogMode().getContainedKinds()), mode == RowScan.Mode.CURRENT);
+        RowEmitter emitter =
+                new RowEmitter(
+                        view,
+                        Converter.ofRows(types, fields),
+                        Set.copyOf(getChangelogMode().getContainedKinds()),
+                        mode == RowScan.Mode.CURRENT);
         StromSource source =
-                new StromSource(scan(RowEmitter.FIELDS), emitter, RowScan.start(options.get(StromOptions.START)),
-                        options.get(StromOptions.BOUNDED), options.get(StromOptions.DISCOVERY));
+                new StromSource(
+                        scan(RowEmitter.FIELDS),
+                        emitter,
+                        RowScan.start(options.get(StromOptions.START)),
+                        options.get(StromOptions.BOUNDED),
+                        options.get(StromOptions.DISCOVERY));
         return new DataStreamScanProvider() {
             @Override
-            public DataStream<RowData> produceDataStream(ProviderContext ids, StreamExecutionEnvironment environment) {
-                DataStreamSource<RowData> stream = environment.fromSource(source, watermarks, table.topic(),
-                        context.createTypeInformation(DataTypes.of(
-                                view == TableView.ROWS ? RowType.of(types.toArray(LogicalType[] ::new)) : physical)));
+            public DataStream<RowData> produceDataStream(
+                    ProviderContext ids, StreamExecutionEnvironment environment) {
+                DataStreamSource<RowData> stream =
+                        environment.fromSource(
+                                source,
+                                watermarks,
+                                table.topic(),
+                                context.createTypeInformation(
+                                        DataTypes.of(
+                                                view == TableView.ROWS
+                                                        ? RowType.of(
+                                                                types.toArray(LogicalType[]::new))
+                                                        : physical)));
                 ids.generateUid("strom-source").ifPresent(stream::uid);
                 return stream;
             }

@@ -12,7 +12,8 @@ import org.apache.flink.table.data.RowData;
 import strom.client.RowScan;
 
 /** Reads a scan, with one split for each partition; `start` is that of {@link RowScan#plan}. */
-record StromSource(RowScan scan, RowEmitter emitter, long start, boolean isBounded, Duration discovery)
+record StromSource(
+        RowScan scan, RowEmitter emitter, long start, boolean isBounded, Duration discovery)
         implements Source<RowData, PartitionSplit, PartitionEnumerator.State> {
     @Override
     public Boundedness getBoundedness() {
@@ -41,7 +42,8 @@ record StromSource(RowScan scan, RowEmitter emitter, long start, boolean isBound
     }
 
     @Override
-    public SimpleVersionedSerializer<PartitionEnumerator.State> getEnumeratorCheckpointSerializer() {
+    public SimpleVersionedSerializer<PartitionEnumerator.State>
+            getEnumeratorCheckpointSerializer() {
         return new JsonSerializer<>(PartitionEnumerator.State::json, PartitionEnumerator.State::of);
     }
 }

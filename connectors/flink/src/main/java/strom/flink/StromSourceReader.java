@@ -22,15 +22,19 @@ import strom.client.RowRange;
 import strom.client.RowScan;
 
 /**
- * Reads the splits of one subtask. They take turns in fetching pages on other threads, and in emitting their rows.
+ * Reads the splits of one subtask. They take turns in fetching pages on other threads, and in
+ * emitting their rows.
  *
- * <p>The old and the new row of an update are emitted in one step, so no checkpoint lies between them.
+ * <p>The old and the new row of an update are emitted in one step, so no checkpoint lies between
+ * them.
  */
 final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     /** So many pages are fetched or held at a time, besides those of paused splits. */
     private static final int MAX_PAGES = 8;
+
     /** A broker is asked at most once in this time for a split without new records. */
     private static final int IDLE_MS = 200;
+
     private static final int MAX_WAIT_MS = 1000;
 
     /** A split, and the page that it fetches or emits. */
@@ -40,8 +44,10 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
         SourceOutput<RowData> output;
         CompletableFuture<PageReader.Page> page;
         int nextRow;
+
         /** It is complete once an idle split may fetch again. */
         CompletableFuture<Void> rest = CompletableFuture.completedFuture(null);
+
         boolean isPaused;
 
         String id() {
@@ -53,9 +59,12 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
     private final RowEmitter emitter;
     private final Counter skippedRows;
     private final Counter bytesIn;
-    private final ExecutorService threads = Executors.newCachedThreadPool(new ExecutorThreadFactory("strom-fetch"));
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(new ExecutorThreadFactory("strom-fetch"));
+
     /** A split moves to the end when it has emitted a page. */
     private final List<Progress> splits = new ArrayList<>();
+
     private volatile CompletableFuture<Void> available = CompletableFuture.completedFuture(null);
     private Progress emitting;
     private long rowCount;
@@ -97,7 +106,11 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
         if (isAssigned && splits.isEmpty()) {
             output.markIdle();
         }
-        long room = MAX_PAGES - splits.stream().filter(split -> split.page != null && !split.isPaused).count();
+        long room =
+                MAX_PAGES
+                        - splits.stream()
+                                .filter(split -> split.page != null && !split.isPaused)
+                                .count();
         // With more splits than pages, one that waits at its broker would take the turn of another.
         int waitMs = splits.size() <= MAX_PAGES ? MAX_WAIT_MS : 0;
         for (Progress split : splits) {
@@ -105,9 +118,12 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
                 split.output = output.createOutputForSplit(split.id());
             }
             if (split.page == null && !split.isPaused && split.rest.isDone() && room-- > 0) {
-                split.page = CompletableFuture.supplyAsync(() -> split.reader.next(waitMs), threads);
+                split.page =
+                        CompletableFuture.supplyAsync(() -> split.reader.next(waitMs), threads);
                 split.page.whenComplete((page, error) -> wake());
-                split.rest = new CompletableFuture<Void>().completeOnTimeout(null, IDLE_MS, TimeUnit.MILLISECONDS);
+                split.rest =
+                        new CompletableFuture<Void>()
+                                .completeOnTimeout(null, IDLE_MS, TimeUnit.MILLISECONDS);
                 split.rest.thenRun(this::wake);
             }
         }
@@ -121,9 +137,10 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
         Object[] row = page.rows().get(split.nextRow++);
         long offset = RowEmitter.offset(row);
         RowKind kind = RowEmitter.kind(row);
-        Object[] following = kind == RowKind.UPDATE_BEFORE && split.nextRow < page.rows().size()
-                ? page.rows().get(split.nextRow)
-                : null;
+        Object[] following =
+                kind == RowKind.UPDATE_BEFORE && split.nextRow < page.rows().size()
+                        ? page.rows().get(split.nextRow)
+                        : null;
         if (following != null && RowEmitter.offset(following) == offset) {
             split.nextRow++;
             emitter.emit(row, following, split.output);
@@ -176,8 +193,11 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
 
     @Override
     public void pauseOrResumeSplits(Collection<String> paused, Collection<String> resumed) {
-        splits.forEach(split
-                -> split.isPaused = paused.contains(split.id()) || split.isPaused && !resumed.contains(split.id()));
+        splits.forEach(
+                split ->
+                        split.isPaused =
+                                paused.contains(split.id())
+                                        || split.isPaused && !resumed.contains(split.id()));
         wake();
     }
 
@@ -195,7 +215,9 @@ final class StromSourceReader implements SourceReader<RowData, PartitionSplit> {
 
     @Override
     public List<PartitionSplit> snapshotState(long checkpoint) {
-        return splits.stream().map(split -> new PartitionSplit(scan.table().id(), split.range)).toList();
+        return splits.stream()
+                .map(split -> new PartitionSplit(scan.table().id(), split.range))
+                .toList();
     }
 
     @Override

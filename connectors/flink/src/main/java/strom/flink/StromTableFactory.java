@@ -19,7 +19,8 @@ import strom.client.Connection;
 import strom.client.TopicTable;
 
 /**
- * Makes the sources and sinks for the tables of a Strom catalog, and for temporary tables with 'connector' = 'strom'.
+ * Makes the sources and sinks for the tables of a Strom catalog, and for temporary tables with
+ * 'connector' = 'strom'.
  */
 public final class StromTableFactory implements DynamicTableSourceFactory, DynamicTableSinkFactory {
     static final String IDENTIFIER = "strom";
@@ -27,7 +28,8 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
     private final Map<String, String> catalogOptions;
 
     /** A table with its checked options. */
-    private record Opened(TopicTable table, TableView view, ResolvedSchema schema, Configuration options) {}
+    private record Opened(
+            TopicTable table, TableView view, ResolvedSchema schema, Configuration options) {}
 
     public StromTableFactory() {
         this(Map.of());
@@ -56,24 +58,27 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
         Map<String, String> options = new HashMap<>(context.getCatalogTable().getOptions());
         Map<String, String> access = new HashMap<>(catalogOptions);
         String name = context.getObjectIdentifier().getObjectName();
-        // Whoever can change a topic's definition must not be able to send the catalog's login elsewhere.
+        // Whoever can change a topic's definition must not be able to send the catalog's login
+        // elsewhere.
         if (catalogOptions.isEmpty()) {
             name = Objects.requireNonNullElse(options.remove(StromOptions.TOPIC.key()), name);
-            List.copyOf(options.keySet())
-                    .stream()
+            List.copyOf(options.keySet()).stream()
                     .filter(Connection::isOption)
                     .forEach(key -> access.put(key, options.remove(key)));
         }
         Configuration checked = StromOptions.checked(options);
         TableView view = TableView.of(name);
         String topic = view.topic(name);
-        TopicTable table = TopicTable.find(new Connection(access), topic)
-                                   .orElseThrow(() -> new ValidationException("There is no topic " + topic + "."));
+        TopicTable table =
+                TopicTable.find(new Connection(access), topic)
+                        .orElseThrow(
+                                () -> new ValidationException("There is no topic " + topic + "."));
         ResolvedSchema schema = context.getCatalogTable().getResolvedSchema();
         if (view == TableView.ROWS) {
             Definitions.checkKey(schema, table);
         } else if (table.isKeyed() && !table.keepsChanges()) {
-            throw new ValidationException(name + " needs old rows. Give the topic the setting strom.changes=true.");
+            throw new ValidationException(
+                    name + " needs old rows. Give the topic the setting strom.changes=true.");
         }
         return new Opened(table, view, schema, checked);
     }
@@ -81,13 +86,15 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
     @Override
     public DynamicTableSource createDynamicTableSource(Context context) {
         Opened opened = open(context);
-        if (context.getConfiguration().get(ExecutionOptions.RUNTIME_MODE) == RuntimeExecutionMode.BATCH) {
+        if (context.getConfiguration().get(ExecutionOptions.RUNTIME_MODE)
+                == RuntimeExecutionMode.BATCH) {
             opened.options.set(StromOptions.BOUNDED, true);
         }
         if (opened.view == TableView.ROWS) {
             return new StromTableSource(opened.table, opened.schema, opened.options);
         }
-        return new StromScanSource(opened.table, opened.view, Definitions.physicalType(opened.schema), opened.options);
+        return new StromScanSource(
+                opened.table, opened.view, Definitions.physicalType(opened.schema), opened.options);
     }
 
     @Override
@@ -96,6 +103,7 @@ public final class StromTableFactory implements DynamicTableSourceFactory, Dynam
         if (opened.view != TableView.ROWS) {
             throw new ValidationException("The history of " + opened.table + " can only be read.");
         }
-        return new StromTableSink(opened.table, Definitions.physicalType(opened.schema), opened.options);
+        return new StromTableSink(
+                opened.table, Definitions.physicalType(opened.schema), opened.options);
     }
 }

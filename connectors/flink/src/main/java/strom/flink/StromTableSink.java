@@ -19,10 +19,12 @@ import strom.client.TableField;
 import strom.client.TopicTable;
 
 /** Writes rows to a topic: inserts, and for a keyed topic upserts and deletes. */
-record StromTableSink(TopicTable table, RowType type, Configuration options) implements DynamicTableSink {
+record StromTableSink(TopicTable table, RowType type, Configuration options)
+        implements DynamicTableSink {
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
-        // A topic that refuses deletes still takes a query that might make some, and fails it if it does.
+        // A topic that refuses deletes still takes a query that might make some, and fails it if it
+        // does.
         return table.isKeyed() ? ChangelogMode.upsert() : ChangelogMode.insertOnly();
     }
 
@@ -31,25 +33,35 @@ record StromTableSink(TopicTable table, RowType type, Configuration options) imp
         boolean isExact = options.get(StromOptions.GUARANTEE) == DeliveryGuarantee.EXACTLY_ONCE;
         String prefix = isExact ? options.getOptional(StromOptions.PREFIX).orElse("") : null;
         if (isExact && prefix.isBlank()) {
-            throw new ValidationException("Writing exactly once needs the option '" + StromOptions.PREFIX.key()
-                    + "', with a name that no other sink has.");
+            throw new ValidationException(
+                    "Writing exactly once needs the option '"
+                            + StromOptions.PREFIX.key()
+                            + "', with a name that no other sink has.");
         }
         List<TableField> fields = table.fields(type.getFieldNames());
-        SinkOperator writer = new SinkOperator(new RecordEncoder(table, fields),
-                Converter.ofRows(type.getChildren(), fields), prefix, options.get(StromOptions.IGNORES_LOST));
+        SinkOperator writer =
+                new SinkOperator(
+                        new RecordEncoder(table, fields),
+                        Converter.ofRows(type.getChildren(), fields),
+                        prefix,
+                        options.get(StromOptions.IGNORES_LOST));
         return (ids, input) -> {
             CheckpointConfig checkpoints = input.getExecutionEnvironment().getCheckpointConfig();
             if (isExact && (context.isBounded() || !checkpoints.isCheckpointingEnabled())) {
                 throw new ValidationException(
-                        "Writing exactly once needs streaming mode and execution.checkpointing.interval.");
+                        "Writing exactly once needs streaming mode and"
+                            + " execution.checkpointing.interval.");
             }
-            SingleOutputStreamOperator<Void> written = input.transform("Write " + table, Types.VOID, writer);
+            SingleOutputStreamOperator<Void> written =
+                    input.transform("Write " + table, Types.VOID, writer);
             DataStreamSink<Void> end = written.sinkTo(new DiscardingSink<>()).name(table.topic());
             // Another parallelism would shuffle the changes of a key out of their order.
             written.getTransformation().setParallelism(input.getParallelism(), false);
             end.getTransformation().setParallelism(input.getParallelism(), false);
-            // With this id the prepared transactions are found again, also after the query has changed.
-            (isExact ? Optional.of("strom-sink-" + prefix) : ids.generateUid("strom-sink")).ifPresent(written::uid);
+            // With this id the prepared transactions are found again, also after the query has
+            // changed.
+            (isExact ? Optional.of("strom-sink-" + prefix) : ids.generateUid("strom-sink"))
+                    .ifPresent(written::uid);
             ids.generateUid("strom-end").ifPresent(end::uid);
             return end;
         };

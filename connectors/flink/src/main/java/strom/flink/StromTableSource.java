@@ -28,15 +28,31 @@ import strom.client.RowLookup;
 import strom.client.TableField;
 import strom.client.TopicTable;
 
-/** The rows of a topic, for scans with columns and filters, and for look-up joins and delta joins. */
+/**
+ * The rows of a topic, for scans with columns and filters, and for look-up joins and delta joins.
+ */
 final class StromTableSource extends StromScanSource
-        implements LookupTableSource, SupportsProjectionPushDown, SupportsFilterPushDown, SupportsReadingMetadata {
+        implements LookupTableSource,
+                SupportsProjectionPushDown,
+                SupportsFilterPushDown,
+                SupportsReadingMetadata {
     private static final Map<String, TableField> METADATA =
-            new TreeMap<>(Map.of("partition", TableField.PARTITION, "offset", TableField.OFFSET, "timestamp",
-                    TableField.TIMESTAMP, "key", TableField.KEY, "headers", TableField.HEADERS));
+            new TreeMap<>(
+                    Map.of(
+                            "partition",
+                            TableField.PARTITION,
+                            "offset",
+                            TableField.OFFSET,
+                            "timestamp",
+                            TableField.TIMESTAMP,
+                            "key",
+                            TableField.KEY,
+                            "headers",
+                            TableField.HEADERS));
 
     /** The physical and the metadata columns by their names. */
     private final Map<String, TableField> named = new HashMap<>();
+
     /** So many of the fields are physical, and those behind them are metadata. */
     private int physicalCount;
 
@@ -45,7 +61,9 @@ final class StromTableSource extends StromScanSource
         Iterator<TableField> physical = fields.iterator();
         for (var column : schema.getColumns()) {
             if (column instanceof org.apache.flink.table.catalog.Column.MetadataColumn metadata) {
-                named.put(column.getName(), METADATA.get(metadata.getMetadataKey().orElse(column.getName())));
+                named.put(
+                        column.getName(),
+                        METADATA.get(metadata.getMetadataKey().orElse(column.getName())));
             } else if (column.isPhysical()) {
                 named.put(column.getName(), physical.next());
             }
@@ -69,24 +87,38 @@ final class StromTableSource extends StromScanSource
     @Override
     public Map<String, DataType> listReadableMetadata() {
         Map<String, DataType> all = new LinkedHashMap<>();
-        METADATA.forEach((key, field)
-                                 -> all.put(key,
-                                         field == TableField.TIMESTAMP ? DataTypes.TIMESTAMP_LTZ(3)
-                                                                       : FlinkTypes.of(field.column())));
+        METADATA.forEach(
+                (key, field) ->
+                        all.put(
+                                key,
+                                field == TableField.TIMESTAMP
+                                        ? DataTypes.TIMESTAMP_LTZ(3)
+                                        : FlinkTypes.of(field.column())));
         return all;
     }
 
     @Override
     public void applyReadableMetadata(List<String> keys, DataType produced) {
-        fields = Stream.concat(fields.stream().limit(physicalCount), keys.stream().map(METADATA::get)).toList();
-        types = Stream.concat(types.stream().limit(physicalCount),
-                              keys.stream().map(key -> listReadableMetadata().get(key).getLogicalType()))
+        fields =
+                Stream.concat(
+                                fields.stream().limit(physicalCount),
+                                keys.stream().map(METADATA::get))
+                        .toList();
+        types =
+                Stream.concat(
+                                types.stream().limit(physicalCount),
+                                keys.stream()
+                                        .map(
+                                                key ->
+                                                        listReadableMetadata()
+                                                                .get(key)
+                                                                .getLogicalType()))
                         .toList();
     }
 
     /**
-     * Flink checks all filters again. Among updates only those on the key are safe, since a row may cease to meet
-     * others.
+     * Flink checks all filters again. Among updates only those on the key are safe, since a row may
+     * cease to meet others.
      */
     @Override
     public Result applyFilters(List<ResolvedExpression> filters) {
@@ -109,12 +141,19 @@ final class StromTableSource extends StromScanSource
     @Override
     public LookupRuntimeProvider getLookupRuntimeProvider(LookupContext context) {
         if (Arrays.stream(context.getKeys()).anyMatch(path -> path.length > 1)) {
-            throw new ValidationException("A look-up in " + table + " cannot use a field inside a row.");
+            throw new ValidationException(
+                    "A look-up in " + table + " cannot use a field inside a row.");
         }
-        List<TableField> compared = Arrays.stream(context.getKeys()).map(path -> fields.get(path[0])).toList();
+        List<TableField> compared =
+                Arrays.stream(context.getKeys()).map(path -> fields.get(path[0])).toList();
         Converter keys =
-                Converter.ofRows(Arrays.stream(context.getKeys()).map(path -> types.get(path[0])).toList(), compared);
-        return AsyncLookupFunctionProvider.of(new StromLookupFunction(
-                new RowLookup(scan(List.of()), compared), keys, Converter.ofRows(types, fields)));
+                Converter.ofRows(
+                        Arrays.stream(context.getKeys()).map(path -> types.get(path[0])).toList(),
+                        compared);
+        return AsyncLookupFunctionProvider.of(
+                new StromLookupFunction(
+                        new RowLookup(scan(List.of()), compared),
+                        keys,
+                        Converter.ofRows(types, fields)));
     }
 }

@@ -8,7 +8,8 @@ import org.apache.flink.table.types.AbstractDataType;
 import org.apache.flink.table.types.logical.RowType;
 
 /**
- * What a table shows of its topic; a suffix of its name chooses. The columns of the histories are named as in Fluss.
+ * What a table shows of its topic; a suffix of its name chooses. The columns of the histories are
+ * named as in Fluss.
  */
 enum TableView {
     /** The topic's rows. */
@@ -28,7 +29,10 @@ enum TableView {
     }
 
     static TableView of(String name) {
-        return Stream.of(CHANGELOG, BINLOG).filter(view -> name.endsWith(view.suffix)).findFirst().orElse(ROWS);
+        return Stream.of(CHANGELOG, BINLOG)
+                .filter(view -> name.endsWith(view.suffix))
+                .findFirst()
+                .orElse(ROWS);
     }
 
     String topic(String name) {
@@ -37,20 +41,28 @@ enum TableView {
 
     /** The schema of a history of a table with this schema. */
     Schema schema(Schema table) {
-        Schema.Builder schema = Schema.newBuilder()
-                                        .column("_change_type", DataTypes.STRING().notNull())
-                                        .column("_log_offset", DataTypes.BIGINT().notNull())
-                                        .column("_commit_timestamp", DataTypes.TIMESTAMP_LTZ(3));
+        Schema.Builder schema =
+                Schema.newBuilder()
+                        .column("_change_type", DataTypes.STRING().notNull())
+                        .column("_log_offset", DataTypes.BIGINT().notNull())
+                        .column("_commit_timestamp", DataTypes.TIMESTAMP_LTZ(3));
         List<Schema.UnresolvedColumn> stored =
-                table.getColumns().stream().filter(Schema.UnresolvedPhysicalColumn.class ::isInstance).toList();
+                table.getColumns().stream()
+                        .filter(Schema.UnresolvedPhysicalColumn.class::isInstance)
+                        .toList();
         if (this == CHANGELOG) {
             return schema.fromColumns(stored).build();
         }
-        AbstractDataType<?> row = DataTypes.ROW(stored.stream()
-                        .map(each
-                                -> DataTypes.FIELD(
-                                        each.getName(), ((Schema.UnresolvedPhysicalColumn) each).getDataType()))
-                        .toArray(DataTypes.AbstractField[] ::new));
+        AbstractDataType<?> row =
+                DataTypes.ROW(
+                        stored.stream()
+                                .map(
+                                        each ->
+                                                DataTypes.FIELD(
+                                                        each.getName(),
+                                                        ((Schema.UnresolvedPhysicalColumn) each)
+                                                                .getDataType()))
+                                .toArray(DataTypes.AbstractField[]::new));
         return schema.column("before", row).column("after", row).build();
     }
 
@@ -58,7 +70,8 @@ enum TableView {
     RowType rowType(RowType whole) {
         return switch (this) {
             case ROWS -> whole;
-            case CHANGELOG -> new RowType(whole.getFields().subList(OWN_COLUMNS, whole.getFieldCount()));
+            case CHANGELOG ->
+                    new RowType(whole.getFields().subList(OWN_COLUMNS, whole.getFieldCount()));
             case BINLOG -> (RowType) whole.getTypeAt(OWN_COLUMNS);
         };
     }

@@ -16,7 +16,8 @@ import org.apache.flink.table.catalog.stats.CatalogTableStatistics;
 import org.apache.flink.table.expressions.Expression;
 
 /**
- * The parts of Flink's catalog that Strom lacks: more databases, views, partitions, functions and stored statistics.
+ * The parts of Flink's catalog that Strom lacks: more databases, views, partitions, functions and
+ * stored statistics.
  */
 abstract class TablesOnlyCatalog extends AbstractCatalog {
     TablesOnlyCatalog(String name, String database) {
@@ -84,7 +85,8 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
     }
 
     @Override
-    public List<CatalogPartitionSpec> listPartitionsByFilter(ObjectPath path, List<Expression> filters) {
+    public List<CatalogPartitionSpec> listPartitionsByFilter(
+            ObjectPath path, List<Expression> filters) {
         return List.of();
     }
 
@@ -100,7 +102,10 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
 
     @Override
     public void createPartition(
-            ObjectPath path, CatalogPartitionSpec spec, CatalogPartition partition, boolean ifAbsent) {
+            ObjectPath path,
+            CatalogPartitionSpec spec,
+            CatalogPartition partition,
+            boolean ifAbsent) {
         throw unsupported("partitioned tables");
     }
 
@@ -111,7 +116,10 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
 
     @Override
     public void alterPartition(
-            ObjectPath path, CatalogPartitionSpec spec, CatalogPartition partition, boolean ifPresent) {
+            ObjectPath path,
+            CatalogPartitionSpec spec,
+            CatalogPartition partition,
+            boolean ifPresent) {
         throw unsupported("partitioned tables");
     }
 
@@ -151,34 +159,44 @@ abstract class TablesOnlyCatalog extends AbstractCatalog {
     }
 
     @Override
-    public CatalogTableStatistics getPartitionStatistics(ObjectPath path, CatalogPartitionSpec spec) {
+    public CatalogTableStatistics getPartitionStatistics(
+            ObjectPath path, CatalogPartitionSpec spec) {
         return CatalogTableStatistics.UNKNOWN;
     }
 
     @Override
-    public CatalogColumnStatistics getPartitionColumnStatistics(ObjectPath path, CatalogPartitionSpec spec) {
+    public CatalogColumnStatistics getPartitionColumnStatistics(
+            ObjectPath path, CatalogPartitionSpec spec) {
         return CatalogColumnStatistics.UNKNOWN;
     }
 
     @Override
-    public void alterTableStatistics(ObjectPath path, CatalogTableStatistics statistics, boolean ifPresent) {
+    public void alterTableStatistics(
+            ObjectPath path, CatalogTableStatistics statistics, boolean ifPresent) {
         throw unsupported("stored statistics");
     }
 
     @Override
-    public void alterTableColumnStatistics(ObjectPath path, CatalogColumnStatistics statistics, boolean ifPresent) {
+    public void alterTableColumnStatistics(
+            ObjectPath path, CatalogColumnStatistics statistics, boolean ifPresent) {
         throw unsupported("stored statistics");
     }
 
     @Override
     public void alterPartitionStatistics(
-            ObjectPath path, CatalogPartitionSpec spec, CatalogTableStatistics statistics, boolean ifPresent) {
+            ObjectPath path,
+            CatalogPartitionSpec spec,
+            CatalogTableStatistics statistics,
+            boolean ifPresent) {
         throw unsupported("stored statistics");
     }
 
     @Override
     public void alterPartitionColumnStatistics(
-            ObjectPath path, CatalogPartitionSpec spec, CatalogColumnStatistics statistics, boolean ifPresent) {
+            ObjectPath path,
+            CatalogPartitionSpec spec,
+            CatalogColumnStatistics statistics,
+            boolean ifPresent) {
         throw unsupported("stored statistics");
     }
 }

@@ -18,9 +18,10 @@ import strom.client.Transactions;
 /**
  * The transactions of one subtask of a sink, whose ids are PREFIX-SUBTASK-NUMBER.
  *
- * <p>A transaction is prepared before a checkpoint, and committed when that is complete. A job that restores the
- * checkpoint commits it again, which works only while its id has no newer transaction. So the id is used again after
- * a checkpoint without it has completed, and a subtask mostly needs three ids.
+ * <p>A transaction is prepared before a checkpoint, and committed when that is complete. A job that
+ * restores the checkpoint commits it again, which works only while its id has no newer transaction.
+ * So the id is used again after a checkpoint without it has completed, and a subtask mostly needs
+ * three ids.
  */
 final class TransactionPool {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionPool.class);
@@ -30,10 +31,13 @@ final class TransactionPool {
     private final String prefix;
     private final int subtask;
     private final int parallelism;
+
     /** The uncommitted transactions in their order, each with the first checkpoint that has it. */
     private final Map<Transactions.Prepared, Long> prepared = new LinkedHashMap<>();
+
     /** The ids of committed transactions, each with the first checkpoint that lacks it. */
     private final Map<String, Long> committed = new HashMap<>();
+
     /** The id of the transaction that was begun last. */
     private String current;
 
@@ -50,12 +54,18 @@ final class TransactionPool {
         return parts.matches() && Integer.parseInt(parts.group(1)) % parallelism == subtask;
     }
 
-    /** Commits its part of what all subtasks had in a checkpoint, and aborts its other open transactions. */
+    /**
+     * Commits its part of what all subtasks had in a checkpoint, and aborts its other open
+     * transactions.
+     */
     void restore(Iterable<String> state, boolean ignoresLost) {
         for (String text : state) {
             Json json = Json.parse(text);
-            Transactions.Prepared each = new Transactions.Prepared(
-                    json.get("id").text(), json.get("producerId").number(), json.get("producerEpoch").number());
+            Transactions.Prepared each =
+                    new Transactions.Prepared(
+                            json.get("id").text(),
+                            json.get("producerId").number(),
+                            json.get("producerEpoch").number());
             try {
                 if (owns(each.id())) {
                     commit(each);
@@ -65,10 +75,13 @@ final class TransactionPool {
                     throw error;
                 }
                 if (!ignoresLost) {
-                    throw new StromException("The rows of the transaction " + each.id()
-                                    + (" may be lost: it was aborted, or the job has run on after this checkpoint. The "
-                                            + "option '")
-                                    + StromOptions.IGNORES_LOST.key() + "' lets the job start all the same.",
+                    throw new StromException(
+                            "The rows of the transaction "
+                                    + each.id()
+                                    + " may be lost: it was aborted, or the job has run on after"
+                                    + " this checkpoint. The option '"
+                                    + StromOptions.IGNORES_LOST.key()
+                                    + "' lets the job start all the same.",
                             error);
                 }
                 LOG.warn("The transaction {} is gone, and its rows may be lost.", each.id());
@@ -81,11 +94,12 @@ final class TransactionPool {
     String begin() {
         Set<String> used = new HashSet<>(committed.keySet());
         prepared.keySet().forEach(each -> used.add(each.id()));
-        current = IntStream.rangeClosed(0, used.size())
-                          .mapToObj(number -> prefix + "-" + subtask + "-" + number)
-                          .filter(id -> !used.contains(id))
-                          .findFirst()
-                          .orElseThrow();
+        current =
+                IntStream.rangeClosed(0, used.size())
+                        .mapToObj(number -> prefix + "-" + subtask + "-" + number)
+                        .filter(id -> !used.contains(id))
+                        .findFirst()
+                        .orElseThrow();
         return current;
     }
 
@@ -97,18 +111,27 @@ final class TransactionPool {
     List<String> snapshot(long checkpoint) {
         prepared.replaceAll((each, first) -> Math.min(first, checkpoint));
         committed.replaceAll((id, first) -> Math.min(first, checkpoint));
-        return prepared.keySet()
-                .stream()
-                .map(each
-                        -> new Json(Map.of("id", each.id(), "producerId", each.producerId(), "producerEpoch",
-                                            each.producerEpoch()))
-                                .toString())
+        return prepared.keySet().stream()
+                .map(
+                        each ->
+                                new Json(
+                                                Map.of(
+                                                        "id",
+                                                        each.id(),
+                                                        "producerId",
+                                                        each.producerId(),
+                                                        "producerEpoch",
+                                                        each.producerEpoch()))
+                                        .toString())
                 .toList();
     }
 
     void complete(long checkpoint) {
         committed.values().removeIf(first -> first <= checkpoint);
-        prepared.keySet().stream().filter(each -> prepared.get(each) <= checkpoint).toList().forEach(this::commit);
+        prepared.keySet().stream()
+                .filter(each -> prepared.get(each) <= checkpoint)
+                .toList()
+                .forEach(this::commit);
     }
 
     private void commit(Transactions.Prepared transaction) {

@@ -37,7 +37,9 @@ final class RangeReader implements PartitionReader<InternalRow> {
     }
 
     static InputPartition[] partitions(Stream<RowRange> ranges) {
-        return ranges.filter(range -> !range.isDone()).map(Input::new).toArray(InputPartition[] ::new);
+        return ranges.filter(range -> !range.isDone())
+                .map(Input::new)
+                .toArray(InputPartition[]::new);
     }
 
     @Override

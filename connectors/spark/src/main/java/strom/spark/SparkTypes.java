@@ -30,11 +30,28 @@ import strom.client.TableField;
 
 /** Maps Spark's types and internal values to those of Strom's columns, and back. */
 final class SparkTypes {
-    private static final Map<Column.Kind, DataType> PLAIN = Map.of(Column.Kind.BOOLEAN, DataTypes.BooleanType,
-            Column.Kind.INT, DataTypes.IntegerType, Column.Kind.LONG, DataTypes.LongType, Column.Kind.FLOAT,
-            DataTypes.FloatType, Column.Kind.DOUBLE, DataTypes.DoubleType, Column.Kind.STRING, DataTypes.StringType,
-            Column.Kind.BINARY, DataTypes.BinaryType, Column.Kind.DATE, DataTypes.DateType, Column.Kind.TIMESTAMP,
-            DataTypes.TimestampNTZType, Column.Kind.TIMESTAMPTZ, DataTypes.TimestampType);
+    private static final Map<Column.Kind, DataType> PLAIN =
+            Map.of(
+                    Column.Kind.BOOLEAN,
+                    DataTypes.BooleanType,
+                    Column.Kind.INT,
+                    DataTypes.IntegerType,
+                    Column.Kind.LONG,
+                    DataTypes.LongType,
+                    Column.Kind.FLOAT,
+                    DataTypes.FloatType,
+                    Column.Kind.DOUBLE,
+                    DataTypes.DoubleType,
+                    Column.Kind.STRING,
+                    DataTypes.StringType,
+                    Column.Kind.BINARY,
+                    DataTypes.BinaryType,
+                    Column.Kind.DATE,
+                    DataTypes.DateType,
+                    Column.Kind.TIMESTAMP,
+                    DataTypes.TimestampNTZType,
+                    Column.Kind.TIMESTAMPTZ,
+                    DataTypes.TimestampType);
 
     private SparkTypes() {}
 
@@ -45,8 +62,13 @@ final class SparkTypes {
             case DECIMAL -> DataTypes.createDecimalType(column.precision(), column.scale());
             case VARIANT -> DataTypes.VariantType;
             case STRUCT ->
-                DataTypes.createStructType(
-                        parts.stream().map(part -> DataTypes.createStructField(part.name(), of(part), true)).toList());
+                    DataTypes.createStructType(
+                            parts.stream()
+                                    .map(
+                                            part ->
+                                                    DataTypes.createStructField(
+                                                            part.name(), of(part), true))
+                                    .toList());
             case LIST -> DataTypes.createArrayType(of(parts.get(0)));
             case MAP -> DataTypes.createMapType(of(parts.get(0)), of(parts.get(1)));
             default -> PLAIN.get(column.kind().stored());
@@ -55,7 +77,10 @@ final class SparkTypes {
 
     /** The struct of a row with these fields. */
     static Column row(List<TableField> fields) {
-        return Column.of("", Column.Kind.STRUCT, fields.stream().map(TableField::column).toArray(Column[] ::new));
+        return Column.of(
+                "",
+                Column.Kind.STRUCT,
+                fields.stream().map(TableField::column).toArray(Column[]::new));
     }
 
     /** The column that a new table gets for a type. */
@@ -64,28 +89,39 @@ final class SparkTypes {
             return Column.decimal(name, decimal.precision(), decimal.scale());
         }
         if (type instanceof StructType struct) {
-            return Column.of(name, Column.Kind.STRUCT,
+            return Column.of(
+                    name,
+                    Column.Kind.STRUCT,
                     Arrays.stream(struct.fields())
                             .map(field -> column(field.name(), field.dataType()))
-                            .toArray(Column[] ::new));
+                            .toArray(Column[]::new));
         }
         if (type instanceof ArrayType array) {
             return Column.of(name, Column.Kind.LIST, column(name, array.elementType()));
         }
         if (type instanceof MapType map) {
-            return Column.of(name, Column.Kind.MAP, column(name, map.keyType()), column(name, map.valueType()));
+            return Column.of(
+                    name,
+                    Column.Kind.MAP,
+                    column(name, map.keyType()),
+                    column(name, map.valueType()));
         }
-        DataType wide = type instanceof ByteType || type instanceof ShortType ? DataTypes.IntegerType
-                : type instanceof VarcharType                                 ? DataTypes.StringType
-                                                                              : type;
-        return PLAIN.entrySet()
-                .stream()
+        DataType wide =
+                type instanceof ByteType || type instanceof ShortType
+                        ? DataTypes.IntegerType
+                        : type instanceof VarcharType ? DataTypes.StringType : type;
+        return PLAIN.entrySet().stream()
                 .filter(each -> each.getValue().equals(wide))
                 .map(each -> Column.of(name, each.getKey()))
                 .findFirst()
-                .orElseThrow(()
-                                     -> new StromException("The column " + name
-                                             + " cannot be stored: Strom has no type for " + type.sql() + "."));
+                .orElseThrow(
+                        () ->
+                                new StromException(
+                                        "The column "
+                                                + name
+                                                + " cannot be stored: Strom has no type for "
+                                                + type.sql()
+                                                + "."));
     }
 
     static Object toSpark(Column column, Object value) {
@@ -100,8 +136,11 @@ final class SparkTypes {
             case STRING -> UTF8String.fromBytes((byte[]) value);
             case VARIANT -> new VariantVal((byte[]) items[1], (byte[]) items[0]);
             case STRUCT ->
-                new GenericInternalRow(array(parts.size(), index -> toSpark(parts.get(index), items[index])));
-            case LIST -> new GenericArrayData(array(items.length, index -> toSpark(parts.get(0), items[index])));
+                    new GenericInternalRow(
+                            array(parts.size(), index -> toSpark(parts.get(index), items[index])));
+            case LIST ->
+                    new GenericArrayData(
+                            array(items.length, index -> toSpark(parts.get(0), items[index])));
             case MAP -> new ArrayBasedMapData(half(column, items, 0), half(column, items, 1));
             default -> value;
         };
@@ -109,21 +148,27 @@ final class SparkTypes {
 
     private static ArrayData half(Column map, Object[] pairs, int side) {
         return new GenericArrayData(
-                array(pairs.length, index -> toSpark(map.fields().get(side), ((Object[]) pairs[index])[side])));
+                array(
+                        pairs.length,
+                        index -> toSpark(map.fields().get(side), ((Object[]) pairs[index])[side])));
     }
 
     static Object toStrom(DataType type, Object value) {
         if (value instanceof InternalRow row && type instanceof StructType struct) {
-            return array(struct.size(), index -> toStrom(struct.fields()[index].dataType(), row, index));
+            return array(
+                    struct.size(), index -> toStrom(struct.fields()[index].dataType(), row, index));
         }
         if (value instanceof ArrayData items && type instanceof ArrayType list) {
             return array(items.numElements(), index -> toStrom(list.elementType(), items, index));
         }
         if (value instanceof MapData pairs && type instanceof MapType map) {
-            return array(pairs.numElements(),
-                    index
-                    -> new Object[] {toStrom(map.keyType(), pairs.keyArray(), index),
-                            toStrom(map.valueType(), pairs.valueArray(), index)});
+            return array(
+                    pairs.numElements(),
+                    index ->
+                            new Object[] {
+                                toStrom(map.keyType(), pairs.keyArray(), index),
+                                toStrom(map.valueType(), pairs.valueArray(), index)
+                            });
         }
         if (value instanceof Decimal number && type instanceof DecimalType decimal) {
             return number.toJavaBigDecimal().setScale(decimal.scale());

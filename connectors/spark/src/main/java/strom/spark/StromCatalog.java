@@ -50,46 +50,65 @@ public final class StromCatalog implements TableCatalog {
             throw new NoSuchNamespaceException(namespace);
         }
         return new Tables(connection)
-                .list()
-                .stream()
-                .map(topic -> Identifier.of(namespace, topic))
-                .toArray(Identifier[] ::new);
+                .list().stream()
+                        .map(topic -> Identifier.of(namespace, topic))
+                        .toArray(Identifier[]::new);
     }
 
     private Optional<TopicTable> find(Identifier identifier) {
-        return exists(identifier.namespace()) ? TopicTable.find(connection, identifier.name()) : Optional.empty();
+        return exists(identifier.namespace())
+                ? TopicTable.find(connection, identifier.name())
+                : Optional.empty();
     }
 
     @Override
     public Table loadTable(Identifier identifier) throws NoSuchTableException {
-        return new StromTable(find(identifier).orElseThrow(() -> new NoSuchTableException(identifier)));
+        return new StromTable(
+                find(identifier).orElseThrow(() -> new NoSuchTableException(identifier)));
     }
 
     /** Spark 4.1 has a newer form of this method, which calls this one. */
     @Override
     @SuppressWarnings("deprecation")
-    public Table createTable(Identifier identifier, org.apache.spark.sql.connector.catalog.Column[] columns,
-            Transform[] partitioning, Map<String, String> properties)
+    public Table createTable(
+            Identifier identifier,
+            org.apache.spark.sql.connector.catalog.Column[] columns,
+            Transform[] partitioning,
+            Map<String, String> properties)
             throws TableAlreadyExistsException, NoSuchNamespaceException {
         if (!exists(identifier.namespace())) {
             throw new NoSuchNamespaceException(identifier.namespace());
         }
         if (partitioning.length > 0) {
             throw new StromException(
-                    "A topic has no PARTITIONED BY. The property 'strom.lake.partition.by' partitions its lake table.");
+                    "A topic has no PARTITIONED BY. The property 'strom.lake.partition.by'"
+                        + " partitions its lake table.");
         }
         for (String property : properties.keySet()) {
-            boolean isKnown = List.of(KEY, PROP_OWNER, PROP_PROVIDER, PROP_COMMENT).contains(property)
-                    || Tables.OPTIONS.contains(property);
-            if (!isKnown && !property.startsWith(OPTION_PREFIX)
+            boolean isKnown =
+                    List.of(KEY, PROP_OWNER, PROP_PROVIDER, PROP_COMMENT).contains(property)
+                            || Tables.OPTIONS.contains(property);
+            if (!isKnown
+                    && !property.startsWith(OPTION_PREFIX)
                     && Tables.SETTING_PREFIXES.stream().noneMatch(property::startsWith)) {
-                throw new StromException("The property '" + property + "' is not known. These are: " + KEY + ", "
-                        + Tables.OPTIONS + ", and settings that begin with " + Tables.SETTING_PREFIXES + ".");
+                throw new StromException(
+                        "The property '"
+                                + property
+                                + "' is not known. These are: "
+                                + KEY
+                                + ", "
+                                + Tables.OPTIONS
+                                + ", and settings that begin with "
+                                + Tables.SETTING_PREFIXES
+                                + ".");
             }
         }
         List<Column> mapped =
-                Arrays.stream(columns).map(column -> SparkTypes.column(column.name(), column.dataType())).toList();
-        if (!new Tables(connection).create(identifier.name(), mapped, Tables.names(properties.get(KEY)), properties)) {
+                Arrays.stream(columns)
+                        .map(column -> SparkTypes.column(column.name(), column.dataType()))
+                        .toList();
+        if (!new Tables(connection)
+                .create(identifier.name(), mapped, Tables.names(properties.get(KEY)), properties)) {
             throw new TableAlreadyExistsException(identifier);
         }
         // Spark loads the table itself then.

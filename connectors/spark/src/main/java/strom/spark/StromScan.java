@@ -13,8 +13,12 @@ import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
 import org.apache.spark.sql.types.StructType;
 import strom.client.RowScan;
 
-/** A scan of a topic. A batch has the current rows of a keyed topic, and a stream has a row for each record. */
-record StromScan(RowScan scan, long start, long maxOffsets) implements Batch, SupportsReportStatistics {
+/**
+ * A scan of a topic. A batch has the current rows of a keyed topic, and a stream has a row for each
+ * record.
+ */
+record StromScan(RowScan scan, long start, long maxOffsets)
+        implements Batch, SupportsReportStatistics {
     private record Estimate(OptionalLong sizeInBytes, OptionalLong numRows) implements Statistics {}
 
     @Override
@@ -27,13 +31,19 @@ record StromScan(RowScan scan, long start, long maxOffsets) implements Batch, Su
         return "Strom " + scan.table() + ", PushedFilter: [" + scan.condition().text() + "]";
     }
 
-    /** A row in Spark takes eight bytes for each field, besides its texts, which may be all that a record has. */
+    /**
+     * A row in Spark takes eight bytes for each field, besides its texts, which may be all that a
+     * record has.
+     */
     @Override
     public Statistics estimateStatistics() {
         long rows = scan.table().estimatedRows();
         boolean isFixed =
-                Arrays.stream(readSchema().fields()).allMatch(field -> UnsafeRow.isFixedLength(field.dataType()));
-        long bytes = 8 * (scan.fields().size() + 1) * rows + (isFixed ? 0 : scan.table().estimatedBytes());
+                Arrays.stream(readSchema().fields())
+                        .allMatch(field -> UnsafeRow.isFixedLength(field.dataType()));
+        long bytes =
+                8 * (scan.fields().size() + 1) * rows
+                        + (isFixed ? 0 : scan.table().estimatedBytes());
         return new Estimate(OptionalLong.of(bytes), OptionalLong.of(rows));
     }
 
@@ -59,8 +69,14 @@ record StromScan(RowScan scan, long start, long maxOffsets) implements Batch, Su
 
     @Override
     public MicroBatchStream toMicroBatchStream(String checkpoint) {
-        RowScan records = new RowScan(scan.table(), RowScan.Mode.RECORDS, scan.fields(), scan.condition(),
-                Long.MAX_VALUE, scan.skipsBadRecords());
+        RowScan records =
+                new RowScan(
+                        scan.table(),
+                        RowScan.Mode.RECORDS,
+                        scan.fields(),
+                        scan.condition(),
+                        Long.MAX_VALUE,
+                        scan.skipsBadRecords());
         return new StromStream(records, start, maxOffsets, checkpoint);
     }
 }

@@ -26,10 +26,15 @@ import strom.client.TopicTable;
 
 /** Collects what Spark pushes down. Spark checks all filters and the limit again. */
 final class StromScanBuilder
-        implements SupportsPushDownRequiredColumns, SupportsPushDownV2Filters, SupportsPushDownLimit {
+        implements SupportsPushDownRequiredColumns,
+                SupportsPushDownV2Filters,
+                SupportsPushDownLimit {
     private static final List<String> OPTIONS =
             List.of("scan.start", "scan.bad-records", "scan.max-offsets-per-trigger");
-    /** Users know these options from Kafka's source, and would not notice that they have no effect. */
+
+    /**
+     * Users know these options from Kafka's source, and would not notice that they have no effect.
+     */
     private static final String OTHERS =
             "scan\\..*|(starting|ending)(offsets|timestamp).*|(max|min)offsetspertrigger|failondataloss";
 
@@ -45,10 +50,12 @@ final class StromScanBuilder
         this.table = table;
         this.options = options;
         fields = table.fields();
-        Stream.concat(StromTable.METADATA.stream(), fields.stream()).forEach(field -> named.put(field.name(), field));
+        Stream.concat(StromTable.METADATA.stream(), fields.stream())
+                .forEach(field -> named.put(field.name(), field));
         for (String name : options.keySet()) {
             if (name.matches(OTHERS) && !OPTIONS.contains(name)) {
-                throw new StromException("The option '" + name + "' is not known. These are: " + OPTIONS);
+                throw new StromException(
+                        "The option '" + name + "' is not known. These are: " + OPTIONS);
             }
         }
     }
@@ -80,22 +87,28 @@ final class StromScanBuilder
             case "AND" -> translate(parts[0]).and(translate(parts[1]));
             case "OR" -> translate(parts[0]).or(translate(parts[1]));
             case "IS_NULL", "IS_NOT_NULL" ->
-                field(parts[0]).map(field -> Condition.isNull(field, sign.equals("IS_NULL"))).orElse(Condition.ALWAYS);
+                    field(parts[0])
+                            .map(field -> Condition.isNull(field, sign.equals("IS_NULL")))
+                            .orElse(Condition.ALWAYS);
             case "=", "<>", "<", "<=", ">", ">=" ->
-                compare(parts[0], sign, parts[1]).and(compare(parts[1], Condition.swapped(sign), parts[0]));
+                    compare(parts[0], sign, parts[1])
+                            .and(compare(parts[1], Condition.swapped(sign), parts[0]));
             case "IN" ->
-                Arrays.stream(parts)
-                        .skip(1)
-                        .map(each -> compare(parts[0], "=", each))
-                        .reduce(Condition::or)
-                        .orElse(Condition.ALWAYS);
+                    Arrays.stream(parts)
+                            .skip(1)
+                            .map(each -> compare(parts[0], "=", each))
+                            .reduce(Condition::or)
+                            .orElse(Condition.ALWAYS);
             default -> Condition.ALWAYS;
         };
     }
 
     private Optional<TableField> field(Expression expression) {
-        boolean isColumn = expression instanceof NamedReference reference && reference.fieldNames().length == 1;
-        return Optional.ofNullable(isColumn ? named.get(((NamedReference) expression).fieldNames()[0]) : null);
+        boolean isColumn =
+                expression instanceof NamedReference reference
+                        && reference.fieldNames().length == 1;
+        return Optional.ofNullable(
+                isColumn ? named.get(((NamedReference) expression).fieldNames()[0]) : null);
     }
 
     private Condition compare(Expression reference, String sign, Expression other) {
@@ -104,13 +117,18 @@ final class StromScanBuilder
         }
         return field(reference)
                 .filter(field -> SparkTypes.of(field.column()).equals(literal.dataType()))
-                .map(field -> Condition.compare(field, sign, SparkTypes.toStrom(literal.dataType(), literal.value())))
+                .map(
+                        field ->
+                                Condition.compare(
+                                        field,
+                                        sign,
+                                        SparkTypes.toStrom(literal.dataType(), literal.value())))
                 .orElse(Condition.ALWAYS);
     }
 
     @Override
     public Predicate[] pushedPredicates() {
-        return pushed.toArray(Predicate[] ::new);
+        return pushed.toArray(Predicate[]::new);
     }
 
     @Override
@@ -124,11 +142,21 @@ final class StromScanBuilder
         String policy = options.getOrDefault("scan.bad-records", "fail").toLowerCase(Locale.ROOT);
         String most = options.getOrDefault("scan.max-offsets-per-trigger", "1000000");
         if (!policy.matches("fail|skip") || !most.matches("[1-9]\\d{0,17}")) {
-            throw new StromException("The option scan.bad-records must be fail or skip, and "
-                    + "scan.max-offsets-per-trigger a positive number.");
+            throw new StromException(
+                    "The option scan.bad-records must be fail or skip, and "
+                            + "scan.max-offsets-per-trigger a positive number.");
         }
-        RowScan scan = new RowScan(table, table.isKeyed() ? RowScan.Mode.CURRENT : RowScan.Mode.RECORDS, fields,
-                condition, limit, policy.equals("skip"));
-        return new StromScan(scan, RowScan.start(options.getOrDefault("scan.start", "earliest")), Long.parseLong(most));
+        RowScan scan =
+                new RowScan(
+                        table,
+                        table.isKeyed() ? RowScan.Mode.CURRENT : RowScan.Mode.RECORDS,
+                        fields,
+                        condition,
+                        limit,
+                        policy.equals("skip"));
+        return new StromScan(
+                scan,
+                RowScan.start(options.getOrDefault("scan.start", "earliest")),
+                Long.parseLong(most));
     }
 }

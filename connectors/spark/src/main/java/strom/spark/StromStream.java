@@ -26,7 +26,8 @@ import strom.client.RowScan;
 import strom.client.TopicTable;
 
 /**
- * Cuts a topic into micro-batches. Spark stores the offsets of each before it runs, so a restart repeats it exactly.
+ * Cuts a topic into micro-batches. Spark stores the offsets of each before it runs, so a restart
+ * repeats it exactly.
  */
 final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow {
     /** The next offset of each partition. One that is not listed yet is read from its beginning. */
@@ -43,7 +44,8 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
 
         @Override
         public String json() {
-            return new Json(new TreeMap<>(Map.of("topicId", scan.table().id(), "offsets", offsets))).toString();
+            return new Json(new TreeMap<>(Map.of("topicId", scan.table().id(), "offsets", offsets)))
+                    .toString();
         }
     }
 
@@ -51,8 +53,10 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     private final long start;
     private final long maxOffsets;
     private final String checkpoint;
+
     /** The ends of the partitions when they were last asked for. */
     private Position ends;
+
     private boolean areEndsFixed;
 
     StromStream(RowScan scan, long start, long maxOffsets, String checkpoint) {
@@ -62,14 +66,18 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
         this.checkpoint = checkpoint;
     }
 
-    /** Spark stores no start for the first batch, so a restart within it must find the same one here. */
+    /**
+     * Spark stores no start for the first batch, so a restart within it must find the same one
+     * here.
+     */
     @Override
     public Offset initialOffset() {
         var file = new org.apache.hadoop.fs.Path(checkpoint, "start");
         try {
             var files = file.getFileSystem(SparkSession.active().sessionState().newHadoopConf());
             if (!files.exists(file)) {
-                Position first = new Position(scan.plan(start, true).stream().map(RowRange::from).toList());
+                Position first =
+                        new Position(scan.plan(start, true).stream().map(RowRange::from).toList());
                 try (OutputStream out = files.create(file.suffix(".new"))) {
                     out.write(first.json().getBytes(UTF_8));
                 }
@@ -99,7 +107,11 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     @Override
     public Offset latestOffset() {
         if (!areEndsFixed) {
-            ends = new Position(scan.table().reload(0).partitions().stream().map(TopicTable.Partition::end).toList());
+            ends =
+                    new Position(
+                            scan.table().reload(0).partitions().stream()
+                                    .map(TopicTable.Partition::end)
+                                    .toList());
         }
         return ends;
     }
@@ -119,30 +131,47 @@ final class StromStream implements MicroBatchStream, SupportsTriggerAvailableNow
     public Offset latestOffset(Offset after, ReadLimit limit) {
         Position from = (Position) after;
         Position end = (Position) latestOffset();
-        long[] lags = IntStream.range(0, Math.max(from.offsets.size(), end.offsets.size()))
-                              .mapToLong(index -> end.of(index) - from.of(index))
-                              .toArray();
+        long[] lags =
+                IntStream.range(0, Math.max(from.offsets.size(), end.offsets.size()))
+                        .mapToLong(index -> end.of(index) - from.of(index))
+                        .toArray();
         for (int index = 0; index < lags.length; index++) {
             if (lags[index] < 0) {
-                // The broker refuses this if the partition has lost records, and not only changed its leader.
-                new PageReader(scan, new RowRange(index, from.of(index), from.of(index), -1, "")).next(0);
+                // The broker refuses this if the partition has lost records, and not only changed
+                // its leader.
+                new PageReader(scan, new RowRange(index, from.of(index), from.of(index), -1, ""))
+                        .next(0);
                 lags[index] = 0;
             }
         }
-        double share = limit instanceof ReadMaxRows most
-                ? (double) most.maxRows() / Math.max(1, Arrays.stream(lags).sum())
-                : 1;
-        return new Position(IntStream.range(0, lags.length)
-                        .mapToObj(index
-                                -> from.of(index) + Math.min(lags[index], Math.max(1, (long) (share * lags[index]))))
+        double share =
+                limit instanceof ReadMaxRows most
+                        ? (double) most.maxRows() / Math.max(1, Arrays.stream(lags).sum())
+                        : 1;
+        return new Position(
+                IntStream.range(0, lags.length)
+                        .mapToObj(
+                                index ->
+                                        from.of(index)
+                                                + Math.min(
+                                                        lags[index],
+                                                        Math.max(1, (long) (share * lags[index]))))
                         .toList());
     }
 
     @Override
     public InputPartition[] planInputPartitions(Offset from, Offset to) {
         Position end = (Position) to;
-        return RangeReader.partitions(IntStream.range(0, end.offsets.size())
-                        .mapToObj(index -> new RowRange(index, ((Position) from).of(index), end.of(index), -1, "")));
+        return RangeReader.partitions(
+                IntStream.range(0, end.offsets.size())
+                        .mapToObj(
+                                index ->
+                                        new RowRange(
+                                                index,
+                                                ((Position) from).of(index),
+                                                end.of(index),
+                                                -1,
+                                                "")));
     }
 
     @Override

@@ -21,9 +21,16 @@ import strom.client.TableField;
 import strom.client.TopicTable;
 
 /** A topic as a table of Spark. */
-record StromTable(TopicTable table) implements SupportsRead, SupportsWrite, SupportsMetadataColumns {
-    static final List<TableField> METADATA = List.of(TableField.PARTITION, TableField.OFFSET, TableField.TIMESTAMP,
-            TableField.KEY, TableField.HEADERS, TableField.CHANGE);
+record StromTable(TopicTable table)
+        implements SupportsRead, SupportsWrite, SupportsMetadataColumns {
+    static final List<TableField> METADATA =
+            List.of(
+                    TableField.PARTITION,
+                    TableField.OFFSET,
+                    TableField.TIMESTAMP,
+                    TableField.KEY,
+                    TableField.HEADERS,
+                    TableField.CHANGE);
 
     private record Metadata(String name, DataType dataType) implements MetadataColumn {}
 
@@ -43,12 +50,15 @@ record StromTable(TopicTable table) implements SupportsRead, SupportsWrite, Supp
     public MetadataColumn[] metadataColumns() {
         return METADATA.stream()
                 .map(field -> new Metadata(field.name(), SparkTypes.of(field.column())))
-                .toArray(MetadataColumn[] ::new);
+                .toArray(MetadataColumn[]::new);
     }
 
     @Override
     public Set<TableCapability> capabilities() {
-        return Set.of(TableCapability.BATCH_READ, TableCapability.MICRO_BATCH_READ, TableCapability.BATCH_WRITE,
+        return Set.of(
+                TableCapability.BATCH_READ,
+                TableCapability.MICRO_BATCH_READ,
+                TableCapability.BATCH_WRITE,
                 TableCapability.STREAMING_WRITE);
     }
 
@@ -66,8 +76,16 @@ record StromTable(TopicTable table) implements SupportsRead, SupportsWrite, Supp
             DataType own = SparkTypes.of(fields.get(index).column());
             if (!DataType.equalsIgnoreNullability(given, own)
                     && !(given instanceof IntegerType && own instanceof LongType)) {
-                throw new StromException("The column " + fields.get(index).name() + " of " + table + " is " + own.sql()
-                        + ". Cast the " + given.sql() + " to that.");
+                throw new StromException(
+                        "The column "
+                                + fields.get(index).name()
+                                + " of "
+                                + table
+                                + " is "
+                                + own.sql()
+                                + ". Cast the "
+                                + given.sql()
+                                + " to that.");
             }
         }
         return new StromWrite(new RecordEncoder(table, fields), info.schema());

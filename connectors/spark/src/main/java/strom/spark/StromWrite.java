@@ -14,10 +14,17 @@ import org.apache.spark.sql.types.StructType;
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 
-/** Writes batches and streams at least once: a task's rows are in the topic when it ends, and stay if the job fails. */
-record StromWrite(RecordEncoder encoder, StructType type) implements SupportsStreamingUpdateAsAppend, Write, BatchWrite,
-                                                                     StreamingWrite, DataWriterFactory,
-                                                                     StreamingDataWriterFactory {
+/**
+ * Writes batches and streams at least once: a task's rows are in the topic when it ends, and stay
+ * if the job fails.
+ */
+record StromWrite(RecordEncoder encoder, StructType type)
+        implements SupportsStreamingUpdateAsAppend,
+                Write,
+                BatchWrite,
+                StreamingWrite,
+                DataWriterFactory,
+                StreamingDataWriterFactory {
     private record Done() implements WriterCommitMessage {}
 
     private record Task(RowProducer producer, StructType type) implements DataWriter<InternalRow> {
