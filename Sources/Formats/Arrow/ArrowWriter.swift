@@ -2,7 +2,7 @@ import Bytes
 import KafkaProtocol
 package import Parquet
 
-/// Writes rows in Arrow's streaming format: a schema, one record batch, and the end mark (decision 23).
+/// Writes rows in Arrow's streaming format: a schema, one record batch, and the end mark (decision 24).
 ///
 /// Parquet has levels for each leaf, where Arrow has a bitmap for each field and offsets for each list. A field has a
 /// *slot* for each entry of the list around it, or else for each row. One pass over the levels of its first leaf finds them.
