@@ -17,11 +17,12 @@ final class DescriptorBudget: Sendable {
 
     /// How many segments each of a journal's two files may keep open now.
     ///
-    /// Half of the unused descriptors stay free, because the journal must sync files before it can release theirs.
+    /// Half of the unused descriptors, and at least 512, stay free for a burst of connections, because the journal must sync
+    /// files before it can release theirs.
     var forJournalFile: Int {
         let used = connections.withLock { $0 }?.total ?? 0
         let unused = max(ConnectionLimits.descriptors(of: limit) - used, 0)
-        return min(unused / 4, limit / 8)
+        return min(unused / 4, max(unused - 512, 0) / 2, limit / 8)
     }
 
     /// Counts these connections from now on.

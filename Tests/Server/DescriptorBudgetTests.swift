@@ -6,7 +6,7 @@ import Testing
 @testable import Server
 
 @Suite struct DescriptorBudgetTests {
-    @Test(arguments: [(0, 512), (2_000, 268), (3_072, 0)])
+    @Test(arguments: [(0, 512), (2_000, 268), (2_560, 0), (3_072, 0)])
     func `a journal gives way to connections`(connections: Int, segments: Int) throws {
         let budget = DescriptorBudget(limit: 4096)
         let ledger = ConnectionLedger(

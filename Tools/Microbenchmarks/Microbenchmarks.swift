@@ -15,7 +15,7 @@ import Syscalls
         defer { try? FileSystem.removeTree(directory) }
         let steps =
             try recordSteps(in: directory) + requestSteps(in: directory)
-            + accessSteps(in: directory + "/access")
+            + partitionSteps(in: directory + "/partitions") + accessSteps(in: directory + "/access")
             + groupSteps(in: directory + "/groups") + crowdSteps(in: directory + "/crowds")
             + heartbeatSteps(in: directory + "/heartbeats")
         try tell(heading)

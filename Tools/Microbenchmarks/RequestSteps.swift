@@ -34,7 +34,7 @@ extension Microbenchmarks {
                 because: round),
             produce(
                 "Produce to 10 partitions, acks=all, sync", to: "sync", partitions: 10, acks: -1,
-                in: world, allows: 41, because: round),
+                in: world, allows: 17, because: round),
         ]
     }
 

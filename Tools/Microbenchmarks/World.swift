@@ -73,6 +73,27 @@ final class World {
         syncAll()
     }
 
+    /// Registers broker 2, which never runs, and returns its epoch.
+    func addBroker() throws -> Int64 {
+        let endpoint: Endpoint = Endpoint(name: "PLAINTEXT", host: "", port: 1, securityProtocol: 0)
+        let other: Registration = Registration(
+            id: 2, incarnation: Uuid(high: 2, low: 2), endpoints: [endpoint], rack: nil,
+            directories: [])
+        let epoch: Int64 = try broker.controller.register(other, now: .now()).value
+        _ = try broker.controller.unfence(2, epoch: epoch, now: .now())
+        return epoch
+    }
+
+    /// Makes a topic whose partitions all have these replicas, and returns its id.
+    func create(_ name: String, partitions: Int32, on brokers: [Int32]) throws -> Uuid {
+        _ = try broker.controller.createTopics(
+            [NewTopic(name: name, assignments: (0..<partitions).map { ($0, brokers) })], now: .now()
+        )
+        syncAll()
+        guard let id = context.image.topics[name]?.id else { preconditionFailure("it was refused") }
+        return id
+    }
+
     /// Makes the topic of the groups, which are coordinated here then.
     func createCoordinators() throws {
         _ = try broker.topicCreator.createAutomatically(TopicName.consumerOffsets, now: .now())
@@ -105,7 +126,7 @@ final class World {
     }
 
     /// Syncs all that is dirty, and reads what came of it.
-    private func syncAll() {
+    func syncAll() {
         _ = context.writeAppends()
         while broker.syncs.runRound() {}
         for event in mailbox.drain() {
