@@ -9,6 +9,7 @@ from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import strom
 from lib.lake import attached
+from record_cases import create, register, write
 from row_cases import CHANGES, Topic, apply, read, tuples, updates
 from shells import failure
 
@@ -131,9 +132,10 @@ def test_a_compacted_topic_is_copied_with_its_deletes_and_without_state(flink):
     topic, model = Topic(flink.api, "upserts", {"id": "long", "n": "long"}, "cleanup.policy=compact", key=["id"], partitions=20), {}
     apply(new := updates(random.Random(1), 2000, 300), model)
     topic.write(new)
-    flink.sql("CREATE TABLE twin (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT)", "CREATE TABLE few LIKE twin")
+    flink.sql("CREATE TABLE twin (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT)", "CREATE TABLE few LIKE twin",
+              "CREATE TABLE filled (id BIGINT PRIMARY KEY NOT ENFORCED, n BIGINT NOT NULL)")
     assert "ChangelogNormalize" not in flink.plan("INSERT INTO twin SELECT * FROM upserts")
-    for name, condition, least in ("twin", "", 0), ("few", "WHERE n >= 500", 500):
+    for name, condition, least in ("twin", "", 0), ("filled", "", 0), ("few", "WHERE n >= 500", 500):
         with flink.start(f"INSERT INTO {name} SELECT * FROM upserts {condition}") as job:
             job.until(lambda: dict(rows(flink, name, "id", "n")) == {k: n for k, n in model.items() if n >= least}, name)
 
@@ -239,8 +241,19 @@ def test_watermarks_wait_for_each_partition_and_new_partitions_are_read_from_the
         with flink.start(windows, settings={"parallelism.default": parallelism}) as job:
             job.until(lambda: len(rows(flink, "seconds_", "n")) >= 10 * runs, "the windows")
         assert rows(flink, "seconds_", "n") == [(200,)] * 10 * runs
+    with flink.start("INSERT INTO seconds_ SELECT COUNT(*) FROM ticks WHERE ms = 0 GROUP BY TUMBLE(t, INTERVAL '1' SECOND)") as job:
+        job.until(lambda: (2,) in rows(flink, "seconds_", "n"), "the window that only filtered rows close")
     with flink.start("ALTER TABLE ticks DROP WATERMARK", "INSERT INTO later SELECT ms FROM ticks /*+ OPTIONS('scan.start' = 'latest') */") as job:
         job.until(lambda: topic.write([{"ms": 1}]) or rows(flink, "later", "ms"), "a new row")
         flink.api.post("/topics/ticks/partitions", {"partitions": 3})
         topic.write([{"ms": 2, "partition": 2}])
         job.until(lambda: set(rows(flink, "later", "ms")) == {(1,), (2,)}, "the new partition")
+
+
+def test_a_reader_of_bytes_is_told_when_its_topic_gets_a_schema(flink):
+    create(flink.api, "opaque")
+    write(flink.api, "opaque", ["hello"])
+    with flink.start("CREATE TABLE blobs AS SELECT __value AS b FROM opaque") as job:
+        job.until(lambda: rows(flink, "blobs", "b") == [(b"hello",)], "the bytes")
+        write(flink.api, "opaque", [register(flink.api, "opaque-value", '"long"')[1] + b"\2"])
+        assert "now have a schema" in failure(job.until, lambda: False, "the failure")

@@ -6,8 +6,8 @@ import time
 
 from lib.certificates import Certificates
 from lib.strom import Broker
-from record_cases import write
-from row_cases import EVERY_TYPE, Topic, of_every_type, random_filter, read, read_lake, tuples
+from record_cases import create, register, stored, write
+from row_cases import EVERY_TYPE, Topic, of_every_type, random_filter, read, read_lake, record, tuples
 from row_cases.lookups import with_protobuf_zeros, with_two_key_schemas
 from shells import failure, plain
 
@@ -146,3 +146,26 @@ def test_tls_and_a_login_serve_reading_and_writing(flink):
         assert flink.batch("SELECT * FROM t", access=access) == [[1]]
         assert "401" in failure(flink.sql, "SHOW TABLES", access=access | {"password": "x"})
         assert "SSLHandshakeException" in failure(flink.sql, "SHOW TABLES", access=untrusted)
+
+
+def test_updates_go_to_the_partitions_that_other_clients_have_chosen(flink):
+    for name in "consistent", "fnv1a", "murmur2":
+        topic = Topic(flink.api, name, {"id": "long", "n": "long"}, "cleanup.policy=compact", key=["id"], partitions=3)
+        write(flink.api, name, [{"key": topic.key({"id": n}), "value": topic.value({"id": n, "n": 0})} for n in range(20)], partitioner=name)
+        flink.batch(f"INSERT INTO {name} SELECT id, 1 FROM {name}")
+        assert sorted(tuples(read(flink.api, name, "id", "n"))) == [(n, 1) for n in range(20)], name
+
+
+def test_schemas_of_other_programs_are_respected(flink):
+    Topic(flink.api, "clash", {"id": "long"}, "cleanup.policy=compact").encoder("key", record("Key", id="string"))
+    flink.batch("INSERT INTO clash VALUES ('a', 7)")
+    assert flink.batch("SELECT __key_id, id FROM clash") == [["a", 7]]
+    create(flink.api, "needy")
+    properties = {"a": {"type": "integer"}, "b": {"type": ["null", "integer"]}}
+    register(flink.api, "needy-value", {"type": "object", "properties": properties, "required": ["a", "b"]}, "JSON")
+    assert "cannot be null" in failure(flink.batch, "INSERT INTO needy (b) VALUES (1)")
+    flink.batch("INSERT INTO needy (a) VALUES (1)")
+    assert [each[3][5:] for each in stored(flink.api, "needy")] == [b'{"a":1,"b":null}']
+    row = {f"a_column_with_quite_a_long_name_{n}": n for n in range(200)}
+    Topic(flink.api, "wide", dict.fromkeys(row, "long")).write([row])
+    assert flink.batch("SELECT * FROM wide") == [list(row.values())]

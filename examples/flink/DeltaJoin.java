@@ -1,20 +1,25 @@
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.table.api.TableEnvironment;
+import org.apache.flink.util.CollectionUtil;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.apache.flink.configuration.Configuration;
-import org.apache.flink.table.api.TableEnvironment;
-import org.apache.flink.util.CollectionUtil;
 
-/** Starts the join of a script in a local Flink, changes its tables, and prints the joined rows as they follow. */
+/**
+ * Starts the join of a script in a local Flink, changes its tables, and prints the joined rows as
+ * they follow.
+ */
 public final class DeltaJoin {
     private DeltaJoin() {}
 
     public static void main(String[] arguments) throws Exception {
         TableEnvironment stream = session(arguments[0], "streaming");
         TableEnvironment batch = session(arguments[0], "batch");
-        // With FORCE, Flink refuses a join for which it would have to keep both tables in its state.
+        // With FORCE, Flink refuses a join for which it would have to keep both tables in its
+        // state.
         stream.getConfig().set("table.optimizer.delta-join.strategy", "FORCE");
         for (String statement : Files.readString(Path.of(arguments[1])).strip().split(";")) {
             stream.executeSql(statement);
@@ -38,8 +43,17 @@ public final class DeltaJoin {
     }
 
     private static TableEnvironment session(String url, String mode) {
-        Configuration settings = Configuration.fromMap(Map.of("execution.runtime-mode", mode, "parallelism.default", "1", "rest.bind-port", "0"));
-        for (String name : List.of("rest.bind-address", "jobmanager.bind-host", "taskmanager.bind-host")) {
+        Configuration settings =
+                Configuration.fromMap(
+                        Map.of(
+                                "execution.runtime-mode",
+                                mode,
+                                "parallelism.default",
+                                "1",
+                                "rest.bind-port",
+                                "0"));
+        for (String name :
+                List.of("rest.bind-address", "jobmanager.bind-host", "taskmanager.bind-host")) {
             settings.setString(name, "127.0.0.1");
         }
         TableEnvironment session = TableEnvironment.create(settings);

@@ -7,7 +7,7 @@ package import Parquet
 /// Parquet has levels for each leaf, where Arrow has a bitmap for each field and offsets for each list. A field has a
 /// *slot* for each entry of the list around it, or else for each row. One pass over the levels of its first leaf finds them.
 package struct ArrowWriter: ~Copyable {
-    private var body: ByteBuffer = ByteBuffer()
+    private var body: [UInt8] = []
     /// The slots and the nulls of each field, and the position and the size of each buffer, depth first.
     private var nodes: [(Int, Int)] = []
     private var buffers: [(Int, Int)] = []
@@ -21,6 +21,8 @@ package struct ArrowWriter: ~Copyable {
         of columns: [PlacedField], in rows: borrowing RowGroup, where isChosen: [Bool]
     ) -> [UInt8] {
         var writer: ArrowWriter = ArrowWriter()
+        // Memory that is not written costs nothing, but each copy of a large block costs its page faults.
+        writer.body.reserveCapacity(rows.byteCount * 3 / 2)
         for column in columns { writer.add(column, of: rows, isChosen) }
         var head: ByteBuffer = ByteBuffer()
         append(message: 1, [nil, .tables(columns.map(\.description))], bodyBytes: 0, to: &head)
@@ -28,17 +30,9 @@ package struct ArrowWriter: ~Copyable {
             .number(isChosen.count { $0 }), .pairs(writer.nodes), .pairs(writer.buffers),
         ]
         append(message: 3, batch, bodyBytes: writer.body.count, to: &head)
-        writer.body.append(Int32(-1))
-        writer.body.append(Int32(0))
-        return joined(head, writer.body)
-    }
-
-    private static func joined(_ head: borrowing ByteBuffer, _ body: borrowing ByteBuffer)
-        -> [UInt8]
-    {
-        var all: [UInt8] = head.bytes.array
-        unsafe body.bytes.withUnsafeBytes { unsafe all.append(contentsOf: $0) }
-        return all
+        writer.body += [255, 255, 255, 255, 0, 0, 0, 0]
+        writer.body.insert(contentsOf: head.bytes.array, at: 0)
+        return writer.body
     }
 
     /// Appends a message of version 5, behind the continuation mark and its size.
@@ -149,25 +143,25 @@ extension RawSpan {
     }
 }
 
-extension ByteBuffer {
+extension [UInt8] {
     /// Appends a buffer of a batch, and returns its position and its size.
     fileprivate mutating func add(_ part: borrowing ByteBuffer) -> (Int, Int) {
         let start: Int = count
-        append(part.bytes)
-        pad()
+        unsafe part.bytes.withUnsafeBytes { unsafe append(contentsOf: $0) }
+        while count % 8 != 0 { append(0) }
         return (start, part.count)
     }
 
     /// The same with a bit for each byte, which is 0 or 1.
     fileprivate mutating func add(bitsOf flags: borrowing ByteBuffer) -> (Int, Int) {
-        let start: Int = count
+        var bits: ByteBuffer = ByteBuffer()
         for first in stride(from: 0, to: flags.count, by: 64) {
             var word: UInt64 = 0
             for bit in 0..<Swift.min(64, flags.count - first) {
                 word |= UInt64(flags.bytes.integer(at: first + bit, as: UInt8.self)) &<< UInt64(bit)
             }
-            append(word.byteSwapped)
+            bits.append(word.byteSwapped)
         }
-        return (start, count - start)
+        return add(bits)
     }
 }

@@ -119,10 +119,13 @@ package final class RowPage {
         package let reason: String
     }
 
-    /// The rows in which one of these parts was not decoded, because it is damaged or names no schema of the table.
-    package func badRows(in parts: Set<RecordPart>) -> [BadRow] {
-        var reasons: [Int: String] = [:]
-        for part in parts where !table[part].isEmpty {
+    /// The rows that lack a value in the columns with these ids, as when a record is damaged or names no schema of the table.
+    package func badRows(in used: Set<Int>) -> [BadRow] {
+        let parts: [RecordPart] = RecordPart.allCases.filter {
+            table[$0].contains { used.contains($0.id) }
+        }
+        var reasons: [Int: String] = table.unwraps ? unavailableValues(in: used) : [:]
+        for part in parts {
             let raw: ColumnFilter = .isNull(column(part == .key ? .key : .value), false)
             guard raw.results(in: rows).contains(true) else { continue }
             let ids: Set<Int> = Set(
@@ -145,6 +148,20 @@ package final class RowPage {
         return reasons.sorted { $0.key < $1.key }.map {
             BadRow(index: $0, partition: partitions[$0], offset: offsets[$0], reason: $1)
         }
+    }
+
+    /// Only an upsert table has the earlier row from which such a value could be taken.
+    private func unavailableValues(in used: Set<Int>) -> [Int: String] {
+        let starts: RowStarts = RowStarts(of: rows)
+        var reasons: [Int: String] = [:]
+        for column in columns where used.contains(column.field.id) {
+            for row in 0..<rows.rowCount
+            where rows.has(oneOf: DebeziumPlaceholders.all, in: column.leaf, ofRow: row, starts) {
+                reasons[row] =
+                    "Debezium has sent no value for \(column.field.name), because the source table lacks REPLICA IDENTITY FULL"
+            }
+        }
+        return reasons
     }
 
     /// Returns an Arrow stream with some columns of the rows that meet a filter.

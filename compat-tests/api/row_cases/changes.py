@@ -81,3 +81,12 @@ def test_a_second_schema_of_keys_is_an_error_and_no_second_row(api):
     topic.key = topic.encoder("key", record("Key", id="long"))
     topic.write([{"id": 1, "n": 2}])
     assert "several schemas" in topic.page(409, changes="true")
+
+
+def test_so_is_a_second_spelling_of_a_key_in_json(api):
+    topic = Topic(api, "spaced", FIELDS, *CHANGES)
+    topic.key = lambda row: row["key"]
+    topic.write({"id": 1, "n": 1, "key": key} for key in ('{"id":1}', '{"id": 2}', '{"id":1}'))
+    assert len(topic.pages(changes="true")) == 4
+    topic.write([{"id": 1, "n": 1, "key": '{"id": 1}'}])
+    assert "spellings" in topic.page(409, changes="true")

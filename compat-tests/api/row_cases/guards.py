@@ -12,7 +12,7 @@ from . import Topic, arrow, read, record, tuples
 
 
 def world():
-    return served("strom.api.masked.fields=cards:value.card.number,cards:value.pin,secrets:key", "transaction.state.log.num.partitions=1",
+    return served("strom.api.masked.fields=cards:value.card.number,cards:value.pin,secrets:key,stored:headers.token", "transaction.state.log.num.partitions=1",
                   "transaction.abort.timed.out.transaction.cleanup.interval.ms=100", "allow.everyone.if.no.acl.found=true",
                   "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
 
@@ -28,6 +28,7 @@ def test_a_masked_column_is_neither_selected_nor_filtered_nor_looked_up(api):
     for name in "pin", "code", "card", "card.number", "__value", "__error":
         assert "masked" in topic.page(403, columns=name)
         assert "masked" in topic.page(403, columns="id", filter=f"{name} is null")
+    assert "masked" in topic.page(403, columns="*")
     assert "masked" in topic.look_up(["pin"], [["secret"]], 403, columns="id")
     assert topic.look_up(["__key_decoded.id"], [[1]], columns="id") == [(1,)]
     for mode in "auto", "string", "bytes", "latest", "schema":
@@ -36,6 +37,15 @@ def test_a_masked_column_is_neither_selected_nor_filtered_nor_looked_up(api):
     keyed = Topic(api, "secrets", {"id": "long"}, "cleanup.policy=compact", "strom.index=key,value.id", key=["id"])
     assert "masked" in keyed.page(403, columns="__key_decoded.id")
     assert "masked" in keyed.look_up(["__key_decoded.id"], [[1]], 403, columns="id")
+
+
+def test_a_masked_topic_is_read_only_from_its_log(api):
+    topic = Topic(api, "stored", {"n": "long"}, "strom.lake=iceberg")
+    topic.write([{"n": 0}, {"n": 1}])
+    strom(api.broker, "lake", "flush", "stored")
+    api.post("/topics/stored/delete-records", {"before": "offset", "value": 1})
+    assert tuples(read(api, "stored", "n")) == [(1,)]
+    assert "only from its log" in topic.page(403, **{"from": 0})
 
 
 def allow_only(api, operation, *resource):
@@ -53,27 +63,27 @@ def begin(api, name, timeout_ms=5000):
     producer = Producer({"bootstrap.servers": api.broker.bootstrap, "transactional.id": name, "transaction.timeout.ms": timeout_ms, "log_level": 0})
     producer.init_transactions(60)
     producer.begin_transaction()
+    described = api.get(f"/transactions/{name}")
     producer.produce("prepared", name)
     producer.flush()
+    return {each: described[each] for each in ("producer", "producerEpoch")}
 
 
 def test_a_prepared_transaction_outlives_its_timeout_its_producer_and_its_broker(api):
     create(api, "prepared")
-    begin(api, "kept")
-    kept = api.post("/transactions/kept/prepare")
+    api.post("/transactions/kept/prepare", kept := begin(api, "kept"))
     api.broker.restart(signal.SIGKILL)
-    begin(api, "expired")
+    expired = begin(api, "expired")
     until(lambda: api.get("/transactions/expired")["state"] == "CompleteAbort", "the timeout")
-    assert "is gone" in api.post("/transactions/expired/prepare", status=410)["message"]
-    assert api.post("/transactions/kept/prepare") == kept
-    for _ in range(2):
-        api.post("/transactions/kept/commit", kept)
+    assert "is gone" in api.post("/transactions/expired/prepare", expired, 410)["message"]
+    for verb in "prepare", "commit", "commit":
+        api.post(f"/transactions/kept/{verb}", kept)
     assert tuples(read(api, "prepared", "__value")) == [(b"kept",)]
-    begin(api, "kept", 60000)
-    api.post("/transactions/kept/commit", kept, 410)
-    aborted = api.post("/transactions/kept/prepare")
+    successor = begin(api, "kept", 60000)
+    for verb in "prepare", "commit":
+        api.post(f"/transactions/kept/{verb}", kept, 410)
+    api.post("/transactions/kept/prepare", successor)
     strom(api.broker, "txn", "abort", "kept")
-    api.post("/transactions/kept/commit", aborted, 410)
+    api.post("/transactions/kept/commit", successor, 410)
     allow_only(api, "write", "--transactional-id", "plain")
-    begin(api, "plain", 60000)
-    api.post("/transactions/plain/prepare", status=403)
+    api.post("/transactions/plain/prepare", begin(api, "plain", 60000), 403)

@@ -7,7 +7,7 @@ from lib.api import SERVED, Api
 from lib.cluster import Cluster
 from record_cases import register, write
 
-from . import Topic, record
+from . import Topic, logical, record
 
 INDEXED = ("cleanup.policy=compact", "strom.index=key")
 
@@ -67,3 +67,18 @@ def test_keys_without_a_schema_are_bytes_or_text(api):
     assert topic.look_up(["__key"], [["eA=="], ["aw=="]], columns="__lookup,n") == [(1, 1)]
     topic.configure({"strom.lake.key": "string"})
     assert topic.look_up(["__key_decoded"], [["x"], ["k"]], columns="__lookup,n") == [(1, 1)]
+
+
+def test_an_index_finds_the_numbers_that_arrow_has(api):
+    fields = {"f": "float", "ms": logical("int", "time-millis"), "us": logical("long", "time-micros"), "ns": logical("long", "local-timestamp-nanos")}
+    topic = Topic(api, "numbers", fields | {"id": "long"}, INDEXED[0], "strom.index=key," + ",".join(f"value.{name}" for name in fields), key=["id"])
+    topic.write({"id": n, "f": n / 10, "ms": n, "us": n, "ns": -n} for n in (1, 2))
+    for name in fields:
+        assert topic.look_up([name], topic.pages(columns=name), columns="__lookup,id") == [(0, 1), (1, 2)], name
+
+
+def test_a_key_may_be_any_message_of_its_file(api):
+    topic = Topic(api, "second", {"n": "long"}, *INDEXED)
+    _, frame = register(api, "second-key", 'syntax = "proto3"; message A { int64 a = 1; } message K { int64 id = 1; }', "PROTOBUF")
+    write(api, "second", [{"key": frame + b"\2\2\x08\7", "value": topic.value({"n": 1})}])
+    assert topic.look_up(topic.describe()["key"], [[7]], columns="n") == [(1,)]

@@ -142,3 +142,18 @@ def test_a_reader_is_told_of_records_that_were_lost(api):
     topic.write([{"n": 2}, {"n": 3}])
     assert "has lost its records from offset 1" in topic.page(410, logVersion=version, **{"from": 2})
     assert topic.pages(1, logVersion=version, columns="n") == [(2,), (3,)]
+
+
+def test_a_table_may_have_more_names_than_a_url(api):
+    row = {f"a_column_with_quite_a_long_name_{n}": n for n in range(950)}
+    Topic(api, "wide", dict.fromkeys(row, "long")).write([row])
+    assert read(api, "wide").select(list(row)).to_pylist() == [row]
+
+
+def test_a_placeholder_of_debezium_is_no_value(api):
+    fields = {"before": ["null", record("Value", id="long", text="string")], "after": ["null", "Value"], "op": "string", "source": record("Source", db="string")}
+    topic = Topic(api, "toast", fields, "strom.lake.unwrap=debezium")
+    topic.key = lambda _: "1"
+    topic.write([{"after": {"id": 1, "text": "__debezium_unavailable_value"}, "op": "u", "source": {"db": "shop"}}])
+    assert topic.pages(columns="id") == [(1,)]
+    assert "REPLICA IDENTITY FULL" in topic.page(422, columns="id,text")

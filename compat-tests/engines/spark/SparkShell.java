@@ -1,12 +1,15 @@
-import java.util.Arrays;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.streaming.StreamingQuery;
 import org.apache.spark.sql.streaming.StreamingQueryProgress;
 import org.apache.spark.sql.streaming.Trigger;
+
 import scala.jdk.javaapi.CollectionConverters;
+
 import strom.client.Json;
+
+import java.util.Arrays;
 
 /**
  * Runs statements and streams in a local Spark, which takes its settings from the system's

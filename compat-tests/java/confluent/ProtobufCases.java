@@ -139,16 +139,16 @@ final class ProtobufCases {
                             "enum E# { A# = 0; C# = 2; B# = 1; } " + label + "E# e# = #;",
                             "oneof o# { string b# = #0; int32 a# = #; }",
                             "repeated int32 r# = # [packed = false, json_name = \"it's#\","
-                                + " deprecated = true];",
+                                    + " deprecated = true];",
                             !isProto2
                                     ? "optional double d# = #;"
                                     : registry.any(
                                             "optional group G# = # { optional int32 a = 1; }",
                                             "oneof o# { group G# = # { optional int32 a = 1; } bool"
-                                                + " a# = #0; }",
+                                                    + " a# = #0; }",
                                             "optional double d# = # [default = 1e3];",
                                             "optional string s# = # [default = \"\u00e4\\n"
-                                                + "\\001\"];"));
+                                                    + "\\001\"];"));
             members.add(member.replace("#", String.valueOf(number)));
         }
         Collections.shuffle(members, registry.random());

@@ -92,20 +92,16 @@ package final class TransactionDriver: Sendable {
         let found = core.transactions.all.flatMap { partition in
             (try? partition.list { $1.preparedTime?.rawValue ?? .max < latest }) ?? []
         }
-        let ids: Set<String> = Set(found.map(\.id))
-        for alert in core.alerts.all(of: .forgottenTransaction) where !ids.contains(alert.subject) {
-            core.alerts.clear(.forgottenTransaction, subject: alert.subject)
+        let alerts: [NodeAlert] = found.map { transaction in
+            NodeAlert(
+                .forgottenTransaction, subject: transaction.id,
+                problem:
+                    "the transaction \(transaction.id) was prepared over 15 minutes ago, and holds up readers, tables and tiering",
+                advice:
+                    "Restore its job from the last checkpoint. If the job is gone for good, `strom txn abort ID` discards its records."
+            )
         }
-        for id in ids {
-            core.alerts.raise(
-                NodeAlert(
-                    .forgottenTransaction, subject: id,
-                    problem:
-                        "the transaction \(id) was prepared over 15 minutes ago, and holds up readers, tables and tiering",
-                    advice:
-                        "Restore its job from the last checkpoint. If the job is gone for good, `strom txn abort ID` discards its records."
-                ))
-        }
+        core.brokerLog.keepAlerts(alerts, of: .forgottenTransaction)
     }
 
     /// Sends the markers of a round to the brokers that are to write them; each gets one request.

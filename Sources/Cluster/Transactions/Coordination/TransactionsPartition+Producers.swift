@@ -76,18 +76,19 @@ extension TransactionsPartition {
         }
     }
 
-    /// PrepareTxn: lifts the timeout of the open transaction, and returns the producer for which EndTxn commits it.
-    package func prepare(_ id: String, now: Timestamp) throws(TransactionError) -> Recorded<
-        ProducerIdentity
-    > {
+    /// PrepareTxn: lifts the timeout of the open transaction, unless another producer has taken its id.
+    package func prepare(_ id: String, of producer: ProducerIdentity, now: Timestamp)
+        throws(TransactionError) -> Recorded<Void>
+    {
         try state.withLock { state throws(TransactionError) in
             var known: Known = try state.transaction(of: id)
+            guard known.transaction.identity == producer else { throw .fenced }
             guard known.transaction.state == .ongoing else { throw .invalidState }
             if known.transaction.preparedTime == nil {
                 known.transaction.preparedTime = now
                 known.goal = try put(known.transaction, of: id, in: &state, now: now)
             }
-            return Recorded(value: known.transaction.identity, goal: known.goal)
+            return Recorded(value: (), goal: known.goal)
         }
     }
 

@@ -55,33 +55,36 @@ enum TransactionCalls {
         }
         var request: PrepareTxnRequest = PrepareTxnRequest()
         request.transactionalId = try call.subject()
-        let response = try ask(request, about: request.transactionalId, call) { $0.errorCode }
-        return .object([
-            ("producerId", JSON(response.producerId)),
-            ("producerEpoch", JSON(response.producerEpoch)),
-        ])
+        (request.producerId, request.producerEpoch) = try producer(of: call)
+        try ask(request, about: request.transactionalId, call) { $0.errorCode }
+        return .object([("prepared", .string(request.transactionalId))])
+    }
+
+    private static func producer(of call: ApiCall) throws -> (id: Int64, epoch: Int16) {
+        let body = try call.object("producer", "producerEpoch")
+        return try (
+            body["producer"].integer(from: 0),
+            Int16(body["producerEpoch"].integer(from: 0, to: Int64(Int16.max)))
+        )
     }
 
     private static func commit(_ call: ApiCall) throws -> JSON {
-        let body = try call.object("producerId", "producerEpoch")
         var request: EndTxnRequest = EndTxnRequest()
         request.transactionalId = try call.subject()
-        request.producerId = try body["producerId"].integer(from: 0)
-        request.producerEpoch = Int16(
-            try body["producerEpoch"].integer(from: 0, to: Int64(Int16.max)))
+        (request.producerId, request.producerEpoch) = try producer(of: call)
         request.committed = true
-        _ = try ask(request, about: request.transactionalId, call) { $0.errorCode }
+        try ask(request, about: request.transactionalId, call) { $0.errorCode }
         return .object([("committed", .string(request.transactionalId))])
     }
 
     /// Asks the coordinator about a transaction that must still be there.
     private static func ask<Request: RequestMessage>(
         _ request: Request, about id: String, _ call: ApiCall, code: (Request.Response) -> Int16
-    ) throws -> Request.Response {
+    ) throws {
         let gone: [ErrorCode?] = [
             .invalidTxnState, .producerFenced, .invalidProducerEpoch, .invalidProducerIdMapping,
         ]
-        do { return try call.client.ask(request, ofCoordinatorOf: id, code: code) } catch {
+        do { _ = try call.client.ask(request, ofCoordinatorOf: id, code: code) } catch {
             guard gone.contains(error.answeredCode) else { throw error }
             throw ApiError(
                 410,

@@ -16,9 +16,7 @@ struct MaskedColumns {
     private(set) var ids: Set<Int> = []
 
     init(of table: OpenTable) throws {
-        let masks: [[String]] = table.call.settings.masks.filter {
-            $0.applies(to: table.topic.name)
-        }.map(\.path)
+        let masks: [[String]] = table.masks
         guard !masks.isEmpty else { return }
         // The reason of an error may quote a value.
         ids.insert(RecordColumn.error.id)

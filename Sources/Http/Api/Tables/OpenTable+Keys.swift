@@ -22,23 +22,25 @@ extension OpenTable {
             || IndexedField.list(overrides[IndexedField.setting] ?? "") != nil
     }
 
-    /// The fields of `strom.index` that are columns outside lists and maps.
-    var indexedColumns: [(name: String, field: IndexedField)] {
+    /// The fields of `strom.index` that are exactly one column, outside lists and maps.
+    var indexedColumns: [(name: String, field: IndexedField, kind: Column.Kind)] {
         (IndexedField.list(overrides[IndexedField.setting] ?? "") ?? []).compactMap { field in
             guard let part = RecordPart(rawValue: field.path[0]) else { return nil }
             var steps: ArraySlice<String> = field.path.dropFirst()
             if part == .key { steps.insert("__key_decoded", at: steps.startIndex) }
             if part == .value, columns.unwraps, steps.popFirst() != "after" { return nil }
             var choices: [Column] = columns[part]
-            var names: [String] = []
+            var path: [Column] = []
             for step in steps {
-                guard let found = choices.first(where: { $0.sourceNames.contains(step) }) else {
+                let named: [Column] = choices.filter { $0.sourceNames.contains(step) }
+                guard named.count == 1, let found = named.first else {
                     return nil
                 }
-                names.append(found.name)
+                path.append(found)
                 choices = found.parts
             }
-            return choices.isEmpty ? (names.joined(separator: "."), field) : nil
+            guard choices.isEmpty, let last = path.last else { return nil }
+            return (path.map(\.name).joined(separator: "."), field, last.kind)
         }
     }
 }

@@ -70,6 +70,9 @@ final class OpenTable {
             advice: "Offsets of the former topic mean nothing in this one. Read it from its start.")
     }
 
+    /// The paths of the topic's masked fields.
+    var masks: [[String]] { call.settings.masks.filter { $0.applies(to: topic.name) }.map(\.path) }
+
     func supplier(of part: RecordPart) -> SubjectSupplier { part == .key ? keys : values }
 
     /// Nil if the topic has no lake table.

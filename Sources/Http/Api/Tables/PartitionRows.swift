@@ -23,8 +23,8 @@ final class PartitionRows {
     private let maxWaitMs: Int32
     private var next: Offset = .zero
 
-    /// The records of a fetch of this size mostly fit into one page.
-    private static let fetchBytes: Int = 1 << 20
+    /// The records of a fetch of this size mostly fit into one page, whose columns the allocator can reuse for the next.
+    private static let fetchBytes: Int = 512 << 10
     /// A short range is fetched with this estimate for each offset.
     private static let recordBytes: Int = 256
 
@@ -135,7 +135,7 @@ final class PartitionRows {
         else { throw lost }
         try table.loadColumns(likeSnapshot: true)
         // Files may have been written under other settings, with other names for masked fields.
-        guard try MaskedColumns(of: table).ids.isEmpty else {
+        guard table.masks.isEmpty else {
             throw ApiError(
                 403,
                 "strom.api.masked.fields applies to \(name), so it is read only from its log, which begins at \(logStart)"
@@ -248,7 +248,8 @@ final class PartitionRows {
 extension OpenTable {
     /// The first offset that a reader of a partition with this log can get.
     func start(of partition: Int32, log: Range<Offset>) throws -> Offset {
-        guard log.lowerBound > .zero, !isKeyed, let stored = try snapshot()?.offsets(of: partition)
+        guard log.lowerBound > .zero, !isKeyed, masks.isEmpty,
+            let stored = try snapshot()?.offsets(of: partition)
         else { return log.lowerBound }
         return min(log.lowerBound, Offset(rawValue: stored.lowerBound))
     }

@@ -1,3 +1,4 @@
+import Avro
 import ClusterBroker
 import ClusterMetadata
 import Configuration
@@ -10,6 +11,7 @@ import RecordScanning
 import RecordText
 import RowPages
 import SchemaClient
+import SchemaCore
 import SchemaFormats
 import ServiceMessages
 import Syscalls
@@ -55,7 +57,10 @@ final class RowLookup {
         } else if names.sorted() == table.keyNames.sorted() {
             try findTypedKeys()
         } else if let indexed = table.indexedColumns.first(where: { [$0.name] == names }) {
-            try reader.find(wanted.map { $0.values[0].plainText }, in: indexed.field.name) {
+            try reader.find(
+                wanted.map { $0.values[0].spelled(as: indexed.kind).plainText },
+                in: indexed.field.name
+            ) {
                 try keep($1, for: wanted[$0].index)
             }
         } else {
@@ -111,6 +116,7 @@ final class RowLookup {
         let speller = KeySpeller(notation, schemaID: nil) { [table] in
             try table.supplier(of: .key).schemas.get()
         }
+        if notation == .schema { try reader.tellMessage(to: speller) }
         var rest = keys[...]
         do {
             try reader.find(keys.map(\.text), by: speller) {
@@ -127,4 +133,25 @@ final class RowLookup {
 extension JSON {
     /// A string without its quotes, and any other value as JSON.
     fileprivate var plainText: String { string ?? text }
+
+    /// A number of an Arrow column as indexes know it: a date or a time as text, and a float with its shortest digits.
+    fileprivate func spelled(as kind: Column.Kind) -> JSON {
+        if kind == .float, let number = Float(text), number.isFinite {
+            return .decimal("\(number)")
+        }
+        guard let integer, let unit = kind.unit, kind != .date || integer.magnitude < 1 << 31 else {
+            return self
+        }
+        let isTimeOfDay: Bool = [.timeMillis, .timeMicros, .timeNanos].contains(kind)
+        let format: TimeFormat =
+            kind == .date
+            ? .date : unit == 1000 && !isTimeOfDay ? .timestampMicros : .timestampNanos
+        var writer: JSONWriter = JSONWriter()
+        format.write(
+            isTimeOfDay ? Int64(clamping: Int128(integer) * Int128(unit)) : integer, to: &writer)
+        guard let time = JSON(reading: Array(writer.text.utf8))?.string else { return self }
+        return .string(
+            isTimeOfDay && time.hasPrefix("1970-01-01T")
+                ? String(time.dropFirst(11).dropLast()) : time)
+    }
 }

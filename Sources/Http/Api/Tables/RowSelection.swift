@@ -19,8 +19,8 @@ final class RowSelection {
     private let table: OpenTable
     private let all: [PlacedField]
     let masked: MaskedColumns
-    /// The parts of a record from which the columns that were asked for are decoded.
-    private var parts: Set<RecordPart> = []
+    /// The ids of the columns that were asked for.
+    private var used: Set<Int> = []
 
     init(of table: OpenTable) throws {
         self.table = table
@@ -73,7 +73,7 @@ final class RowSelection {
             throw ApiError(
                 403, "strom.api.masked.fields applies to the column \(path[0].field.name)")
         }
-        parts.formUnion(RecordPart.allCases.filter { table.columns[$0].contains { $0.id == id } })
+        used.insert(id)
         path[path.count - 1].field.name = name
         return path[path.count - 1]
     }
@@ -82,7 +82,9 @@ final class RowSelection {
         let query: QueryParameters = table.call.query
         let usual: [String] =
             table.columns.fields.filter { !masked.ids.contains($0.id) }.map(\.name) + extra
-        let names: [String] = query.text("columns").map(listItems) ?? usual
+        let names: [String] = (query.text("columns").map(listItems) ?? usual).flatMap {
+            $0 == "*" ? table.columns[.value].map(\.name) : [$0]
+        }
         let chosen: [PlacedField] = try names.map(column)
         guard Set(chosen.map(\.field.id)).count == names.count else {
             throw ApiError(400, "a column is named twice")
@@ -96,7 +98,7 @@ final class RowSelection {
         let policy: String =
             try query.choice("badRecords", of: ["fail", "skip", "keep"]) { $0 }
             ?? (names.contains("__error") ? "keep" : "fail")
-        let bad: [RowPage.BadRow] = policy == "keep" ? [] : page.badRows(in: parts)
+        let bad: [RowPage.BadRow] = policy == "keep" ? [] : page.badRows(in: used)
         if let first = bad.first, policy == "fail" {
             throw ApiError(
                 422,

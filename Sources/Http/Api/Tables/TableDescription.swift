@@ -68,7 +68,10 @@ struct TableDescription {
                 "indexes",
                 .array(
                     table.hasIndex
-                        ? [key] + table.indexedColumns.map { .array([.string($0.name)]) } : [])
+                        ? [key]
+                            + table.indexedColumns.map { JSON.array([.string($0.name)]) }.filter {
+                                $0 != key
+                            } : [])
             ),
             ("changes", .bool(TopicSettings.keepsChanges(table.overrides))),
             ("deletes", .bool(table.isKeyed && !refusesDeletes)),

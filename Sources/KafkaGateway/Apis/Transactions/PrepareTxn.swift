@@ -6,7 +6,7 @@ import KafkaProtocol
 
 /// PrepareTxn (key 10071, Strom's own): the first phase of a two-phase commit.
 ///
-/// The open transaction no longer times out. Whoever knows the producer and the epoch of the answer can end it with
+/// The open transaction no longer times out. Whoever knows its producer and its epoch can end it with
 /// EndTxn, also after the producer is gone.
 enum PrepareTxn: Api {
     static let key: ApiKey = .prepareTxn
@@ -21,13 +21,13 @@ enum PrepareTxn: Api {
         }
         do throws(TransactionError) {
             let transactions = try context.transactions(of: request.transactionalId)
+            let producer: ProducerIdentity = ProducerIdentity(
+                id: ProducerID(rawValue: request.producerId),
+                epoch: ProducerEpoch(rawValue: request.producerEpoch))
             let prepared = try transactions.prepare(
-                request.transactionalId, now: context.loop.wallTime)
-            var response: PrepareTxnResponse = PrepareTxnResponse()
-            response.producerId = prepared.value.id.rawValue
-            response.producerEpoch = prepared.value.epoch.rawValue
+                request.transactionalId, of: producer, now: context.loop.wallTime)
             return AwaitedRecords.outcome(
-                response, after: prepared.goal, in: transactions.replica,
+                PrepareTxnResponse(), after: prepared.goal, in: transactions.replica,
                 late: PrepareTxnResponse(.coordinatorNotAvailable), context)
         } catch {
             return .reply(context.reply(PrepareTxnResponse(error.code(knowsFencing: true))))

@@ -3,6 +3,7 @@ import Configuration
 package import KafkaClient
 package import KafkaMessages
 import KafkaProtocol
+import SchemaFormats
 package import ServiceMessages
 import Syscalls
 
@@ -201,6 +202,15 @@ package final class KeyReader {
                 if found.listedRecord != nil { try show(term, found) }
             }
         }
+    }
+
+    /// Has keys of Protobuf read as the message of the first stored key, and not as the first of their file.
+    package func tellMessage(to speller: KeySpeller) throws {
+        guard try speller.isProtobuf, let key = try firstKey(withPrefix: [0], from: []),
+            let identifier = unsafe SchemaIdentifier(atFrontOf: key.span.bytes),
+            let frame = try? SchemaFrame.read(key, identifier, .protobuf).frame
+        else { return }
+        speller.message = frame.message
     }
 
     private func firstKey(withPrefix prefix: [UInt8], from start: [UInt8]) throws -> [UInt8]? {

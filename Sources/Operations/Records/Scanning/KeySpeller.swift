@@ -50,6 +50,8 @@ package final class KeySpeller {
     package let notation: KeyNotation
     /// Whether the keys may have schemas that the brokers do not know.
     package var suspectsSchemas: Bool = false
+    /// The position of the keys' message in a schema of Protobuf.
+    var message: [Int] = [0]
     private let schemaID: Int32?
     private let connect: () throws -> PartSchemas
     private var registry: (keys: TopicKeys, versions: [CompiledSchema], subject: String)?
@@ -65,6 +67,8 @@ package final class KeySpeller {
         self.schemaID = schemaID
         self.connect = connect
     }
+
+    var isProtobuf: Bool { get throws { try schemas().versions.first?.type == .protobuf } }
 
     /// Reads a key in the notation.
     func key(_ text: String) throws -> WantedKey {
@@ -174,7 +178,7 @@ package final class KeySpeller {
         var isUniform = true
         for version in versions {
             guard let id = version.registered.id else { continue }
-            let frame = SchemaFrame(.id(id), message: version.type == .protobuf ? [0] : [])
+            let frame = SchemaFrame(.id(id), message: version.type == .protobuf ? message : [])
             var payload: [UInt8] = []
             do throws(DataError) {
                 try version.encode(value, message: frame.message, into: &payload)

@@ -10,16 +10,22 @@ package struct PrepareTxnRequest: RequestMessage {
     package static var flexibleFrom: Int16 { 0 }
 
     package var transactionalId: String = ""
+    package var producerId: Int64 = 0
+    package var producerEpoch: Int16 = 0
 
     package init() {}
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         transactionalId = reader.string(true)
+        producerId = reader.int64()
+        producerEpoch = reader.int16()
         reader.skipTags(true)
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.string(transactionalId, true)
+        writer.int64(producerId)
+        writer.int16(producerEpoch)
         writer.noTags(true)
     }
 }

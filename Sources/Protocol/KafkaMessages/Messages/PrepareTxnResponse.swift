@@ -9,22 +9,16 @@ package struct PrepareTxnResponse: ResponseMessage {
     package static var flexibleFrom: Int16 { 0 }
 
     package var errorCode: Int16 = 0
-    package var producerId: Int64 = -1
-    package var producerEpoch: Int16 = -1
 
     package init() {}
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         errorCode = reader.int16()
-        producerId = reader.int64()
-        producerEpoch = reader.int16()
         reader.skipTags(true)
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.errorCode(errorCode)
-        writer.int64(producerId)
-        writer.int16(producerEpoch)
         writer.noTags(true)
     }
 }

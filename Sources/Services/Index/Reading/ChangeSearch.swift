@@ -34,10 +34,10 @@ struct ChangeSearch {
         guard marks.keepsChanges else {
             throw .refused(.invalidConfig, "it lacks strom.changes=true")
         }
-        guard marks.schemas.keySchemaCount <= 1 else {
+        guard marks.schemas.keySchemaCount <= 1, !marks.schemas.hasRespelledKeys else {
             throw .refused(
                 .invalidConfig,
-                "its keys have several schemas, so an update may not find its old row")
+                "its keys have several schemas or spellings, so an update may not find its old row")
         }
         let mark: PartitionMark = source.mark
         let oldest: Offset =

@@ -10,6 +10,9 @@ struct IndexChanges {
     private(set) var recordCount: Int64 = 0
     /// The error of a read from the store, after which the batch must not be written.
     private(set) var failure: KeyStoreError?
+    /// Whether a new key of a topic with old rows was known in another spelling.
+    private(set) var hasRespelledKeys: Bool = false
+    private var newIdentities: Set<[UInt8]> = []
     private let keys: IndexKeys
     private let store: any KeyStore
     /// The entries that this batch has written, by key; only topics with indexed fields or old rows need them.
@@ -78,6 +81,7 @@ struct IndexChanges {
     /// Writes only the present slot and its postings, for a key may be in thousands of partitions.
     private mutating func enter(_ entry: IndexEntry, _ history: ChangeLog?) {
         var entries = written.removeValue(forKey: place) ?? storedEntries()
+        if history != nil, entries.isEmpty { checkSpelling(of: entry) }
         let old: IndexEntry? = entries.firstIndex { $0.partition == entry.partition }.map {
             entries.remove(at: $0)
         }
@@ -92,6 +96,24 @@ struct IndexChanges {
         }
         entries.insert(entry, at: 0)
         written[place] = entries
+    }
+
+    /// Only JSON has several spellings under one schema, so other keys cost no read.
+    private mutating func checkSpelling(of entry: IndexEntry) {
+        guard place.last(where: { $0 > UInt8(ascii: " ") }) == UInt8(ascii: "}"),
+            let identity = entry.terms.first, identity[0] == IndexKeys.identityField
+        else { return }
+        let prefix: [UInt8] = keys.postings(of: identity)
+        var isKnown: Bool = !newIdentities.insert(identity).inserted
+        do throws(KeyStoreError) {
+            try store.scan(from: prefix, below: IndexKeys.end(of: prefix)) { _, _ in
+                isKnown = true
+                return false
+            }
+        } catch {
+            failure = error
+        }
+        if isKnown { hasRespelledKeys = true }
     }
 
     private mutating func storedEntries() -> [IndexEntry] {

@@ -108,6 +108,7 @@ final class TopicIndexer {
 
     private func commit(_ changes: IndexChanges) throws(KeyStoreError) {
         if let failure = changes.failure { throw failure }
+        if changes.hasRespelledKeys { schemas.used.hasRespelledKeys = true }
         marks.schemas = schemas.used
         guard !changes.batch.shapes.isEmpty || marks != context.store.view.topics[topic] else {
             return

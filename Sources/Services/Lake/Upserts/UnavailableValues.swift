@@ -14,24 +14,6 @@ struct UnavailableValues {
     private var columns: [(name: String, leaves: Range<Int>)] = []
     private let errorLeaf: Int
 
-    /// The placeholders in Parquet's encoding PLAIN.
-    ///
-    /// They are those for text and bytes, for `hstore` as JSON, for arrays of UUIDs, and for arrays of dates and numbers.
-    private static let placeholders: [[UInt8]] = {
-        let text = "__debezium_unavailable_value"
-        let texts = [text, #"{"\#(text)":"\#(text)"}"#, "b68a35a7-17ad-35b3-af2a-ae46edb4545a"]
-        func numbers<Bits: FixedWidthInteger>(_ bits: (UInt8) -> Bits) -> [UInt8] {
-            text.utf8.map(bits).flatMap { number in
-                (0..<Bits.bitWidth / 8).map { UInt8(truncatingIfNeeded: number >> (8 * $0)) }
-            }
-        }
-        let counted: [[UInt8]] = texts.map { [UInt8($0.utf8.count), 0, 0, 0] + Array($0.utf8) }
-        return counted + [
-            numbers { Int32($0) }, numbers { Int64($0) }, numbers { Float($0).bitPattern },
-            numbers { Double($0).bitPattern },
-        ]
-    }()
-
     init(_ table: TableColumns) {
         fields = table.fields
         errorLeaf = ColumnType.struct(fields.prefix { $0.name != "__error" }).leafCount
@@ -77,7 +59,7 @@ struct UnavailableValues {
     }
 
     private static func isPlaceholder(_ leaf: Int, in row: HistoryFile.Row) -> Bool {
-        cell(leaf, in: row, isAmong: placeholders)
+        cell(leaf, in: row, isAmong: DebeziumPlaceholders.all)
     }
 
     private static func cell(_ leaf: Int, in row: HistoryFile.Row, isAmong values: [[UInt8]])

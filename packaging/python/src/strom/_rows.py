@@ -70,7 +70,7 @@ class _Reader:
         reads_twice = only_current and not self.table["changes"]
         skipped = 0
         for partition in self.table["partitions"]:
-            query = {"filter": condition, "columns": ",".join(dict.fromkeys(columns + ["__offset"] * reads_twice))}
+            query = {"filter": condition, "columns": self._listed(columns + ["__offset"] * reads_twice)}
             if only_current and not reads_twice:
                 query["snapshotOffset"] = partition["endOffset"]
             current = self._current_offsets(partition) if reads_twice else None
@@ -84,6 +84,12 @@ class _Reader:
                 raise ApiError(410, "compaction may have removed rows while they were read. Read the topic again, or give it strom.changes=true.")
         if skipped:
             warnings.warn(f"{skipped} records of {self.table['topic']} cannot be decoded, and were skipped", stacklevel=3)
+
+    def _listed(self, names: List[str]) -> str:
+        """If the names would not fit into a URL, it asks for all columns of the value."""
+        of_value = {each["name"] for each in self.table["columns"] if each["part"] == "value"}
+        is_long = len(urllib.parse.quote(",".join(names))) > 6000
+        return ",".join(dict.fromkeys("*" if is_long and name in of_value else name for name in names))
 
     def _current_offsets(self, partition: Mapping[str, int]) -> frozenset[int]:
         """Reads all keys of a partition whose broker does not know which records are replaced."""

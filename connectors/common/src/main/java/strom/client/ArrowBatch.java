@@ -52,6 +52,12 @@ final class ArrowBatch {
 
     /** The rows, each with the values of these fields. They are decoded when they are asked for. */
     List<Object[]> rows(List<TableField> fields) {
+        if (fields.contains(TableField.VALUE)
+                && !fields.stream().map(TableField::path).toList().containsAll(columns.keySet())) {
+            throw new StromException(
+                    "The topic's values now have a schema, so it has no column __value. Submit the"
+                        + " query again, or give the topic strom.lake.value=bytes.");
+        }
         IntFunction<Object[]> reader =
                 struct(
                         fields.stream()

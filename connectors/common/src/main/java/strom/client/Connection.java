@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -55,7 +56,7 @@ public record Connection(Map<String, String> options) implements Serializable {
         if (options.getOrDefault("url", "").isBlank()) {
             throw new StromException(
                     "The option 'url' is missing. It is a broker's HTTP address, such as"
-                        + " http://localhost:9644.");
+                            + " http://localhost:9644.");
         }
         if (options.containsKey("username") != options.containsKey("password")) {
             throw new StromException("The options 'username' and 'password' need each other.");
@@ -80,8 +81,8 @@ public record Connection(Map<String, String> options) implements Serializable {
             if (!url.matches("(?i)https?://[^@?#]+") || URI.create(url).getHost() == null) {
                 throw new StromException(
                         "The option 'url' takes HTTP addresses without a login, such as"
-                            + " http://localhost:9644. Java refuses a host name with an"
-                            + " underscore.");
+                                + " http://localhost:9644. Java refuses a host name with an"
+                                + " underscore.");
             }
             urls.add(url);
         }

@@ -16,9 +16,7 @@ import java.util.function.UnaryOperator;
  * read twice: first its keys, to find the last offset of each, and then the rows at those offsets.
  */
 public final class PageReader {
-    /**
-     * Rows with the values of the scan's fields, and what is left to read behind them.
-     */
+    /** Rows with the values of the scan's fields, and what is left to read behind them. */
     public record Page(List<Object[]> rows, RowRange rest, long skippedRows, int byteCount) {}
 
     private final RowScan scan;
@@ -67,8 +65,10 @@ public final class PageReader {
                 page.rows().stream()
                         .filter(
                                 row ->
-                                        Arrays.binarySearch(current, (Long) row[row.length - 1]) >= 0)
-.map(row -> Arrays.copyOf(row, row.length - 1)).toList();
+                                        Arrays.binarySearch(current, (Long) row[row.length - 1])
+                                                >= 0)
+                        .map(row -> Arrays.copyOf(row, row.length - 1))
+                        .toList();
         return new Page(rows, page.rest(), page.skippedRows(), page.byteCount());
     }
 

@@ -6,7 +6,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -29,6 +31,7 @@ public final class RecordEncoder implements Serializable {
     private final TopicTable table;
     private final Part key;
     private final Part value;
+    private final KeyHash hash;
 
     /** Reads the schemas for rows that have these fields. */
     public RecordEncoder(TopicTable table, List<TableField> fields) {
@@ -51,6 +54,7 @@ public final class RecordEncoder implements Serializable {
                         TableField.KEY,
                         fields);
         value = part("value", table.columns("value"), TableField.VALUE, fields);
+        hash = KeyHash.of(table);
         // A schema that cannot be written should fail the query before it starts.
         compile(key);
         compile(value);
@@ -100,8 +104,12 @@ public final class RecordEncoder implements Serializable {
         return new Part(columns, positions, version.value());
     }
 
-    TopicTable table() {
+    public TopicTable table() {
         return table;
+    }
+
+    KeyHash hash() {
+        return hash;
     }
 
     Function<Object[], byte[]> keys() {
@@ -160,8 +168,28 @@ public final class RecordEncoder implements Serializable {
         }
         return (value, out) -> {
             requireFinite(value);
-            out.writeBytes(new Json(root.json(value)).toString().getBytes(UTF_8));
+            out.writeBytes(
+                    new Json(withRequired(root.json(value), schema)).toString().getBytes(UTF_8));
         };
+    }
+
+    /** A null is left out of its object, unless the schema requires the member. */
+    private static Object withRequired(Object value, Json schema) {
+        if (!(value instanceof Map<?, ?> given)) {
+            return value;
+        }
+        Map<Object, Object> members = new LinkedHashMap<>(given);
+        members.replaceAll(
+                (name, member) ->
+                        withRequired(member, schema.get("properties").get((String) name)));
+        for (String name : schema.get("required").texts()) {
+            if (members.putIfAbsent(name, null) == null
+                    && !schema.get("properties").get(name).toString().contains("\"null\"")) {
+                throw new StromException(
+                        "Cannot write the column " + name + ": its field cannot be null.");
+            }
+        }
+        return members;
     }
 
     private static void requireFinite(Object value) {

@@ -1,18 +1,23 @@
 package strom.client;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Writes rows with Kafka's producer, at least once or in one transaction. */
 public final class RowProducer implements AutoCloseable {
     private final String topic;
     private final Function<Object[], byte[]> keys;
     private final Function<Object[], byte[]> values;
+
+    /** Null if the producer chooses the partitions. */
+    private final KeyHash hash;
+
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicReference<Exception> failure = new AtomicReference<>();
 
@@ -30,6 +35,10 @@ public final class RowProducer implements AutoCloseable {
             // default.
             settings.putIfAbsent("transaction.timeout.ms", 900_000);
         }
+        hash =
+                encoder.hash() == KeyHash.MURMUR2 || settings.containsKey("partitioner.class")
+                        ? null
+                        : encoder.hash();
         producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
         if (transactionalId != null) {
@@ -45,8 +54,13 @@ public final class RowProducer implements AutoCloseable {
 
     /** Sends a row, or a tombstone for its key. */
     public void send(Object[] row, boolean deletes) {
+        byte[] key = keys.apply(row);
+        Integer partition =
+                hash == null || key == null
+                        ? null
+                        : hash.partition(key, producer.partitionsFor(topic).size());
         producer.send(
-                new ProducerRecord<>(topic, keys.apply(row), deletes ? null : values.apply(row)),
+                new ProducerRecord<>(topic, partition, key, deletes ? null : values.apply(row)),
                 (place, error) -> {
                     if (error != null) {
                         failure.compareAndSet(null, error);

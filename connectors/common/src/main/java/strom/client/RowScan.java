@@ -6,6 +6,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,6 +42,9 @@ public record RowScan(
     public static final long EARLIEST = 0;
 
     public static final long LATEST = -1;
+
+    /** If the names of columns take more of a URL, all columns of the value are asked for. */
+    private static final int MAX_NAMES = 6000;
 
     /** Reads the option scan.start. */
     public static long start(String text) {
@@ -98,6 +102,18 @@ public record RowScan(
     String query(List<TableField> columns, Condition filter) {
         String names =
                 columns.stream().map(TableField::path).distinct().collect(Collectors.joining(","));
+        if (Api.escape(names).length() > MAX_NAMES) {
+            Set<String> ofValue =
+                    table.columns("value").stream().map(Column::name).collect(Collectors.toSet());
+            names =
+                    columns.stream()
+                            .map(each -> ofValue.contains(each.path()) ? "*" : each.path())
+                            .distinct()
+                            .collect(Collectors.joining(","));
+        }
+        // A value that is decoded has no bytes, so the reader must notice when the topic gets
+        // columns.
+        names += columns.contains(TableField.VALUE) ? ",*" : "";
         return "?topicId="
                 + table.id()
                 + "&badRecords="

@@ -135,9 +135,29 @@ public final class TopicTable implements Serializable {
                             field ->
                                     choices.add(
                                             new TableField(
-                                                    whole.name() + "." + field.name(), field)));
+                                                    whole.name() + "." + field.name(),
+                                                    apart(field))));
         }
         return choices.stream().filter(each -> get("key").texts().contains(each.path())).toList();
+    }
+
+    /** Gives a field of the key another name if the value has one of its name with another type. */
+    private Column apart(Column field) {
+        boolean clashes =
+                columns("value").stream()
+                        .anyMatch(
+                                each ->
+                                        each.name().equals(field.name())
+                                                && each.kind() != field.kind());
+        return clashes
+                ? new Column(
+                        "__key_" + field.name(),
+                        field.kind(),
+                        field.precision(),
+                        field.scale(),
+                        field.fields(),
+                        field.sourceNames())
+                : field;
     }
 
     /** The fields of the key and of the value; a name that both have is one field. */

@@ -5,8 +5,12 @@ import java.util.Map;
 
 /** The two phases of committing the transactions of {@link RowProducer}, which need no producer. */
 public final class Transactions {
-    /** A transaction that waits for its commit, however long that takes. */
-    public record Prepared(String id, long producerId, long producerEpoch) {}
+    /** A transaction, with the producer that has begun it. */
+    public record Transaction(String id, long producerId, long producerEpoch) {
+        private Object producer() {
+            return Map.of("producer", producerId, "producerEpoch", producerEpoch);
+        }
+    }
 
     private final Api api;
 
@@ -18,26 +22,27 @@ public final class Transactions {
         return api.call("POST", "/api/v1/transactions/-/" + verb + "?name=" + Api.escape(id), body);
     }
 
-    /** Prepares a transaction whose rows are flushed. */
-    public Prepared prepare(String id) {
-        Json answer = call(id, "prepare", null);
-        return new Prepared(
-                id, answer.get("producerId").number(), answer.get("producerEpoch").number());
+    /**
+     * Returns the transaction of a producer that has not written yet. If another has taken the id
+     * meanwhile, this one's writes fail.
+     */
+    public Transaction identify(String id) {
+        Json answer = api.call("GET", "/api/v1/transactions/-?name=" + Api.escape(id), null);
+        return new Transaction(
+                id, answer.get("producer").number(), answer.get("producerEpoch").number());
+    }
+
+    /** Lets a transaction whose rows are flushed wait for its commit, however long that takes. */
+    public void prepare(Transaction transaction) {
+        call(transaction.id(), "prepare", transaction.producer());
     }
 
     /**
      * Commits it. That can be repeated until its id is used again; afterwards the error has the
      * status 410.
      */
-    public void commit(Prepared prepared) {
-        call(
-                prepared.id(),
-                "commit",
-                Map.of(
-                        "producerId",
-                        prepared.producerId(),
-                        "producerEpoch",
-                        prepared.producerEpoch()));
+    public void commit(Transaction transaction) {
+        call(transaction.id(), "commit", transaction.producer());
     }
 
     public void abort(String id) {

@@ -1,10 +1,5 @@
 package strom.flink;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogBaseTable;
@@ -20,11 +15,18 @@ import org.apache.flink.table.catalog.exceptions.CatalogException;
 import org.apache.flink.table.expressions.DefaultSqlFactory;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
+
 import strom.client.Column;
 import strom.client.Json;
 import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Turns Flink's tables into the text of strom.table.definition, and topics with or without that
@@ -68,7 +70,7 @@ final class Definitions {
             if (materialized.getRefreshMode() != CatalogMaterializedTable.RefreshMode.CONTINUOUS) {
                 throw new ValidationException(
                         "A topic cannot be overwritten, so a materialized table needs REFRESH_MODE"
-                            + " = CONTINUOUS.");
+                                + " = CONTINUOUS.");
             }
             text.putAll(
                     CatalogPropertiesUtil.serializeCatalogMaterializedTable(
@@ -84,7 +86,7 @@ final class Definitions {
         if (text.containsKey("partition.keys.0.name")) {
             throw new ValidationException(
                     "A topic has no PARTITIONED BY. The option 'strom.lake.partition.by' partitions"
-                        + " its lake table.");
+                            + " its lake table.");
         }
         // These follow from the topic's settings and from an option, whenever the table is read.
         text.keySet()

@@ -1,7 +1,5 @@
 package strom.flink;
 
-import java.util.List;
-import java.util.stream.Stream;
 import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.types.DataType;
@@ -10,7 +8,11 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+
 import strom.client.Column;
+
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Maps Flink's types to those of Strom's columns, and back. */
 final class FlinkTypes {

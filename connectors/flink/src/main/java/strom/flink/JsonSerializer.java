@@ -2,10 +2,12 @@ package strom.flink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.apache.flink.core.io.SimpleVersionedSerializer;
+
+import strom.client.Json;
+
 import java.io.IOException;
 import java.util.function.Function;
-import org.apache.flink.core.io.SimpleVersionedSerializer;
-import strom.client.Json;
 
 /** Stores state in checkpoints as JSON, which later versions of the connector can extend. */
 record JsonSerializer<T>(Function<T, Object> write, Function<Json, T> read)

@@ -1,16 +1,18 @@
 package strom.flink;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import org.apache.flink.api.connector.source.SourceEvent;
 import org.apache.flink.api.connector.source.SplitEnumerator;
 import org.apache.flink.api.connector.source.SplitEnumeratorContext;
 import org.apache.flink.api.connector.source.SplitsAssignment;
+
 import strom.client.Json;
 import strom.client.RowRange;
 import strom.client.RowScan;
 import strom.client.StromException;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Gives each partition to a reader. Partitions that the topic gets later are read from their

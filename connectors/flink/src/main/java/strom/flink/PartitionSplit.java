@@ -1,9 +1,11 @@
 package strom.flink;
 
-import java.util.Map;
 import org.apache.flink.api.connector.source.SourceSplit;
+
 import strom.client.Json;
 import strom.client.RowRange;
+
+import java.util.Map;
 
 /** What is left to read of a partition of the topic with this id. */
 record PartitionSplit(String topicId, RowRange range) implements SourceSplit {

@@ -1,9 +1,5 @@
 package strom.flink;
 
-import java.io.Serializable;
-import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import org.apache.flink.api.connector.source.SourceOutput;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
@@ -11,8 +7,14 @@ import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.data.utils.JoinedRowData;
 import org.apache.flink.types.RowKind;
+
 import strom.client.StromException;
 import strom.client.TableField;
+
+import java.io.Serializable;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 
 /**
  * Emits the rows that one record has caused, in the shape of a view.

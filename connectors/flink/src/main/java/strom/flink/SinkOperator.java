@@ -11,6 +11,7 @@ import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.types.RowKind;
+
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
 import strom.client.Transactions;
@@ -66,7 +67,7 @@ final class SinkOperator extends AbstractStreamOperator<Void>
     public void processElement(StreamRecord<RowData> element) {
         RowKind kind = element.getValue().getRowKind();
         if (producer == null) {
-            producer = new RowProducer(encoder, pool == null ? null : pool.begin());
+            producer = pool == null ? new RowProducer(encoder, null) : pool.begin(encoder);
         }
         producer.send(
                 converter.values(element.getValue()),

@@ -1,9 +1,5 @@
 package strom.flink;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.CatalogMaterializedTable;
@@ -20,12 +16,18 @@ import org.apache.flink.table.catalog.stats.CatalogTableStatistics;
 import org.apache.flink.table.factories.Factory;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.RowType;
+
 import strom.client.Api;
 import strom.client.Column;
 import strom.client.Connection;
 import strom.client.TableField;
 import strom.client.Tables;
 import strom.client.TopicTable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The topics of a cluster as the tables of one database. All that it knows is stored in the
@@ -112,13 +114,13 @@ final class StromCatalog extends TablesOnlyCatalog {
                 .equals(StromTableFactory.IDENTIFIER)) {
             throw new ValidationException(
                     "A Strom catalog has only topics. Use CREATE TEMPORARY TABLE for another"
-                        + " connector.");
+                            + " connector.");
         }
         StromOptions.checked(options);
         if (table instanceof ResolvedCatalogTable plain && plain.getDistribution().isPresent()) {
             throw new ValidationException(
                     "A topic is distributed by its key. Give it the option 'partitions' in the"
-                        + " place of DISTRIBUTED.");
+                            + " place of DISTRIBUTED.");
         }
         List<String> immutable = Tables.names(options.get(StromOptions.IMMUTABLE.key()));
         ResolvedSchema schema = table.getResolvedSchema();

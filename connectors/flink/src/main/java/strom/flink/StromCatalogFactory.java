@@ -1,14 +1,16 @@
 package strom.flink;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.factories.CatalogFactory;
 import org.apache.flink.table.factories.FactoryUtil;
+
 import strom.client.Connection;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Makes the catalog for {@code CREATE CATALOG strom WITH ('type' = 'strom', 'url' = ...)}. */
 public final class StromCatalogFactory implements CatalogFactory {

@@ -1,8 +1,5 @@
 package strom.flink;
 
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.datastream.DataStream;
@@ -20,10 +17,15 @@ import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
+
 import strom.client.Condition;
 import strom.client.RowScan;
 import strom.client.TableField;
 import strom.client.TopicTable;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A topic, or one of its histories, as the planner scans it. {@link StromTableSource} adds what

@@ -1,7 +1,5 @@
 package strom.flink;
 
-import java.time.Duration;
-import java.util.List;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.connector.source.Source;
 import org.apache.flink.api.connector.source.SourceReader;
@@ -9,7 +7,11 @@ import org.apache.flink.api.connector.source.SourceReaderContext;
 import org.apache.flink.api.connector.source.SplitEnumeratorContext;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.apache.flink.table.data.RowData;
+
 import strom.client.RowScan;
+
+import java.time.Duration;
+import java.util.List;
 
 /** Reads a scan, with one split for each partition; `start` is that of {@link RowScan#plan}. */
 record StromSource(

@@ -1,7 +1,5 @@
 package strom.flink;
 
-import java.util.List;
-import java.util.Optional;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
@@ -13,10 +11,16 @@ import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DataStreamSinkProvider;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
+
 import strom.client.RecordEncoder;
 import strom.client.TableField;
 import strom.client.TopicTable;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Writes rows to a topic: inserts, and for a keyed topic upserts and deletes. */
 record StromTableSink(TopicTable table, RowType type, Configuration options)
@@ -25,7 +29,20 @@ record StromTableSink(TopicTable table, RowType type, Configuration options)
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
         // A topic that refuses deletes still takes a query that might make some, and fails it if it
         // does.
-        return table.isKeyed() ? ChangelogMode.upsert() : ChangelogMode.insertOnly();
+        return table.isKeyed() ? ChangelogMode.upsert(takesBareKeys()) : ChangelogMode.insertOnly();
+    }
+
+    /**
+     * Flink checks NOT NULL and reads the event time also in a delete, so those need the whole old
+     * row.
+     */
+    private boolean takesBareKeys() {
+        List<TableField> fields = table.fields(type.getFieldNames());
+        List<TableField> key = table.key();
+        return IntStream.range(0, fields.size())
+                .filter(index -> !key.contains(fields.get(index)))
+                .mapToObj(type::getTypeAt)
+                .allMatch(each -> each.isNullable() && !each.is(LogicalTypeFamily.TIMESTAMP));
     }
 
     @Override
@@ -50,7 +67,7 @@ record StromTableSink(TopicTable table, RowType type, Configuration options)
             if (isExact && (context.isBounded() || !checkpoints.isCheckpointingEnabled())) {
                 throw new ValidationException(
                         "Writing exactly once needs streaming mode and"
-                            + " execution.checkpointing.interval.");
+                                + " execution.checkpointing.interval.");
             }
             SingleOutputStreamOperator<Void> written =
                     input.transform("Write " + table, Types.VOID, writer);

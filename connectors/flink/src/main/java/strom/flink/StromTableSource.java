@@ -1,15 +1,5 @@
 package strom.flink;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.api.ValidationException;
@@ -23,10 +13,22 @@ import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
+
 import strom.client.Condition;
 import strom.client.RowLookup;
 import strom.client.TableField;
 import strom.client.TopicTable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The rows of a topic, for scans with columns and filters, and for look-up joins and delta joins.
@@ -56,6 +58,9 @@ final class StromTableSource extends StromScanSource
     /** So many of the fields are physical, and those behind them are metadata. */
     private int physicalCount;
 
+    /** Rows that fail a filter must still advance the watermark. */
+    private final boolean needsAllRows;
+
     StromTableSource(TopicTable table, ResolvedSchema schema, Configuration options) {
         super(table, TableView.ROWS, Definitions.physicalType(schema), options);
         Iterator<TableField> physical = fields.iterator();
@@ -69,6 +74,7 @@ final class StromTableSource extends StromScanSource
             }
         }
         physicalCount = fields.size();
+        needsAllRows = !schema.getWatermarkSpecs().isEmpty() && !options.get(StromOptions.BOUNDED);
     }
 
     @Override
@@ -123,7 +129,9 @@ final class StromTableSource extends StromScanSource
     @Override
     public Result applyFilters(List<ResolvedExpression> filters) {
         Map<String, TableField> allowed = new HashMap<>(named);
-        if (!getChangelogMode().containsOnly(RowKind.INSERT)) {
+        if (needsAllRows) {
+            allowed.clear();
+        } else if (!getChangelogMode().containsOnly(RowKind.INSERT)) {
             allowed.values().retainAll(new HashSet<>(table.key()));
         }
         List<ResolvedExpression> accepted = new ArrayList<>();

@@ -1,11 +1,12 @@
 package strom.flink;
 
-import java.util.List;
-import java.util.stream.Stream;
 import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.types.AbstractDataType;
 import org.apache.flink.table.types.logical.RowType;
+
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a table shows of its topic; a suffix of its name chooses. The columns of the histories are

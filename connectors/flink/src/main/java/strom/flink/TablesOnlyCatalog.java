@@ -1,7 +1,5 @@
 package strom.flink;
 
-import java.util.List;
-import java.util.Map;
 import org.apache.flink.table.catalog.AbstractCatalog;
 import org.apache.flink.table.catalog.CatalogDatabase;
 import org.apache.flink.table.catalog.CatalogDatabaseImpl;
@@ -14,6 +12,9 @@ import org.apache.flink.table.catalog.exceptions.FunctionNotExistException;
 import org.apache.flink.table.catalog.stats.CatalogColumnStatistics;
 import org.apache.flink.table.catalog.stats.CatalogTableStatistics;
 import org.apache.flink.table.expressions.Expression;
+
+import java.util.List;
+import java.util.Map;
 
 /**
  * The parts of Flink's catalog that Strom lacks: more databases, views, partitions, functions and

@@ -1,5 +1,14 @@
 package strom.flink;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import strom.client.Json;
+import strom.client.RecordEncoder;
+import strom.client.RowProducer;
+import strom.client.StromException;
+import strom.client.Transactions;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -9,11 +18,6 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import strom.client.Json;
-import strom.client.StromException;
-import strom.client.Transactions;
 
 /**
  * The transactions of one subtask of a sink, whose ids are PREFIX-SUBTASK-NUMBER.
@@ -33,13 +37,13 @@ final class TransactionPool {
     private final int parallelism;
 
     /** The uncommitted transactions in their order, each with the first checkpoint that has it. */
-    private final Map<Transactions.Prepared, Long> prepared = new LinkedHashMap<>();
+    private final Map<Transactions.Transaction, Long> prepared = new LinkedHashMap<>();
 
     /** The ids of committed transactions, each with the first checkpoint that lacks it. */
     private final Map<String, Long> committed = new HashMap<>();
 
-    /** The id of the transaction that was begun last. */
-    private String current;
+    /** The transaction that was begun last. */
+    private Transactions.Transaction current;
 
     TransactionPool(Transactions transactions, String prefix, int subtask, int parallelism) {
         this.transactions = transactions;
@@ -61,8 +65,8 @@ final class TransactionPool {
     void restore(Iterable<String> state, boolean ignoresLost) {
         for (String text : state) {
             Json json = Json.parse(text);
-            Transactions.Prepared each =
-                    new Transactions.Prepared(
+            Transactions.Transaction each =
+                    new Transactions.Transaction(
                             json.get("id").text(),
                             json.get("producerId").number(),
                             json.get("producerEpoch").number());
@@ -90,21 +94,29 @@ final class TransactionPool {
         transactions.listOpen().stream().filter(this::owns).forEach(transactions::abort);
     }
 
-    /** Returns a free id for the next transaction. */
-    String begin() {
+    /** Returns a producer that has begun a transaction with a free id. */
+    RowProducer begin(RecordEncoder encoder) {
         Set<String> used = new HashSet<>(committed.keySet());
         prepared.keySet().forEach(each -> used.add(each.id()));
-        current =
+        String free =
                 IntStream.rangeClosed(0, used.size())
                         .mapToObj(number -> prefix + "-" + subtask + "-" + number)
                         .filter(id -> !used.contains(id))
                         .findFirst()
                         .orElseThrow();
-        return current;
+        RowProducer producer = new RowProducer(encoder, free);
+        try {
+            current = transactions.identify(free);
+        } catch (RuntimeException error) {
+            producer.close();
+            throw error;
+        }
+        return producer;
     }
 
     void prepare() {
-        prepared.put(transactions.prepare(current), NEXT_CHECKPOINT);
+        transactions.prepare(current);
+        prepared.put(current, NEXT_CHECKPOINT);
     }
 
     /** Returns the state for a checkpoint. */
@@ -134,7 +146,7 @@ final class TransactionPool {
                 .forEach(this::commit);
     }
 
-    private void commit(Transactions.Prepared transaction) {
+    private void commit(Transactions.Transaction transaction) {
         transactions.commit(transaction);
         prepared.remove(transaction);
         committed.put(transaction.id(), NEXT_CHECKPOINT);

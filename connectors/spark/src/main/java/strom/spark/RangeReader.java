@@ -1,17 +1,19 @@
 package strom.spark;
 
-import java.util.Collections;
-import java.util.Iterator;
-import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReader;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
+
 import strom.client.Column;
 import strom.client.PageReader;
 import strom.client.RowRange;
 import strom.client.RowScan;
+
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.stream.Stream;
 
 /** Reads one range of a partition in a task. */
 final class RangeReader implements PartitionReader<InternalRow> {

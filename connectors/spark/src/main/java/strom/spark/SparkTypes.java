@@ -1,10 +1,5 @@
 package strom.spark;
 
-import java.math.BigDecimal;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.function.IntFunction;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
@@ -24,9 +19,16 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.types.VarcharType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.apache.spark.unsafe.types.VariantVal;
+
 import strom.client.Column;
 import strom.client.StromException;
 import strom.client.TableField;
+
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
 
 /** Maps Spark's types and internal values to those of Strom's columns, and back. */
 final class SparkTypes {
@@ -85,6 +87,13 @@ final class SparkTypes {
 
     /** The column that a new table gets for a type. */
     static Column column(String name, DataType type) {
+        if (!name.matches("[A-Za-z_]\\w*")) {
+            throw new StromException(
+                    "The column "
+                            + name
+                            + " needs a name of ASCII letters, digits and underscores, as fields of"
+                            + " Avro have.");
+        }
         if (type instanceof DecimalType decimal) {
             return Column.decimal(name, decimal.precision(), decimal.scale());
         }

@@ -1,9 +1,5 @@
 package strom.spark;
 
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;
@@ -13,12 +9,18 @@ import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
 import strom.client.Api;
 import strom.client.Column;
 import strom.client.Connection;
 import strom.client.StromException;
 import strom.client.Tables;
 import strom.client.TopicTable;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The topics of a cluster as tables: {@code spark.sql.catalog.NAME=strom.spark.StromCatalog}. */
 public final class StromCatalog implements TableCatalog {
@@ -82,7 +84,7 @@ public final class StromCatalog implements TableCatalog {
         if (partitioning.length > 0) {
             throw new StromException(
                     "A topic has no PARTITIONED BY. The property 'strom.lake.partition.by'"
-                        + " partitions its lake table.");
+                            + " partitions its lake table.");
         }
         for (String property : properties.keySet()) {
             boolean isKnown =

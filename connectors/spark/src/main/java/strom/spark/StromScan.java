@@ -1,7 +1,5 @@
 package strom.spark;
 
-import java.util.Arrays;
-import java.util.OptionalLong;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.read.Batch;
@@ -11,7 +9,11 @@ import org.apache.spark.sql.connector.read.Statistics;
 import org.apache.spark.sql.connector.read.SupportsReportStatistics;
 import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
 import org.apache.spark.sql.types.StructType;
+
 import strom.client.RowScan;
+
+import java.util.Arrays;
+import java.util.OptionalLong;
 
 /**
  * A scan of a topic. A batch has the current rows of a keyed topic, and a stream has a row for each

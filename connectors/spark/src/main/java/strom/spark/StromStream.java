@@ -2,6 +2,21 @@ package strom.spark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.connector.read.InputPartition;
+import org.apache.spark.sql.connector.read.PartitionReaderFactory;
+import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
+import org.apache.spark.sql.connector.read.streaming.Offset;
+import org.apache.spark.sql.connector.read.streaming.ReadLimit;
+import org.apache.spark.sql.connector.read.streaming.ReadMaxRows;
+import org.apache.spark.sql.connector.read.streaming.SupportsTriggerAvailableNow;
+
+import strom.client.Json;
+import strom.client.PageReader;
+import strom.client.RowRange;
+import strom.client.RowScan;
+import strom.client.TopicTable;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,19 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.connector.read.InputPartition;
-import org.apache.spark.sql.connector.read.PartitionReaderFactory;
-import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
-import org.apache.spark.sql.connector.read.streaming.Offset;
-import org.apache.spark.sql.connector.read.streaming.ReadLimit;
-import org.apache.spark.sql.connector.read.streaming.ReadMaxRows;
-import org.apache.spark.sql.connector.read.streaming.SupportsTriggerAvailableNow;
-import strom.client.Json;
-import strom.client.PageReader;
-import strom.client.RowRange;
-import strom.client.RowScan;
-import strom.client.TopicTable;
 
 /**
  * Cuts a topic into micro-batches. Spark stores the offsets of each before it runs, so a restart

@@ -1,7 +1,5 @@
 package strom.spark;
 
-import java.util.List;
-import java.util.Set;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
@@ -15,10 +13,14 @@ import org.apache.spark.sql.types.IntegerType;
 import org.apache.spark.sql.types.LongType;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
 import strom.client.RecordEncoder;
 import strom.client.StromException;
 import strom.client.TableField;
 import strom.client.TopicTable;
+
+import java.util.List;
+import java.util.Set;
 
 /** A topic as a table of Spark. */
 record StromTable(TopicTable table)
@@ -59,6 +61,7 @@ record StromTable(TopicTable table)
                 TableCapability.BATCH_READ,
                 TableCapability.MICRO_BATCH_READ,
                 TableCapability.BATCH_WRITE,
+                TableCapability.TRUNCATE,
                 TableCapability.STREAMING_WRITE);
     }
 

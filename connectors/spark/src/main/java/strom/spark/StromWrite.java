@@ -5,14 +5,18 @@ import org.apache.spark.sql.connector.write.BatchWrite;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
+import org.apache.spark.sql.connector.write.SupportsTruncate;
 import org.apache.spark.sql.connector.write.Write;
+import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 import org.apache.spark.sql.internal.connector.SupportsStreamingUpdateAsAppend;
 import org.apache.spark.sql.types.StructType;
+
 import strom.client.RecordEncoder;
 import strom.client.RowProducer;
+import strom.client.StromException;
 
 /**
  * Writes batches and streams at least once: a task's rows are in the topic when it ends, and stay
@@ -20,6 +24,7 @@ import strom.client.RowProducer;
  */
 record StromWrite(RecordEncoder encoder, StructType type)
         implements SupportsStreamingUpdateAsAppend,
+                SupportsTruncate,
                 Write,
                 BatchWrite,
                 StreamingWrite,
@@ -46,6 +51,16 @@ record StromWrite(RecordEncoder encoder, StructType type)
         public void close() {
             producer.close();
         }
+    }
+
+    /** REPLACE TABLE overwrites the topic that it has just made. */
+    @Override
+    public WriteBuilder truncate() {
+        if (encoder.table().reload(0).partitions().stream().anyMatch(each -> each.end() > 0)) {
+            throw new StromException(
+                    "The topic " + encoder.table() + " has records, and cannot be overwritten.");
+        }
+        return this;
     }
 
     @Override
