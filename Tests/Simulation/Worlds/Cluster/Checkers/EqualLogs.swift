@@ -43,6 +43,8 @@ struct EqualLogs {
         while let header = unsafe RecordBatchHeader(bytes.span.bytes, at: position),
             header.magic == 2, header.batchLength > 0
         {
+            // A written piece may end within this checksum, while the rest of the batch still waits in the log's tail.
+            if bytes[(position + 21)...].allSatisfy({ $0 == 0 }) { return }
             let place = Place(epoch: header.leaderEpoch, offset: header.baseOffset)
             let batch = Batch(checksum: header.checksum, before: before)
             let other = batches[place]
