@@ -138,9 +138,9 @@ class Job(contextlib.AbstractContextManager):
     def __init__(self, flink, name):
         self.flink, self.name = flink, name
 
-    def until(self, condition, what, seconds=120):
+    def until(self, condition, what, seconds=120, pause=0.2):
         """Raises the job's error if it fails meanwhile."""
-        return until(lambda: self.flink.ask(verb="check", job=self.name) and condition(), what, seconds, 0.2, ignored=())
+        return until(lambda: self.flink.ask(verb="check", job=self.name) and condition(), what, seconds, pause, ignored=())
 
     def checkpoint(self):
         """The folder of the newest complete checkpoint."""

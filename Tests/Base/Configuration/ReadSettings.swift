@@ -9,6 +9,9 @@ struct ReadSettings {
     /// The property that holds the value of a setting.
     private var properties: [String: Substring] = [:]
 
+    /// The constant of a table that has the name of a setting.
+    private var constants: [String: Substring] = [:]
+
     init() throws {
         for target in [
             "Base/Configuration", "LogEngine", "Cluster", "Services", "Security/Authorization",
@@ -25,12 +28,15 @@ struct ReadSettings {
 
     /// Whether the value of a setting has an effect.
     func contains(_ name: String) -> Bool {
-        guard texts.contains(name[...]) else { return false }
+        guard texts.contains(name[...]) else { return constants[name].map(words.contains) ?? false }
         return properties[name].map(words.contains) ?? true
     }
 
     private mutating func add(_ text: String, path: String) {
         let isTable = path.firstMatch(of: /Settings\/(Broker|Topic)Settings[^\/]*$/) != nil
+        for match in isTable ? text.matches(of: /let (\w+): String = "([a-z.]+)"/) : [] {
+            constants[String(match.output.2)] = match.output.1
+        }
         guard !isTable, !path.hasPrefix("Configuration/Reading/") else { return }
         // A rule that compares two settings does not use them.
         let text = text.replacing(/checkOrder\([^)]*\)/, with: "")

@@ -324,7 +324,7 @@ struct JournalTests {
         let former = try JournaledLogs(1)
         let test = try JournaledLogs(1)
         try test.append(to: 0)
-        former.queue.add(test.members[0])
+        former.queue.add(JournaledLogs.Member(test.members[0].log))
         former.queue.runRound()
         #expect(!test.members[0].log.isDirty)
         #expect(former.journal.counts.syncs == 0)

@@ -29,11 +29,13 @@ struct TopicConfigurationResolvingTests {
             "message.timestamp.type": "LogAppendTime", "strom.durability": "async",
             "confluent.key.subject.name.strategy": "RecordNameStrategy",
             "confluent.value.subject.name.strategy": "TopicRecordNameStrategy",
+            "strom.deletes": "refuse",
         ]
         let withoutEffect = [
             "leader.replication.throttled.replicas", "follower.replication.throttled.replicas",
             "remote.log.copy.disable", "remote.log.delete.on.disable", "strom.mirror.topic.id",
             IndexedField.setting, KeyFormat.setting, BalanceConfiguration.pinSetting,
+            TopicSettings.definitionName,
         ]
         // Those of tables have a test of their own.
         for row in TopicSettings.all

@@ -39,7 +39,7 @@ import Testing
         ]
         for (error, status, code) in cases {
             #expect(
-                [ApiError(encoding: error).status, ProxyError(error).code] == [status, code],
+                [ApiError(error).status, ProxyError(error).code] == [status, code],
                 "\(error)")
         }
     }

@@ -41,11 +41,13 @@ package struct FilterReader {
         String(decoding: bytes[start..<end], as: UTF8.self)
     }
 
+    /// A mistake at a byte of the text, by default the next one.
     package func error(_ reason: String, at place: Int? = nil) -> FilterError {
         let before = bytes.prefix(place ?? position).count { $0 & 0xc0 != 0x80 }
         return FilterError(reason: reason, position: before + 1)
     }
 
+    /// The mistake that something else must come next.
     package func expected(_ what: String) -> FilterError { error("expected \(what)") }
 
     /// Consumes the token if it comes next; a word must match as a whole, in upper or lower case.
@@ -58,6 +60,7 @@ package struct FilterReader {
         return true
     }
 
+    /// Consumes a token that must come next.
     package mutating func require(_ token: String) throws(FilterError) {
         guard take(token) else { throw expected(token) }
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** Looks rows up for a join. The keys that arrive while a call is under way share the next call. */
@@ -27,6 +28,9 @@ public final class StromLookupFunction extends AsyncLookupFunction {
 
     /** A second call lets the broker work while an answer is read. */
     private static final int CALLS = 2;
+
+/** A call waits for more keys at most so often, half a millisecond each time. */
+private static final int GATHERINGS = 10;
 
     private record Request(Object[] values, CompletableFuture<Collection<RowData>> result) {}
 
@@ -63,7 +67,13 @@ public final class StromLookupFunction extends AsyncLookupFunction {
 
     private void answerWaiting() {
         List<Request> batch = new ArrayList<>();
-        if (waiting.drainTo(batch, RowLookup.MAX_BATCH) == 0) {
+        // A call costs the broker as much as dozens of keys, so it waits while more of them keep coming.
+        synchronized (waiting) {
+        for (int turn = 0; turn < GATHERINGS && waiting.drainTo(batch, RowLookup.MAX_BATCH - batch.size()) > 0; turn++) {
+            LockSupport.parkNanos(500_000);
+        }
+        }
+        if (batch.isEmpty()) {
             return;
         }
         try {
