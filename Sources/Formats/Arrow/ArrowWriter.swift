@@ -7,6 +7,7 @@ package import Parquet
 /// Parquet has levels for each leaf, where Arrow has a bitmap for each field and offsets for each list. A field has a
 /// *slot* for each entry of the list around it, or else for each row. One pass over the levels of its first leaf finds them.
 package struct ArrowWriter: ~Copyable {
+    private var takesAllRows: Bool = false
     private var body: [UInt8] = []
     /// The slots and the nulls of each field, and the position and the size of each buffer, depth first.
     private var nodes: [(Int, Int)] = []
@@ -21,6 +22,7 @@ package struct ArrowWriter: ~Copyable {
         of columns: [PlacedField], in rows: borrowing RowGroup, where isChosen: [Bool]
     ) -> [UInt8] {
         var writer: ArrowWriter = ArrowWriter()
+        writer.takesAllRows = !isChosen.contains(false)
         // Memory that is not written costs nothing, but each copy of a large block costs its page faults.
         writer.body.reserveCapacity(rows.byteCount * 3 / 2)
         for column in columns { writer.add(column, of: rows, isChosen) }
@@ -50,6 +52,7 @@ package struct ArrowWriter: ~Copyable {
         _ column: PlacedField, of rows: borrowing RowGroup, _ isChosen: [Bool]
     ) {
         let children: [PlacedField] = column.children
+        if children.isEmpty, takesAllRows, addUnchanged(column, of: rows) { return }
         var nullCount: Int = 0
         validity.removeAll()
         offsets.removeAll()
@@ -71,6 +74,21 @@ package struct ArrowWriter: ~Copyable {
         default: buffers.append(body.add(values))
         }
         for child in children { add(child, of: rows, isChosen) }
+    }
+
+    /// Numbers without nulls have the same bytes in both formats; it returns false for any other leaf.
+    private mutating func addUnchanged(_ column: PlacedField, of rows: borrowing RowGroup) -> Bool {
+        if case .decimal = column.field.type { return false }
+        var isAdded: Bool = false
+        rows.withEntries(of: column.leaf) { levels, plain in
+            let count: Int = levels.byteCount / 2
+            guard plain.width >= 4, plain.bytes.byteCount == count * plain.width else { return }
+            nodes.append((count, 0))
+            buffers.append((body.count, 0))
+            buffers.append(body.add(plain.bytes))
+            isAdded = true
+        }
+        return isAdded
     }
 
     /// Collects the slots of a struct, a list or a map, and returns how many are null.
@@ -145,12 +163,14 @@ extension RawSpan {
 
 extension [UInt8] {
     /// Appends a buffer of a batch, and returns its position and its size.
-    fileprivate mutating func add(_ part: borrowing ByteBuffer) -> (Int, Int) {
+    fileprivate mutating func add(_ part: RawSpan) -> (Int, Int) {
         let start: Int = count
-        unsafe part.bytes.withUnsafeBytes { unsafe append(contentsOf: $0) }
+        unsafe part.withUnsafeBytes { unsafe append(contentsOf: $0) }
         while count % 8 != 0 { append(0) }
-        return (start, part.count)
+        return (start, part.byteCount)
     }
+
+    fileprivate mutating func add(_ part: borrowing ByteBuffer) -> (Int, Int) { add(part.bytes) }
 
     /// The same with a bit for each byte, which is 0 or 1.
     fileprivate mutating func add(bitsOf flags: borrowing ByteBuffer) -> (Int, Int) {

@@ -56,7 +56,7 @@ final class ArrowBatch {
                 && !fields.stream().map(TableField::path).toList().containsAll(columns.keySet())) {
             throw new StromException(
                     "The topic's values now have a schema, so it has no column __value. Submit the"
-                        + " query again, or give the topic strom.lake.value=bytes.");
+                            + " query again, or give the topic strom.lake.value=bytes.");
         }
         IntFunction<Object[]> reader =
                 struct(

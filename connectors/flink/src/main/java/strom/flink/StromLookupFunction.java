@@ -29,8 +29,8 @@ public final class StromLookupFunction extends AsyncLookupFunction {
     /** A second call lets the broker work while an answer is read. */
     private static final int CALLS = 2;
 
-/** A call waits for more keys at most so often, half a millisecond each time. */
-private static final int GATHERINGS = 10;
+    /** A call waits for more keys at most so often, half a millisecond each time. */
+    private static final int GATHERINGS = 10;
 
     private record Request(Object[] values, CompletableFuture<Collection<RowData>> result) {}
 
@@ -67,11 +67,15 @@ private static final int GATHERINGS = 10;
 
     private void answerWaiting() {
         List<Request> batch = new ArrayList<>();
-        // A call costs the broker as much as dozens of keys, so it waits while more of them keep coming.
+        // A call costs the broker as much as dozens of keys, so it waits while more of them keep
+        // coming.
         synchronized (waiting) {
-        for (int turn = 0; turn < GATHERINGS && waiting.drainTo(batch, RowLookup.MAX_BATCH - batch.size()) > 0; turn++) {
-            LockSupport.parkNanos(500_000);
-        }
+            for (int turn = 0;
+                    turn < GATHERINGS
+                            && waiting.drainTo(batch, RowLookup.MAX_BATCH - batch.size()) > 0;
+                    turn++) {
+                LockSupport.parkNanos(500_000);
+            }
         }
         if (batch.isEmpty()) {
             return;
