@@ -65,10 +65,10 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
 
     /// All partitions that this broker leads, by ascending index.
     package var all: [Partition] {
-        state.withLock { state in
-            // A key path would be built at run time, because other targets give the generic type.
-            state.taken.sorted { $0.key < $1.key }.map { $0.value.partition }
-        }
+        // Other targets give the generic type, so sorting the entries, or a key path, would not be specialized.
+        let (keys, found) = state.withLock { ([Int32]($0.taken.keys), Array($0.taken.values)) }
+        let order: [Int] = keys.indices.sorted { keys[$0] < keys[$1] }
+        return order.map { found[$0].partition }
     }
 
     /// Adds the partitions that this broker leads in a new image, built by `taking`, and closes those it has lost.
