@@ -5,6 +5,7 @@ import random
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
+import pyarrow
 from conditions import Condition, compound, simple
 from confluent_kafka.schema_registry import SchemaRegistryClient, header_schema_id_serializer
 from confluent_kafka.serialization import MessageField, SerializationContext
@@ -14,7 +15,6 @@ from key_cases import index_of
 from lib.api import Api
 from lib.cluster import until
 from lib.commands import strom
-from lib.lake import catalog
 from model import Lineage, Path, Record, meaning
 from record_cases import column, create, read_all, write
 from row_cases import read
@@ -58,9 +58,12 @@ class Topic:
                     yield from self.check_index(paths)
                 yield from self.check_conditions(paths, paths if version != early else [])
         strom(self.api.broker, "lake", "verify", self.name)
-        stored = catalog(self.api.broker).load_table(f"strom.{self.name}").scan().to_arrow().sort_by("__offset")
-        if repr(read(self.api, self.name, *stored.column_names).to_pylist()) != repr(stored.to_pylist()):
-            yield "the rows in Arrow are not those of the table"
+        stored = pyarrow.table(self.sql.sql(f"SELECT * FROM lake.strom.{self.name} ORDER BY __offset"))
+        served = read(self.api, self.name, *stored.column_names)
+        for name in stored.column_names:
+            for own, other in zip(served[name].to_pylist(), stored[name].to_pylist(), strict=True):
+                if own != other and repr(own) != repr(other):
+                    yield f"{name} is {own!r} in Arrow, and {other!r} in the table"
 
     def status(self) -> dict[str, Any]:
         return json.loads(strom(self.api.broker, "lake", "status", self.name, "--json"))[0]
