@@ -119,6 +119,7 @@ extension ApiTable {
         Row(ActForClient.self, needs: [.clusterAction]),
         Row(DescribeHistory.self, needs: [.describe(.cluster)]),
         Row(PrepareTxn.self, needs: [.write(.transactionalID), .twoPhaseCommit]),
+        Row(AlterWal.self, needs: [.clusterAction]),
     ])
 
     /// What other nodes and operators may need before a broker takes part in its cluster.
@@ -128,7 +129,7 @@ extension ApiTable {
         .describeQuorum, .addRaftVoter, .removeRaftVoter, .updateRaftVoter, .brokerRegistration,
         .brokerHeartbeat, .controllerRegistration, .allocateProducerIds, .describeCluster,
         .alterPartition, .assignReplicasToDirs, .locateNodes, .describeNode, .alterLakeTable,
-        .actForClient, .reportLoad, .describeDiagnostics,
+        .actForClient, .reportLoad, .describeDiagnostics, .alterWal,
     ]
 
     /// docs/manual/protocol.md: the rows as a page.

@@ -68,7 +68,10 @@ package final class Node {
     /// Takes the steps into the cluster that are possible now; requests of other nodes must be answered meanwhile.
     package func join(now: Timestamp) throws(Failure) -> Progress {
         if joining == nil, !broker.isServing {
-            joining = Joining(broker, isNew: directories.isNew)
+            // A broker without a volume is empty at every start, and may have to wait for its predecessor's session.
+            let mayReturnEmpty: Bool =
+                startup.configuration.diskless.isDefault && !startup.hasChosenNode
+            joining = Joining(broker, isNew: directories.isNew && !mayReturnEmpty)
         }
         let isDone: Bool?
         do {

@@ -1,6 +1,7 @@
 import BalanceService
 import Catalog
 package import ClusterBroker
+package import Diskless
 import KeyIndex
 package import KeyStores
 import LakeService
@@ -17,14 +18,15 @@ package enum Services {
     /// Returns the factories of all services.
     ///
     /// `store` is the object store of `strom.tier`, and `lake` that of `strom.lake.store`, if any. A simulation passes
-    /// a smaller `segmentsInPage`, and its own key store as `keys`.
+    /// a smaller `segmentsInPage` and `walLimits`, and its own key store as `keys`.
     package static func all(
         store: (any ObjectStore)?, lake: (any ObjectStore)? = nil,
         keys: any KeyStore.Type = RocksStore.self,
-        segmentsInPage: Int = ManifestPage.usualCount
+        segmentsInPage: Int = ManifestPage.usualCount, walLimits: WalLimits = WalLimits()
     ) -> [ServiceFactory] {
         [
             TieringService.factory(store, segmentsInPage: segmentsInPage),
+            DisklessService.factory(store, limits: walLimits),
             MirrorService.factory,
             BalanceService.factory,
             QueueService.factory,

@@ -52,7 +52,8 @@ package struct Startup {
         }
         let join = sources.join.isEmpty ? try Self.joinAddresses(in: given) : sources.join
         isJoining = !join.isEmpty
-        hasChosenNode = !given.namesNode && !join.isEmpty
+        let namesNode: Bool = given.namesNode
+        hasChosenNode = !namesNode && !join.isEmpty
         let directory = Self.dataDirectory(of: given)
         metadataLocation = MetadataLocation([directory] + Self.logDirectories(of: given), on: host)
         isNew = metadataLocation.first.properties == nil
@@ -67,6 +68,8 @@ package struct Startup {
             configuration = try BrokerConfiguration(
                 BrokerLayers(given: given.values), clusterID: given.clusterID)
             try Self.checkDirectories(configuration)
+            configuration.diskless.storeProblem = Self.problem(with: configuration.tier)
+            try configuration.checkDiskless(namesNode: namesNode)
             unused = try SecurityReview(configuration).check(given.values)
         } catch {
             throw Failure(

@@ -69,9 +69,12 @@ struct StoppedBroker {
         try directories.begin()
         var environment = directories.environment(endpoints: endpoints)
         environment.services = Services.all(store: store)
+        // This broker writes no write-ahead log, so the internal topics of a restore need its disk.
+        var configuration: BrokerConfiguration = startup.configuration
+        configuration.diskless.isDefault = false
         do throws(ClusterError) {
             let broker = try LocalBroker.start(
-                environment, configuration: startup.configuration,
+                environment, configuration: configuration,
                 random: SystemRandomNumberGenerator(),
                 now: .now(), threads: false)
             let result = Result { () throws(ClusterError) in try change(broker) }

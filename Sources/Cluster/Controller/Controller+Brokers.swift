@@ -75,7 +75,8 @@ extension Controller {
         let offset = try decideInPieces(now: now) { draft in
             guard let image = draft.image.brokers[broker.id], image.epoch == epoch, image.isFenced
             else { return false }
-            return draft.withdraw(restarted: broker, hasCrashed: hasCrashed)
+            return draft.arrangeDiskless()
+                || draft.withdraw(restarted: broker, hasCrashed: hasCrashed)
         }
         return Decision(value: epoch, offset: max(decision.offset, offset))
     }

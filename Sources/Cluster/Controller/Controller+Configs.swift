@@ -38,7 +38,9 @@ extension Controller {
             draft, resource throws(ClusterError) in
             let given = Dictionary(resource.changes.map { ($0.name, $0) }) { _, later in later }
             let left = draft.image.overrides(of: resource.resource).keys
-                .filter { $0 != TopicConfiguration.closingName }
+                .filter {
+                    ![TopicConfiguration.closingName, TopicSettings.disklessName].contains($0)
+                }
                 .filter { given[$0] == nil && !draft.mustStay($0, of: resource.resource) }
             let changes =
                 left.map { ConfigChange($0, .delete, nil) }
@@ -199,10 +201,14 @@ extension Draft {
         for (name, value) in configs {
             if let refusal = image.migrationRefusal(of: name, value) { throw refusal }
         }
+        // The default is stored with the topic, which must keep its kind when the default changes.
+        let defaults: [(String, String?)] =
+            configuration.diskless.isDefault ? [(TopicSettings.disklessName, "true")] : []
         do throws(SettingError) {
             let values = try TopicSettings.check(
-                Dictionary(configs.map { ($0.name, $0.value) }) { _, later in later },
+                Dictionary(defaults + configs.map { ($0.name, $0.value) }) { _, later in later },
                 broker: brokerLayers)
+            try checkDiskless(values)
             try checkValidation(values)
             try checkIndex(values)
             try checkPin(values)

@@ -105,7 +105,9 @@ extension Draft {
         guard before.directory(on: broker) != directory else { return .none }
         var wanted = before.with(directory, on: broker)
         var old = before
-        if directory == .lostDirectory {
+        if before.diskless != nil {
+            // The directory is only a cache, so its loss changes nothing else.
+        } else if directory == .lostDirectory {
             wanted = wanted.withoutRecords(of: broker)
             if image.clusterVersion >= 1, before.candidates.contains(broker),
                 !image.hasDirectory(of: before, on: broker)

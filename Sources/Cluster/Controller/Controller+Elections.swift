@@ -26,6 +26,7 @@ extension Controller {
             let results = (partitions ?? draft.allPartitions).map { partition in
                 (partition: partition, error: draft.hold(election, elections, logs, in: partition))
             }
+            _ = draft.arrangeDiskless()
             return partitions == nil
                 ? results.filter { $0.error != .electionNotNeeded } : results
         }
@@ -71,6 +72,10 @@ extension Draft {
             election.prefersFirst = kind == .preferred
             election.allowsUnclean = { kind == .unclean }
             let key = PartitionKey(topic: topic.id, partition: name.partition.rawValue)
+            guard partition.diskless == nil else {
+                try elect(kind, diskless: key, election)
+                return nil
+            }
             let next =
                 kind == .unclean
                 ? election.requestedResult(

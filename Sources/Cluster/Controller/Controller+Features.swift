@@ -107,7 +107,10 @@ extension Draft {
         }
         if update.feature == SupportedFeature.validationVersion { return needOfValidation }
         guard
-            ![SupportedFeature.clusterVersion, SupportedFeature.lakeVersion].contains(
+            ![
+                SupportedFeature.clusterVersion, SupportedFeature.lakeVersion,
+                SupportedFeature.disklessVersion,
+            ].contains(
                 update.feature)
         else {
             return

@@ -63,7 +63,7 @@ extension Controller {
             if !broker.isInControlledShutdown {
                 draft.change(broker) { $0.inControlledShutdown = 1 }
             }
-            return draft.withdraw(id)
+            return draft.arrangeDiskless() || draft.withdraw(id)
         }
     }
 
@@ -121,7 +121,9 @@ extension Controller {
         try decideInPieces(now: now) { draft in
             guard let broker = draft.image.brokers[id], broker.epoch == epoch, !broker.isFenced
             else { return false }
-            guard !draft.withdraw(id, reserving: 1) else { return true }
+            guard !draft.arrangeDiskless(without: id), !draft.withdraw(id, reserving: 1) else {
+                return true
+            }
             draft.change(broker) { $0.fenced = 1 }
             return false
         }

@@ -26,7 +26,7 @@ extension Controller {
 extension Draft {
     /// - Returns: whether the topic lacked replicas.
     fileprivate mutating func replicate(_ name: String, times wanted: Int) -> Bool {
-        guard let topic = image.topics[name] else { return false }
+        guard let topic = image.topics[name], !topic.isDiskless else { return false }
         let brokers = image.brokers.values.filter {
             $0.isUsable && image.mode(of: $0.id) != .leaving
         }

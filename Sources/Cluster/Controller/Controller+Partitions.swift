@@ -75,9 +75,7 @@ extension Draft {
         let replicas = try replicas(of: added, growth, factor: factor, after: topic)
         try checkRoom(for: added * TopicTable.partitionByteCount, isNew: true)
         try allowance.take(added)
-        for (number, brokers) in replicas.enumerated() {
-            addPartition(Int32(topic.partitions.count + number), of: topic.id, on: brokers)
-        }
+        addPartitions(on: replicas, areChosen: growth.assignments != nil, to: topic.id)
     }
 
     private func addedPartitions(

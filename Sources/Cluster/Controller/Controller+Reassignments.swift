@@ -45,6 +45,10 @@ extension Draft {
         _ move: Controller.Move, _ allowsReplicationFactorChange: Bool
     ) throws(ClusterError) {
         let (topic, partition) = try find(move.partition)
+        guard partition.diskless == nil else {
+            let key = PartitionKey(topic: topic.id, partition: move.partition.partition.rawValue)
+            return try reassign(diskless: key, partition, to: move.replicas)
+        }
         guard let target = move.replicas else {
             return try cancel(move.partition, topic, partition)
         }

@@ -20,7 +20,7 @@ extension Controller {
         }[...]
         _ = try decideInPieces(now: now) { draft in
             draft.endOpenTransaction()
-            while draft.room > 2, let key = rest.popFirst() {
+            while draft.room > 4, let key = rest.popFirst() {
                 draft.noteRestore(of: key, in: epoch)
             }
             guard rest.isEmpty else { return true }
@@ -34,6 +34,7 @@ extension Controller {
 
 extension Draft {
     fileprivate mutating func noteRestore(of key: PartitionKey, in epoch: LeaderEpoch) {
+        endEpoch(of: key)
         guard var partition = image.partition(key) else { return }
         if image.clusterVersion >= 1 { partition.uncleanEpoch = epoch }
         if image.countsLosses { partition.lossCount += 1 }

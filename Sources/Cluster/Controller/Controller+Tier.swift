@@ -17,7 +17,10 @@ extension Controller {
 extension Draft {
     /// Names the cluster before the first topic is tiered.
     mutating func nameTier(before setting: String, is value: String?) {
-        if setting == "remote.storage.enable", value?.lowercased() == "true" { _ = nameTier() }
+        guard ["remote.storage.enable", TopicSettings.disklessName].contains(setting) else {
+            return
+        }
+        if value?.lowercased() == "true" { _ = nameTier() }
     }
 
     fileprivate mutating func nameTier() -> String {
@@ -43,6 +46,10 @@ extension Draft {
         }
         var next = before
         next.tier = TierPointer(pointer)
+        // The write-ahead logs no longer have what the tier has had once.
+        if before.diskless != nil, next.tier?.endOffset ?? .zero < before.tier?.endOffset ?? .zero {
+            return .invalidRequest
+        }
         do throws(ClusterError) {
             try change(index, of: topic, from: before, to: next)
         } catch {
@@ -51,9 +58,11 @@ extension Draft {
         return nil
     }
 
-    /// Rejects tiered storage for internal topics, because coordinators load them from the local disk.
+    /// Rejects tiered storage for internal topics with disks, because coordinators load those from the disk alone.
     func checkTiering(_ values: [String: String], of topic: String) throws(SettingError) {
-        guard TopicName.isInternal(topic), TopicConfiguration(overrides: values).remoteStorageEnable
+        guard TopicName.isInternal(topic),
+            TopicConfiguration(overrides: values).remoteStorageEnable,
+            !TopicSettings.isDiskless(values)
         else { return }
         throw .conflict(["remote.storage.enable"], "the internal topic \(topic) cannot be tiered")
     }

@@ -1,4 +1,4 @@
-import Bytes
+package import Bytes
 package import ClusterMetadata
 package import Configuration
 import KafkaMessages
@@ -33,6 +33,7 @@ package final class Controller: Sendable {
         var configuration: BrokerConfiguration
         var random: any RandomNumberGenerator & Sendable
         var disks = DiskReports()
+        var failingWriters: Set<Uuid> = []
     }
 
     /// The result of a decision, which takes effect when the image with ``offset`` is published.
@@ -91,6 +92,7 @@ package final class Controller: Sendable {
             state.image = image
             state.epoch = epoch
             state.disks = DiskReports()
+            state.failingWriters = []
         }
     }
 
@@ -98,6 +100,16 @@ package final class Controller: Sendable {
     package var diskReports: DiskReports { state.withLock { $0.disks } }
 
     func note(disksIn heartbeat: Heartbeat) { state.withLock { $0.disks.note(heartbeat) } }
+
+    /// The incarnations of the brokers that have told this controller that they cannot use the object store.
+    package var failingWriters: Set<Uuid> { state.withLock { $0.failingWriters } }
+
+    func note(writer incarnation: Uuid, isFailing: Bool) {
+        state.withLock { state in
+            state.failingWriters.remove(incarnation)
+            if isFailing { state.failingWriters.insert(incarnation) }
+        }
+    }
 
     /// Decides no more.
     package func resign() {
@@ -136,6 +148,7 @@ package final class Controller: Sendable {
             nextOffset: quorum.nextOffset, memory: memory, allowance: allowance,
             random: state.random)
         draft.disks = state.disks
+        draft.failingWriters = state.failingWriters
         let value = body(&draft)
         state.random = draft.random
         guard !draft.records.isEmpty else {
@@ -177,6 +190,7 @@ package struct Draft {
     var allowance: MutationAllowance
     var random: any RandomNumberGenerator & Sendable
     fileprivate(set) var disks = DiskReports()
+    fileprivate(set) var failingWriters: Set<Uuid> = []
     private(set) var records: [MetadataRecord] = []
 
     /// More records than this are not appended as one batch (Kafka's own bound).

@@ -81,7 +81,8 @@ extension Draft {
     ///
     /// - Returns: whether there was more than fits.
     mutating func electMissingLeaders() -> Bool {
-        changePartitions(elections()) { partition, election in
+        if arrangeDiskless() { return true }
+        return changePartitions(elections()) { partition, election in
             partition.hasLeader ? nil : election.result(of: partition, from: partition)
         }
     }
@@ -170,7 +171,7 @@ extension Draft {
         _ elections: (TopicImage) -> LeaderElection, reserving reserved: Int = 0,
         _ change: (PartitionKey, PartitionImage, LeaderElection) -> PartitionImage?
     ) -> Bool {
-        for topic in image.topics.all.sorted(by: { $0.id < $1.id }) {
+        for topic in image.topics.all.sorted(by: { $0.id < $1.id }) where !topic.isDiskless {
             let election = elections(topic)
             for (index, partition) in topic.partitions.enumerated() {
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))

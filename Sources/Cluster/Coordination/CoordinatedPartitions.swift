@@ -99,7 +99,7 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
             return (dropped, taken)
         }
         for partition in dropped { partition.close() }
-        for partition in taken where !partition.serveIfEmpty() {
+        for partition in taken where partition.replica.awaitsReplay || !partition.serveIfEmpty() {
             state.withLock { $0.toLoad.append(AwaitedLoad(partition: partition)) }
         }
     }
@@ -118,7 +118,11 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
     // MARK: Loading
 
     /// Whether a partition waits for its first load attempt.
-    package var mustLoad: Bool { state.withLock { $0.toLoad.contains { $0.attempts == 0 } } }
+    package var mustLoad: Bool {
+        state.withLock { $0.toLoad }.contains {
+            $0.attempts == 0 && !$0.partition.replica.awaitsReplay
+        }
+    }
 
     /// Loads the partitions that are due; until then, their clients are told that the coordinator is loading.
     ///
@@ -135,6 +139,10 @@ extension CoordinatedPartitions where Partition: CoordinatedPartition {
     }
 
     private func load(_ awaited: AwaitedLoad, _ now: Instant) -> LoadResult? {
+        guard !awaited.partition.replica.awaitsReplay else {
+            if !awaited.partition.isClosed { state.withLock { $0.toLoad.append(awaited) } }
+            return nil
+        }
         var awaited = awaited
         let failed = awaited.failure
         do throws(LoadFailure) {

@@ -36,12 +36,16 @@ extension Replica {
         _ body: (FileSlice, Offset) throws(LoadFailure) -> Offset
     ) throws(LoadFailure) -> Offset {
         var next = status.startOffset
+        let preloaded: (slices: [FileSlice], end: Offset) = takePreloaded()
+        for slice in preloaded.slices { next = try body(slice, next) }
+        next = max(next, preloaded.end)
         var request = ReadRequest()
         request.replicaID = -2
         request.maxBytes = 1 << 20
         while true {
             let result = read(at: next, request)
             if let error = result.error { throw .unreadable(error) }
+            if result.awaitsTier { throw .unreadable(.awaitsTier) }
             guard let slice = result.slice else { return next }
             next = try body(slice, next)
         }

@@ -3,7 +3,7 @@ package import KafkaMessages
 
 /// A record of the metadata log: one fact about the cluster.
 ///
-/// Kafka's schemas and numbers: all that Kafka 4.2 writes, and ours for tables. A type that came later is refused when it
+/// Kafka's schemas and numbers: all that Kafka 4.2 writes, and ours for tables and WALs. A type that came later is refused when it
 /// is read, so that no fact is lost in the next snapshot. A new type therefore needs a feature level.
 ///
 /// Begin a new type in `records_kraft_metadata.txt`, with a number from 10000 on, and with a case here. The compiler
@@ -38,6 +38,8 @@ package enum MetadataRecord: Sendable {
     case noOp(NoOpRecord)
     case lakeTable(LakeTableRecord)
     case removeLakeTable(RemoveLakeTableRecord)
+    case wal(WalRecord)
+    case removeWal(RemoveWalRecord)
 }
 
 extension MetadataRecord {
@@ -74,6 +76,8 @@ extension MetadataRecord {
         case .noOp(let record): (record, 0)
         case .lakeTable(let record): (record, 0)
         case .removeLakeTable(let record): (record, 0)
+        case .wal(let record): (record, 0)
+        case .removeWal(let record): (record, 0)
         }
     }
 
@@ -91,6 +95,7 @@ extension MetadataRecord {
         Decoder(delegationToken), Decoder(removeDelegationToken), Decoder(clearEligibleLeaders),
         Decoder(zooKeeperMigration), Decoder(beginTransaction), Decoder(endTransaction),
         Decoder(abortTransaction), Decoder(noOp), Decoder(lakeTable), Decoder(removeLakeTable),
+        Decoder(wal), Decoder(removeWal),
     ]
 
     /// Writes the record as the value of a log record.

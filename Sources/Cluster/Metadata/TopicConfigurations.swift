@@ -16,7 +16,7 @@ package struct TopicConfigurations {
         common = TopicConfiguration(overrides: [:], broker: layers)
     }
 
-    /// What holds for a topic; the brokers' own topics are always synced.
+    /// What holds for a topic; the brokers' own topics are synced unless they are diskless.
     package subscript(topic: TopicImage) -> TopicConfiguration {
         resolve(image.overrides(of: .topic(topic.name)), of: topic)
     }
@@ -33,7 +33,7 @@ package struct TopicConfigurations {
         var configuration =
             overrides.isEmpty
             ? common : TopicConfiguration(overrides: overrides, broker: layers)
-        if topic.isInternal { configuration.durability = .sync }
+        if topic.isInternal, !configuration.isDiskless { configuration.durability = .sync }
         return configuration
     }
 }

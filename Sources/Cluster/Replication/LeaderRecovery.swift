@@ -105,5 +105,5 @@ extension Replica.State {
     }
 
     /// Whether these markers are on the disk.
-    var hasRecovered: Bool { !recovery.isPending && syncedEnd >= recovery.end }
+    var hasRecovered: Bool { !recovery.isPending && durableEnd >= recovery.end }
 }

@@ -1,3 +1,4 @@
+import Configuration
 package import KafkaProtocol
 package import LogEngine
 import Syscalls
@@ -20,7 +21,7 @@ extension Replica {
     @discardableResult
     package func checkpoint() -> CheckpointRow? {
         let (checkpoint, sync) = state.withLock { state in
-            let checkpoint = state.isOnline ? state.log?.takeCheckpoint() : nil
+            let checkpoint = state.isOnline && state.wal == nil ? state.log?.takeCheckpoint() : nil
             state.isBeingWritten = checkpoint != nil
             return (checkpoint, state.takeSyncRequest())
         }
@@ -62,6 +63,7 @@ extension Replica.State {
     /// for a torn tail, and truncate everything after it (ST9).
     func checkpointRow(of partition: TopicPartition) -> Replica.CheckpointRow? {
         if case .deleted = service { return nil }
+        guard !configuration.isDiskless else { return nil }
         if let unopened {
             return .init(
                 partition: partition, recoveryPoint: unopened.recoveryPoint,

@@ -14,9 +14,11 @@ extension Replica {
     package func deleteRecords(before offset: Offset?) throws(ReplicaError) -> Offset {
         let (start, loops) = try state.withLock { state throws(ReplicaError) in
             try state.checkLeading()
+            try state.checkWal(isOfClient: false)
             try state.raiseStart(to: offset ?? state.highWatermark)
             return (state.startOffset, state.takeWatchers())
         }
+        requestSync()
         tell(loops)
         return start
     }
@@ -66,6 +68,7 @@ extension Replica {
 
     /// Takes the replica out of service for ever: its topic was deleted.
     package func endService() {
+        if configuration.isDiskless { resign() }
         let loops = state.withLock { state in
             state.service = .deleted
             state.log?.abandon()
@@ -101,6 +104,8 @@ extension Replica.State {
     /// Deletes the records before an offset, also those that only the object store has.
     mutating func deleteRecords(before offset: Offset, of log: PartitionLog) throws(ReplicaError) {
         tier?.deletedBefore = offset
+        // The tier must get every segment of a diskless log, because only it remembers the log's end and producers.
+        guard !configuration.isDiskless else { return }
         do throws(LogError) {
             try log.raiseStart(to: min(offset, log.endOffset))
         } catch {
@@ -110,7 +115,10 @@ extension Replica.State {
     }
 
     fileprivate func isStartDurable(at offset: Offset) -> Bool {
-        durableStart >= offset && inSync.haveDeleted(before: offset)
+        if let wal {
+            return offset <= startOffset && min(offset, recordedStart) <= wal.confirmed.start
+        }
+        return durableStart >= offset && inSync.haveDeleted(before: offset)
     }
 
     fileprivate mutating func raiseStart(to goal: Offset) throws(ReplicaError) {

@@ -18,6 +18,8 @@ package struct AppendedBatch: Sendable, Equatable {
     package let logStartOffset: Offset
     /// Whether acks=all may be answered as soon as it is written: the topic does not wait for disks.
     package let isCommittedOnceWritten: Bool
+    /// Whether acks=1 must wait for the commit too, because the leader's disk is only a cache.
+    package var isOnlyCached: Bool = false
 }
 
 /// The leader's append path.
@@ -135,6 +137,7 @@ extension Replica.State {
         transaction: TransactionalAppend?, mayHold: Bool = false, admitsUnknown: Bool = true
     ) throws(ReplicaError) -> AppendedBatch {
         try checkLeading()
+        if configuration.isDiskless { try checkWal(isOfClient: origin == .client) }
         if configuration.isMirror { return try leadMirror(origin) }
         if origin == .client { try checkOpen(isTransactional: header.isTransactional) }
         guard requiredAcks != -1 || inSync.members.count >= minInsyncReplicas else {
@@ -155,7 +158,8 @@ extension Replica.State {
                 baseOffset: appended.baseOffset, end: appended.end, leaderEpoch: leaderEpoch,
                 logAppendTime: appended.logAppendTime, logStartOffset: startOffset,
                 isCommittedOnceWritten: configuration.durability == .async && inSync.isAlone
-                    && inSync.members.count >= minInsyncReplicas)
+                    && inSync.members.count >= minInsyncReplicas && !configuration.isDiskless,
+                isOnlyCached: configuration.isDiskless)
         } catch {
             note(error)
             throw .log(error)

@@ -121,7 +121,7 @@ private struct LookupSnapshot: Sendable {
             return FoundOffset(
                 offset: start, timestamp: .none, leaderEpoch: epochs?.epoch(at: start) ?? epoch)
         case .earliestLocal:
-            let start = view?.startOffset ?? start
+            let start = max(view?.startOffset ?? start, start)
             return FoundOffset(
                 offset: start, timestamp: .none, leaderEpoch: epochs?.epoch(at: start) ?? epoch)
         case .latestTiered: return tier.latest

@@ -38,7 +38,8 @@ extension Replica {
                 return EpochBeginning(
                     loops: isChanged ? loops + state.takeFollowerWatchers() : loops)
             }
-            return state.begin(image.leaderEpoch, under: image.leader, on: broker)
+            let mustReplay: Bool = image.diskless != nil && image.leaderEpoch.rawValue > 0
+            return state.begin(image.leaderEpoch, under: mustReplay ? -1 : image.leader, on: broker)
         }
         return carryOut(beginning)
     }
@@ -99,7 +100,7 @@ extension Replica.State {
     }
 
     /// Begins an epoch as its leader, at the present end of the log.
-    fileprivate mutating func lead(in epoch: LeaderEpoch) -> [LoopWatch] {
+    mutating func lead(in epoch: LeaderEpoch) -> [LoopWatch] {
         hasSuccessor = false
         log?.assignEpoch(epoch)
         log?.forgetVerifications()
@@ -142,9 +143,13 @@ extension Replica {
     package func applyRetention(now: Timestamp) -> Bool {
         assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         let ground = state.withLock { state in
-            state.isOnline && state.hasPast
+            state.isOnline && state.hasPast && (state.wal == nil || state.isLeading)
                 ? state.log.map {
-                    ($0.view(), $0.configuration.retentionMs, state.replacedEnd, state.deletableEnd)
+                    (
+                        $0.view(), $0.configuration.retentionMs,
+                        max(state.replacedEnd, state.wal?.evictable.now ?? .zero),
+                        state.deletableEnd
+                    )
                 }
                 : nil
         }
@@ -193,6 +198,11 @@ extension Replica {
     package func close() -> Bool {
         assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         return state.withLock { state in
+            // The next start discards the cache of a diskless partition.
+            guard !state.configuration.isDiskless else {
+                state.log?.abandon()
+                return true
+            }
             guard let log = state.log else { return state.isOnline }
             guard state.isOnline else { return false }
             guard state.extent != state.opened || log.isDirty || log.recoveryPoint < log.endOffset

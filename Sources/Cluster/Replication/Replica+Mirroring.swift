@@ -61,6 +61,7 @@ extension Replica.State {
     ) throws(ReplicaError) {
         guard configuration.isMirror else { throw .policyViolation }
         try checkOpen(isTransactional: false)
+        try checkWal(isOfClient: true)
         guard inSync.members.count >= minInsyncReplicas else { throw .notEnoughReplicas }
         guard let log else { throw .log(.outOfService) }
         usage.begin()
@@ -112,6 +113,8 @@ extension Replica.State {
         appended.records += Int64(header.recordCount)
         appended.bytes += Int64(header.byteCount)
         // The other cluster has deleted what lies before.
-        if isFirst { try log.raiseStart(to: header.baseOffset) }
+        guard isFirst else { return }
+        try log.raiseStart(to: header.baseOffset)
+        if configuration.isDiskless { recordedStart = header.baseOffset }
     }
 }

@@ -117,10 +117,12 @@ extension Replica {
             guard state.isOnline, state.isLeading, state.leaderEpoch == batch.leaderEpoch else {
                 return .lost
             }
-            guard state.highWatermark < batch.end || state.syncedEnd < batch.end else {
+            guard state.highWatermark < batch.end || state.durableEnd < batch.end else {
                 return .durable
             }
-            state.durableGoal = min(state.durableGoal ?? batch.end, batch.end)
+            if state.wal == nil {
+                state.durableGoal = min(state.durableGoal ?? batch.end, batch.end)
+            }
             if let mailbox { state.watch(mailbox) }
             return .underWay
         }

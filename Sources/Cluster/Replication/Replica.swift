@@ -31,6 +31,7 @@ package import Syscalls
 /// - `Replica+Moving`: another data directory
 /// - `Replica+Deletion`: deletion of records, and of the topic
 /// - the folder `Tier`: what the object store holds; how a service fills it
+/// - the folder `Diskless`: a write-ahead log in the object store takes the place of disks and followers
 package final class Replica: Sendable {
     package let topicID: Uuid
     package let partition: TopicPartition
@@ -54,6 +55,8 @@ package final class Replica: Sendable {
         var unopened: LogHistory?
         /// The partition's part in the object store; nil where it has none.
         var tier: ReplicaTier? { didSet { if tier?.log == nil { usage.begin() } } }
+        /// Nil unless the partition is diskless.
+        var wal: ReplicaWal?
         /// Records before it were deleted, as the checkpoint says or clients have asked for since.
         var recordedStart = Offset.zero
         /// The position of the last hold on records; nil before the first.
@@ -232,7 +235,7 @@ package final class Replica: Sendable {
         package let endOffset: Offset
         package let highWatermark: Offset
         package let lastStableOffset: Offset
-        /// All records before it are on the disk.
+        /// All records before it are on the disk, or in the object store if the partition is diskless.
         package let syncedEnd: Offset
         /// All before it is on the disk, and the next start need not look through it.
         package let recoveryPoint: Offset
@@ -257,7 +260,7 @@ package final class Replica: Sendable {
                 leaderEpoch: state.leaderEpoch, startOffset: state.startOffset,
                 endOffset: state.endOffset, highWatermark: state.highWatermark,
                 lastStableOffset: state.lastStableOffset,
-                syncedEnd: state.syncedEnd, recoveryPoint: state.log?.recoveryPoint ?? .zero,
+                syncedEnd: state.durableEnd, recoveryPoint: state.log?.recoveryPoint ?? .zero,
                 byteCount: Int64(state.log?.size ?? 0), appended: state.appended)
         }
     }
@@ -267,7 +270,8 @@ extension Replica.State {
     /// Where the partition begins: perhaps in the object store.
     var startOffset: Offset {
         guard let log else { return unopened?.logStart ?? .zero }
-        return tier?.startOffset(before: log.startOffset) ?? log.startOffset
+        let start: Offset = tier?.startOffset(before: log.startOffset) ?? log.startOffset
+        return configuration.isDiskless ? max(start, recordedStart) : start
     }
 
     /// The end of what may be told of: the log's own, but for what it holds.
@@ -299,8 +303,11 @@ extension Replica.State {
 
     /// The end of what this broker may count as replicated to itself.
     var acknowledgedEnd: Offset {
-        configuration.durability == .sync ? syncedEnd : endOffset
+        configuration.durability == .sync || configuration.isDiskless ? durableEnd : endOffset
     }
+
+    /// The records before this offset survive the end of this process.
+    var durableEnd: Offset { configuration.isDiskless ? wal?.confirmed.end ?? .zero : syncedEnd }
 
     /// Moves the high watermark to what all brokers of the in-sync set have.
     ///
@@ -356,6 +363,8 @@ extension Replica.State {
 
     /// Refuses where the log cannot be used.
     func checkService() throws(ReplicaError) {
+        // A diskless replica that does not lead knows nothing, and its end does not mean that of its topic.
+        if configuration.isDiskless, !isLeading { throw .notLeader(leader: -1, epoch: leaderEpoch) }
         switch service {
         case .online: return
         case .failed(let error), .interrupted(let error): throw .log(error)

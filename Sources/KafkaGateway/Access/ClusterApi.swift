@@ -48,6 +48,7 @@ extension AllocateProducerIds: ClusterApi {}
 extension AlterLakeTable: ClusterApi {}
 extension AlterPartition: ClusterApi {}
 extension AlterPartitionReassignments: ClusterApi {}
+extension AlterWal: ClusterApi {}
 extension AssignReplicasToDirs: ClusterApi {}
 extension BeginQuorumEpoch: ClusterApi {}
 extension BrokerHeartbeat: ClusterApi {}
@@ -80,6 +81,7 @@ extension AllocateProducerIdsResponse: CodedResponse {}
 extension AlterLakeTableResponse: CodedResponse {}
 extension AlterPartitionReassignmentsResponse: CodedResponse {}
 extension AlterPartitionResponse: CodedResponse {}
+extension AlterWalResponse: CodedResponse {}
 extension AskRegistryResponse: CodedResponse {}
 extension AssignReplicasToDirsResponse: CodedResponse {}
 extension BeginQuorumEpochResponse: CodedResponse {}

@@ -17,6 +17,8 @@ enum ChecksummedFrame {
         case details = 0x5344
         /// `SC`
         case catalog = 0x5343
+        /// `SW`
+        case walIndex = 0x5357
     }
 
     private static let headerByteCount = 8

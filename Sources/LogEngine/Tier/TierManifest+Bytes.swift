@@ -7,12 +7,14 @@ import LogEngine
 /// Without pages it has version 1, which every build reads.
 extension TierManifest {
     private static let pagedVersion: UInt16 = 2
+    private static let producersVersion: UInt16 = 3
     private static let rowByteCount = 78
 
     /// What the object holds.
     package func bytes(for folder: TierFolder) -> [UInt8] {
+        let version: UInt16 = pages.isEmpty ? 1 : Self.pagedVersion
         var writer = ChecksummedFrame.writer(
-            .manifest, version: pages.isEmpty ? 1 : Self.pagedVersion,
+            .manifest, version: producers.isEmpty ? version : Self.producersVersion,
             capacity: 64 + (pages.count + segments.count) * Self.rowByteCount)
         writer.write(folder.topicID)
         writer.write(folder.partition.rawValue)
@@ -29,6 +31,7 @@ extension TierManifest {
         }
         writer.write(Int32(segments.count))
         for segment in segments { segment.write(to: &writer) }
+        writer.write(producers)
         return ChecksummedFrame.seal(writer)
     }
 
@@ -36,7 +39,8 @@ extension TierManifest {
     package init?(_ bytes: [UInt8], of folder: TierFolder) {
         let span = unsafe bytes.span.bytes
         var reader = ByteReader(span)
-        let version = ChecksummedFrame.open(.manifest, upTo: Self.pagedVersion, &reader, of: span)
+        let version = ChecksummedFrame.open(
+            .manifest, upTo: Self.producersVersion, &reader, of: span)
         guard reader.readUuid() == folder.topicID, reader.read() == folder.partition.rawValue
         else { return nil }
         let end = Offset(rawValue: reader.read())
@@ -66,11 +70,13 @@ extension TierManifest {
             segments.append(segment)
             next = segment.endOffset
         }
-        guard !reader.failed, reader.remaining == 0, next ?? end == end,
+        guard !reader.failed, reader.remaining == 0 || version == Self.producersVersion,
+            next ?? end == end,
             pages.isEmpty || !segments.isEmpty
         else { return nil }
         self.init(
             pages: pages, segments: segments, epochs: epochs, endOffset: end < .zero ? nil : end,
             cleanedTo: cleanedTo)
+        producers = bytes.suffix(reader.remaining)
     }
 }

@@ -25,6 +25,8 @@ package struct TierManifest: Sendable, Equatable {
     package private(set) var endOffset: Offset?
     /// All records before it were compacted.
     package private(set) var cleanedTo = Offset.zero
+    /// The snapshot of the producers at the end, if the partition is diskless and all its segments have expired.
+    var producers: [UInt8] = []
 
     init(
         pages: [ManifestPage] = [], segments: [TieredSegment] = [],

@@ -133,6 +133,15 @@ package struct TierObjects: Sendable {
         }
     }
 
+    /// Reads what is known of the producers at the end of a manifest; nil if that has expired.
+    package func producers(atEndOf manifest: TierManifest) throws(ObjectStoreError)
+        -> ProducerStates?
+    {
+        var snapshot: [UInt8] = manifest.producers
+        if let last = manifest.segments.last { snapshot = try details(of: last).producers }
+        return manifest.endOffset.flatMap { ProducerStates(snapshot: snapshot, end: $0) }
+    }
+
     // MARK: Segments
 
     /// Checks a segment's size and the checksum of its details, and with `wholly` that of each

@@ -124,6 +124,15 @@ package struct TierRound: Sendable {
                 configuration, byteCount: byteCount, startOffset: startOffset, keepingFrom: kept,
                 now: now)
             try manifest.expire(by: retention, log.contents(of:))
+            // No disk remembers the producers of a diskless partition, and they may repeat an expired batch.
+            if configuration.isDiskless, manifest.segments.isEmpty, let last = before?.segments.last
+            {
+                do throws(ObjectStoreError) {
+                    manifest.producers = try log.objects.details(of: last).producers
+                } catch {
+                    guard error.isLoss else { throw error }
+                }
+            }
         }
         if let pointer, manifest != before || hasUpload(after: manifest.endOffset) {
             try checkStore(has: pointer, orElse: before?.segments.last)
@@ -209,11 +218,8 @@ package struct TierRound: Sendable {
         _ throttle: @escaping @Sendable (Int) -> Bool
     ) throws(TierFailure) {
         guard hasUpload(after: manifest.endOffset) else { return }
-        var producers: ProducerStates?
-        if let last = manifest.segments.last {
-            producers = try TierFailure.ofStore { () throws(ObjectStoreError) in
-                try log.producers(atEndOf: last)
-            }
+        var producers = try TierFailure.ofStore { [manifest] () throws(ObjectStoreError) in
+            try log.objects.producers(atEndOf: manifest)
         }
         producers?.expire(after: producerExpirationMs, now: now)
         var byteCount = 0

@@ -120,6 +120,8 @@ struct Balancer: Sendable {
         var keys: [PartitionKey] = []
         var partitions: [ClusterLayout.Partition] = []
         image.forEachPartition { topic, key, state in
+            // The controller spreads diskless leaders itself.
+            guard state.diskless == nil else { return }
             let (size, load) = reports.partitions[key] ?? (-1, PartitionLoad())
             var partition = ClusterLayout.Partition(
                 TopicPartition(topic: topic, partition: PartitionIndex(rawValue: key.partition)),

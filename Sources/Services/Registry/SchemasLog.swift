@@ -76,20 +76,29 @@ struct SchemasLog {
         if position.topicId == topicID {
             request.lastFetchedEpoch = LeaderEpoch(rawValue: position.lastEpoch)
             let result = replica.read(at: Offset(rawValue: position.nextOffset), request)
-            if result.continues(position) { return try page(of: result, isFirst: false) }
+            // It is asked after the read, so that it covers the tombstones that the read has missed.
+            let purged: Offset = replica.uncompactedStarts.tombstones
+            if result.continues(position, purgedBefore: purged.rawValue) {
+                return try page(of: result, isFirst: false, purgedBefore: purged)
+            }
         }
         request.lastFetchedEpoch = .none
-        return try page(of: replica.read(at: replica.status.startOffset, request), isFirst: true)
+        let purged: Offset = replica.uncompactedStarts.tombstones
+        return try page(
+            of: replica.read(at: replica.status.startOffset, request), isFirst: true,
+            purgedBefore: purged)
     }
 
-    private func page(of result: ReadResult, isFirst: Bool) throws(RegistryFailure) -> LogPage {
+    private func page(of result: ReadResult, isFirst: Bool, purgedBefore purged: Offset)
+        throws(RegistryFailure) -> LogPage
+    {
         if let error = result.error { throw RegistryFailure(error) }
         if result.awaitsTier { throw RegistryFailure(.awaitsTier) }
         var page = LogPage()
         page.topicId = topicID
         page.isFirst = isFirst
         page.startOffset = result.logStartOffset.rawValue
-        page.purgeEnd = result.purge.end.rawValue
+        page.purgeEnd = purged.rawValue
         page.committedEnd = result.highWatermark.rawValue
         do throws(Errno) {
             page.batches = try CommittedPage(result).bytes
@@ -105,12 +114,11 @@ extension ReadResult {
     ///
     /// It cannot if the log has lost records that the reader has applied, or has purged tombstones that it has not
     /// read.
-    fileprivate func continues(_ position: LogPosition) -> Bool {
+    fileprivate func continues(_ position: LogPosition, purgedBefore purged: Int64) -> Bool {
         switch error {
         case .unknownLastFetchedEpoch?, .log(.outOfRange)?: return false
         case _?: return true
         case nil:
-            let purged = purge.end.rawValue
             return divergingEpoch == nil && logStartOffset.rawValue == position.startOffset
                 && (purged <= position.nextOffset || purged == position.purgeEnd)
         }

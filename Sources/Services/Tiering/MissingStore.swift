@@ -35,6 +35,7 @@ final class MissingStore: Service {
 extension MetadataImage {
     /// Whether the object store has records of any partition.
     fileprivate var hasTieredPartitions: Bool {
-        tierName != nil && topics.all.contains { $0.partitions.contains { $0.tier != nil } }
+        tierName != nil
+            && topics.all.contains { $0.isDiskless || $0.partitions.contains { $0.tier != nil } }
     }
 }

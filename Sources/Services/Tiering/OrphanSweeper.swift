@@ -1,3 +1,4 @@
+import Bytes
 import ClusterBroker
 import ClusterController
 import ClusterMetadata
@@ -95,7 +96,9 @@ final class OrphanSweeper: Sendable {
         let givesUp = jobs.configuration.inheritedClusters.contains { $0.contains("@") }
         let isOwn = cluster == broker.image.tierName
         let unknown = isOwn && !givesUp ? UnknownUploads(in: tier.store, starts: starts.known) : nil
-        let result = try sweep.pass(at: now) { keys throws(ObjectStoreError) in
+        let result = try sweep.pass(at: now) { key in
+            WalFolder(of: cluster).object(at: key) != nil
+        } references: { keys throws(ObjectStoreError) in
             try references(to: keys, of: cluster, on: broker, others, unknown, isAlone)
         }
         if let unknown {
@@ -125,7 +128,12 @@ final class OrphanSweeper: Sendable {
         else { throw .unavailable("this node is not the cluster's only controller any more") }
         var used: Set<String> = []
         var partitions: [TierFolder: [String]] = [:]
+        let needed: [Uuid: Int64] = image.firstNeededObjects
         for key in keys {
+            if let (wal, number) = WalFolder(of: cluster).object(at: key) {
+                if number >= needed[wal] ?? .max { used.insert(key) }
+                continue
+            }
             let folder = TierObjectName(key).map {
                 TierFolder(cluster: name, topicID: $0.topicID, partition: $0.partition)
             }

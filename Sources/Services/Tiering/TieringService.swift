@@ -87,6 +87,13 @@ package final class TieringService: Service {
                 }
                 compactor.compact(on: broker, now: round.trustedTime)
             },
+            // What the tier lacks of a diskless partition fills the cache and slows a failover down.
+            PeriodicTask(everyMs: 1000) { [self] round in
+                guard broker.image.usesWals else { return }
+                for replica in broker.replicas.inUse where replica.configuration.isDiskless {
+                    uploader.proceed(with: TieredPartition(replica), on: broker, round)
+                }
+            },
             PeriodicTask(everyMs: OrphanSweep.intervalMs) { [self] round in
                 history.sweep(at: round.trustedTime)
             },

@@ -81,6 +81,10 @@ package struct MonitoredStore: ObjectStore {
 
     package func delete(_ keys: [String]) throws(ObjectStoreError) { try store.delete(keys) }
 
+    package func deleteInAnyOrder(_ keys: [String]) throws(ObjectStoreError) {
+        try store.deleteInAnyOrder(keys)
+    }
+
     package func deleteUploads(
         under prefix: String, before time: Timestamp
     ) throws(ObjectStoreError) {

@@ -24,3 +24,11 @@ package enum ObjectKey {
         guard isValid(key) else { throw .refused("the key \(key) is not valid") }
     }
 }
+
+extension ObjectKey {
+    /// Writes a number that is not negative with 20 digits, so that a list has the keys in the order of their numbers.
+    package static func digits(_ number: Int64) -> String {
+        let digits: String = String(number)
+        return String(repeating: "0", count: 20 - digits.utf8.count) + digits
+    }
+}

@@ -7,7 +7,7 @@ package import Syscalls
 package protocol ObjectStore: Sendable {
     /// Stores an object whole.
     ///
-    /// After an error the object may exist, not exist, or appear later: the caller never uses a key twice.
+    /// After an error the object may exist, not exist, or appear later: a key never gets other bytes.
     func put(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError)
 
     /// Stores an object, and has the store show its size or its hash: an upload that is reported as done may have failed.
@@ -16,7 +16,7 @@ package protocol ObjectStore: Sendable {
     /// Returns all bytes of the range.
     func read(_ key: String, in range: Range<Int>) throws(ObjectStoreError) -> [UInt8]
 
-    /// Asks the store how many bytes an object has. Unlike a list, the answer is never out of date.
+    /// Asks the store how many bytes an object has.
     func size(of key: String) throws(ObjectStoreError) -> Int
 
     /// Deletes objects. Objects that do not exist are no error.
@@ -29,7 +29,7 @@ package protocol ObjectStore: Sendable {
 
     /// Returns the objects whose keys begin with `prefix`, at most 1,000, in the order of the bytes of their keys.
     ///
-    /// Only keys after `key` are returned. Recent changes may be missing, so no decision about records rests on it.
+    /// Only keys after `key` are returned. Every finished write must be there, because diskless topics rely on it.
     func list(_ prefix: String, after key: String?) throws(ObjectStoreError) -> [StoredObject]
 
     /// Returns all objects whose keys begin with `prefix`, in the order of their keys.
@@ -52,6 +52,17 @@ extension ObjectStore {
     package func putAndCheck(_ key: String, _ body: any ObjectBody) throws(ObjectStoreError) {
         try put(key, body)
         try check(key, hasSize: body.count)
+    }
+
+    /// Asks whether an object exists.
+    package func has(_ key: String) throws(ObjectStoreError) -> Bool {
+        do throws(ObjectStoreError) {
+            _ = try size(of: key)
+            return true
+        } catch {
+            guard error == .notFound else { throw error }
+            return false
+        }
     }
 
     func check(_ key: String, hasSize count: Int) throws(ObjectStoreError) {

@@ -42,8 +42,12 @@ package struct OrphanSweep: Sendable {
     ///
     /// `references` must return each of the given keys that it cannot prove to be an orphan. If it
     /// throws, or the store cannot list, the pass ends, and the remaining objects need two more passes.
+    ///
+    /// Orphans for which `isFinal` holds never get a reference again. There may be millions, so they are deleted in
+    /// the first pass, a page at a time.
     package mutating func pass(
-        at now: Timestamp, references: ([String]) throws(ObjectStoreError) -> Set<String>
+        at now: Timestamp, isFinal: (String) -> Bool = { _ in false },
+        references: ([String]) throws(ObjectStoreError) -> Set<String>
     ) throws(ObjectStoreError) -> Result {
         let limit = Timestamp(rawValue: now.rawValue - Self.graceMs)
         let before = suspects
@@ -54,9 +58,10 @@ package struct OrphanSweep: Sendable {
             last = end
             let old = page.filter { $0.modified < limit }.map(\.key)
             let used = old.isEmpty ? [] : try references(old)
-            for key in old where !used.contains(key) {
+            try delete(old.filter { !used.contains($0) && isFinal($0) }, &result)
+            for key in old where !used.contains(key) && !isFinal(key) {
                 if before.contains(key) {
-                    try delete(key, &result)
+                    try delete([key], &result)
                 } else if suspects.count < Self.maxSuspects {
                     suspects.insert(key)
                 }
@@ -70,14 +75,15 @@ package struct OrphanSweep: Sendable {
         return result
     }
 
-    /// Deletes an orphan.
+    /// Deletes orphans.
     ///
     /// If that fails, the object is not a suspect in the next pass, so that undeletable objects cannot
     /// crowd out the others.
-    private func delete(_ key: String, _ result: inout Result) throws(ObjectStoreError) {
+    private func delete(_ keys: [String], _ result: inout Result) throws(ObjectStoreError) {
+        guard let key = keys.first else { return }
         do throws(ObjectStoreError) {
-            try store.delete([key])
-            result.deleted += 1
+            try store.deleteInAnyOrder(keys)
+            result.deleted += keys.count
         } catch {
             result.note(error, at: key)
             // This throws if the whole store is unavailable.

@@ -24,6 +24,7 @@ package enum BrokerSettings {
         ("OpenTelemetry", otlp),
         ("Security", security),
         ("Tiered storage", tier + tiering),
+        ("Diskless topics", diskless),
         ("Tables", lake),
     ]
 

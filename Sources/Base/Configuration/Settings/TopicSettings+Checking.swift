@@ -57,6 +57,7 @@ extension TopicSettings {
             topic.maxCompactionLagMs, topic.minCompactionLagMs <= topic.maxCompactionLagMs)
         try check(topic.validation)
         try checkChanges(overrides, topic)
+        try checkDiskless(overrides, replacing: previous, topic)
         try checkLake(overrides, replacing: previous ?? [:], broker: broker)
         if topic.remoteStorageEnable {
             try checkTiering(topic, isOffered: broker.isTieringEnabled)
@@ -68,7 +69,7 @@ extension TopicSettings {
     private static func checkTiering(
         _ topic: TopicConfiguration, isOffered: Bool
     ) throws(SettingError) {
-        let enable = "remote.storage.enable"
+        let enable = topic.isDiskless ? disklessName : "remote.storage.enable"
         guard isOffered else {
             throw .conflict(
                 [enable],

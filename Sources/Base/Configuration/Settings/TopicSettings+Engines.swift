@@ -26,7 +26,11 @@ extension TopicSettings {
 
     /// The default that a topic's other settings give to a setting; it wins over the broker's.
     static func implied(_ name: String, by overrides: [String: String]) -> String? {
-        name == "min.compaction.lag.ms" && keepsChanges(overrides) ? "86400000" : nil
+        switch name {
+        case "min.compaction.lag.ms" where keepsChanges(overrides): "86400000"
+        case "remote.storage.enable" where isDiskless(overrides): "true"
+        default: nil
+        }
     }
 
     /// Retention would remove rows without a change that says so.

@@ -6,7 +6,7 @@ package enum TopicSettings {
     package static let all: [Setting] =
         [
             segments, retention, messages, validation, replication, tiering, lake, queues, lookups,
-            engines,
+            engines, diskless,
         ]
         .flatMap { $0 }
 

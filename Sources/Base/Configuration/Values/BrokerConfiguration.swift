@@ -60,6 +60,7 @@ package struct BrokerConfiguration: Sendable, Equatable {
     package var transactions: TransactionConfiguration
     package var shares: ShareConfiguration
     package var tokens: TokenConfiguration
+    package var diskless: DisklessConfiguration
     /// Where old segments go; nil without tiered storage.
     @Indirect package var tier: TierConfiguration?
     @Indirect package var lake = LakeConfiguration()
@@ -107,5 +108,6 @@ package struct BrokerConfiguration: Sendable, Equatable {
         transactions = TransactionConfiguration(values)
         shares = ShareConfiguration(values)
         tokens = TokenConfiguration(values)
+        diskless = DisklessConfiguration(values)
     }
 }

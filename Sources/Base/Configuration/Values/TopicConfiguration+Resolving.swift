@@ -15,6 +15,7 @@ extension TopicConfiguration {
                 break
             }
         }
+        if isDiskless { durability = .async }
     }
 
     /// Sets one setting from its text; returns false, changing nothing, if the name or the text is invalid.
@@ -65,6 +66,7 @@ extension TopicConfiguration {
         case "local.retention.bytes": localRetentionBytes = number(text)
         case "remote.log.copy.disable": remoteLogCopyDisable = boolean(text) ?? false
         case "remote.log.delete.on.disable": remoteLogDeleteOnDisable = boolean(text) ?? false
+        case TopicSettings.disklessName: isDiskless = boolean(text) ?? false
         default: break
         }
         return true

@@ -50,6 +50,8 @@ package struct TopicConfiguration: Sendable, Equatable {
     package var localRetentionBytes: Int64 = -2
     package var remoteLogCopyDisable = false
     package var remoteLogDeleteOnDisable = false
+    /// Whether the broker's write-ahead log in the object store makes records durable, so that the disk is a cache.
+    package var isDiskless: Bool = false
 
     /// Nil unless the topic is also a table.
     package var table: TableConfiguration?

@@ -58,6 +58,9 @@ final class RetiredDirectories: Sendable {
                 partition != MetadataLog.partition
             {
                 let topic = image.topics[partition.topic]
+                if let topic, topic.isDiskless, try discardCache(of: partition, in: topic.id) {
+                    continue
+                }
                 let replicas = topic?.partition(partition.partition.rawValue)?.replicas
                 var owner = replicas?.contains(node) == true ? topic?.id : nil
                 if let id = owner, copies.stage(of: partition) == nil,
@@ -77,6 +80,14 @@ final class RetiredDirectories: Sendable {
             }
         }
         return setAside
+    }
+
+    /// Queues the files of a diskless partition for removal, unless they belong to another topic of its name.
+    private func discardCache(of partition: TopicPartition, in topic: Uuid) throws(Errno) -> Bool {
+        let bytes = try PartitionMetadata.read(from: partition.description, on: disk)
+        guard PartitionMetadata(text: bytes)?.topicID ?? topic == topic else { return false }
+        if let name = try moveAway(partition, of: topic, hadPast: false) { removeLater(name) }
+        return true
     }
 
     /// Whether the power went before the first sync of a log, and left records without the id of their topic.
@@ -192,6 +203,10 @@ final class RetiredDirectories: Sendable {
         } catch .noSuchFile {
             guard hadPast else { return nil }
             try disk.makeDirectory(name)
+        } catch .directoryNotEmpty, .fileExists {
+            // The partition has left this broker before, and that directory is not removed yet.
+            return try moveAway(
+                partition, of: Uuid(high: topic.high, low: topic.low &+ 1), hadPast: hadPast)
         }
         return name
     }

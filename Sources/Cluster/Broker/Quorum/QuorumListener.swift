@@ -66,6 +66,7 @@ final class QuorumListener: QuorumObserver {
     func quorumAdvanced() {
         core.member.note(leader: core.quorum.leaderID)
         core.publisher.publish()
+        for service in core.services { service.imageChanged(on: core) }
         standby.followVoters()
         admission.noteHistory()
         core.member.note(metadataOffset: core.image.offset)

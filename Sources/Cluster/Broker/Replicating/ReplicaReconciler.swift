@@ -75,8 +75,14 @@ final class ReplicaReconciler: Sendable {
     /// moved to other brokers.
     private func departing(with changes: ImageChanges, to image: MetadataImage) -> [Replica] {
         let moved = changes.topics.compactMap { image.topics[$0] }.flatMap { topic in
-            changedPartitions(of: topic).filter { !topic.partitions[$0].replicas.contains(node) }
-                .compactMap { replicas.replica(of: topic.id, Int32($0)) }
+            changedPartitions(of: topic).compactMap { index -> Replica? in
+                let partition: PartitionImage = topic.partitions[index]
+                let replica: Replica? = replicas.replica(of: topic.id, Int32(index))
+                // Each leader epoch of a diskless partition begins with an empty cache.
+                let isOver: Bool =
+                    partition.diskless != nil && replica?.leaderEpoch != partition.leaderEpoch
+                return isOver || !partition.replicas.contains(node) ? replica : nil
+            }
         }
         let all = changes.removed.flatMap { replicas.all(of: $0.id) } + moved
         return all.sorted { $0.partition < $1.partition }
@@ -133,7 +139,7 @@ final class ReplicaReconciler: Sendable {
         _ indices: [Int], of topic: TopicImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {
-        for index in indices where topic.partitions[index].replicas.contains(node) {
+        for index in indices where hosts(topic.partitions[index], in: image) {
             let partition = topic.partitions[index]
             let known = replicas.replica(of: topic.id, Int32(index))
             let replica =
@@ -159,9 +165,18 @@ final class ReplicaReconciler: Sendable {
         fetchers.follow(replica, partition)
     }
 
+    /// Whether this process needs a replica; of a diskless partition only if its own write-ahead log has the epoch.
+    private func hosts(_ partition: PartitionImage, in image: MetadataImage) -> Bool {
+        guard let wal = partition.diskless?.wal else { return partition.replicas.contains(node) }
+        return mayLead && partition.leader == node
+            && image.wals[wal]?.incarnation == image.brokers[node]?.incarnation
+    }
+
     /// - Returns: false if the controller must first raise the epoch above that of the log's last batch.
     private func prepareToLead(_ replica: Replica, _ partition: PartitionImage) -> Bool {
-        guard let report = replica.report(ifAheadOf: partition.leaderEpoch) else {
+        guard partition.diskless == nil,
+            let report = replica.report(ifAheadOf: partition.leaderEpoch)
+        else {
             replica.isOfAbandonedHistory = false
             return true
         }
@@ -204,7 +219,9 @@ final class ReplicaReconciler: Sendable {
     ///
     /// - Returns: whether it begins anew.
     private func retireIfLost(_ replica: Replica, _ partition: PartitionImage) -> Bool {
-        guard partition.directory(on: node) == .lostDirectory else { return false }
+        guard partition.directory(on: node) == .lostDirectory, partition.diskless == nil else {
+            return false
+        }
         if let directory = storage.directory(of: replica) {
             guard rebuilder.isGivenUp(replica) else {
                 // It has begun anew, but the controller may have heard of the loss once more.
@@ -265,7 +282,7 @@ final class ReplicaReconciler: Sendable {
             let configuration = configurations[topic]
             messages.makeRoom(forMessagesOf: configuration.maxMessageBytes)
             for (index, partition) in topic.partitions.enumerated()
-            where partition.replicas.contains(node) {
+            where partition.replicas.contains(node) && partition.diskless == nil {
                 let name = TopicPartition(
                     topic: topic.name, partition: PartitionIndex(rawValue: Int32(index)))
                 work.append(

@@ -32,6 +32,9 @@ package protocol Service: AnyObject, Sendable {
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage)
 
+    /// Tells that a new image may be in force; the thread that publishes images calls it, so it must not wait.
+    func imageChanged(on broker: BrokerCore)
+
     /// Throws if this broker cannot serve the cluster; it is called only before a broker's very first registration.
     func checkFirstJoin(of image: MetadataImage) throws(ClusterError)
 
@@ -54,6 +57,8 @@ extension Service {
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {}
+
+    package func imageChanged(on broker: BrokerCore) {}
 
     package func checkFirstJoin(of image: MetadataImage) throws(ClusterError) {}
 

@@ -119,6 +119,9 @@ package struct SupportedFeature: Sendable, Hashable {
     /// The controller finalizes it with the first setting for a table, and level 2 with the first upsert table.
     package static let lakeVersion = "strom.lake.version"
 
+    /// At level 1 topics can be diskless; the controller finalizes it with the first such topic.
+    package static let disklessVersion: String = "strom.diskless.version"
+
     /// What this build can do, as ApiVersions tells it.
     package static let ofThisBuild = [
         SupportedFeature(name: metadataVersion, versions: 7...29),
@@ -131,10 +134,13 @@ package struct SupportedFeature: Sendable, Hashable {
         SupportedFeature(name: tierVersion, versions: 0...2),
         SupportedFeature(name: clusterVersion, versions: 0...newestClusterVersion),
         SupportedFeature(name: validationVersion, versions: 0...1),
+        SupportedFeature(name: disklessVersion, versions: 0...1),
     ]
 
     /// What the controller finalizes when it is first needed; an upgrade leaves it at level 0.
-    package static let finalizedByFirstUse = [tierVersion, validationVersion, lakeVersion]
+    package static let finalizedByFirstUse = [
+        tierVersion, validationVersion, lakeVersion, disklessVersion,
+    ]
 
     /// How the quorum names its voters: at level 1 they are records of the metadata log (KIP-853).
     ///

@@ -46,6 +46,7 @@ extension MetadataImage {
             try body(.accessControlEntry(AccessControlEntryRecord(acl, id: id)))
         }
         for table in lakeTables.all { try body(.lakeTable(LakeTableRecord(table))) }
+        for wal in sortedWals { try body(wal.record) }
         for record in kept.sorted { try body(record) }
     }
 }
@@ -109,6 +110,7 @@ extension PartitionRecord {
         disputedLeader = partition.disputedLeader
         missingDirs = partition.missingDirectories
         tierPointer = partition.tier?.bytes
+        diskless = partition.diskless?.bytes
     }
 }
 

@@ -86,6 +86,8 @@ extension MetadataImage {
             kept.note(record)
         case .lakeTable(let record): lakeTables.set(record.tableId, to: LakeTable(record))
         case .removeLakeTable(let record): lakeTables.set(record.tableId, to: nil)
+        case .wal(let record): wals[record.walId] = WalImage(record)
+        case .removeWal(let record): wals[record.walId] = nil
         case .noOp, .beginTransaction, .endTransaction, .abortTransaction: break
         }
         return .nothing
@@ -217,6 +219,7 @@ extension PartitionImage {
             uncleanEpoch: LeaderEpoch(rawValue: record.uncleanEpoch), lossCount: record.lossCount,
             disputedLeader: record.disputedLeader, missingDirectories: record.missingDirs,
             tier: record.tierPointer.flatMap { TierPointer($0) })
+        diskless = record.diskless.map { DisklessImage($0) }
     }
 
     fileprivate var hasEligibleLeaders: Bool {
@@ -242,6 +245,7 @@ extension PartitionImage {
         if record.disputedLeader != Self.sameLeader { disputedLeader = record.disputedLeader }
         missingDirectories = record.missingDirs ?? missingDirectories
         if let pointer = record.tierPointer { tier = TierPointer(pointer) }
+        if let bytes = record.diskless { diskless = DisklessImage(bytes) }
         if record.leaderRecoveryState >= 0 { leaderRecoveryState = record.leaderRecoveryState }
         if record.leader != Self.sameLeader {
             leader = record.leader

@@ -37,6 +37,8 @@ package struct MetadataImage: Sendable {
     package internal(set) var acls = AclTable()
     /// The tables of topics with `strom.lake`, also of deleted ones.
     package internal(set) var lakeTables = LakeTables()
+    /// The write-ahead logs of diskless topics, by id.
+    package internal(set) var wals: [Uuid: WalImage] = [:]
     /// The finalized level of each feature.
     package internal(set) var features: [String: Int16] = [:]
     /// The mark of the cluster's founding; nil below level 1 of ``SupportedFeature/clusterVersion``.

@@ -30,6 +30,7 @@ extension PartitionChangeRecord {
         if old.disputedLeader != new.disputedLeader { disputedLeader = new.disputedLeader }
         if old.missingDirectories != new.missingDirectories { missingDirs = new.missingDirectories }
         if old.tier != new.tier { tierPointer = new.tier?.bytes ?? [] }
+        if old.diskless != new.diskless { diskless = new.diskless?.bytes }
         if old.leaderRecoveryState != new.leaderRecoveryState {
             leaderRecoveryState = new.leaderRecoveryState
         }

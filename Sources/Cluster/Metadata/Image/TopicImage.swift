@@ -55,6 +55,8 @@ package struct PartitionImage: Sendable, Equatable {
     package var missingDirectories: [Uuid] = []
     /// What the object store holds of it; nil for nothing.
     package var tier: TierPointer?
+    /// Nil unless its topic is diskless.
+    package var diskless: DisklessImage?
 
     package init(
         replicas: [Int32], isr: [Int32], removing: [Int32] = [], adding: [Int32] = [],

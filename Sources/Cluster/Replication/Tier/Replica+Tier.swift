@@ -135,5 +135,9 @@ extension Replica.State {
     /// The offset from which consumers read the local log instead of the object store.
     ///
     /// Local copies of what the store has compacted are not served, because the tombstone of a value there may be gone.
-    var startOfOwnRecords: Offset? { log.map { max($0.startOffset, replacedEnd) } }
+    var startOfOwnRecords: Offset? {
+        log.map {
+            max($0.startOffset, replacedEnd, configuration.isDiskless ? recordedStart : .zero)
+        }
+    }
 }

@@ -51,7 +51,8 @@ extension Replica {
                 return nil
             }
             var view = TierView(
-                isOnline: state.isOnline, isLeading: state.isLeading,
+                isOnline: state.isOnline && (state.wal == nil || state.isLeading),
+                isLeading: state.isLeading,
                 leaderEpoch: state.leaderEpoch, configuration: state.configuration, log: state.log,
                 startOffset: state.startOffset, copyLimit: state.copyLimit,
                 heldStart: state.heldStart, heldTombstones: state.heldTombstones,

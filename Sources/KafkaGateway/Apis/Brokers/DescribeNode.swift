@@ -28,6 +28,7 @@ package enum DescribeNode: Api {
         let brokers = context.image.brokers
         response.lostVoters = lost.keys.filter { brokers[$0]?.epoch == lost[$0] }.sorted()
         response.pinnedTopics = context.image.pinnedTopics
+        response.disklessTopics = context.image.disklessTopics.map(\.id)
         response.maxDiskPercent = Int8(
             clamping: BalanceConfiguration.maxDiskPercent(
                 cluster: context.image.overrides(of: .allBrokers),

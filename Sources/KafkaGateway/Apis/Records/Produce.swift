@@ -183,7 +183,7 @@ extension Produce {
         fileprivate mutating func conclude() -> Outcome {
             context.forgetClient()
             guard acks != 0 else { return hasRefused ? .close : .silence }
-            guard acks == -1 else { return .reply(reply()) }
+            guard !goals.isEmpty else { return .reply(reply()) }
             return finish(in: context.loop).map(Outcome.reply) ?? .wait(self)
         }
 
@@ -321,7 +321,9 @@ extension Produce.Pending {
         entry.baseOffset = batch.baseOffset.rawValue
         entry.logAppendTimeMs = batch.logAppendTime?.rawValue ?? -1
         entry.logStartOffset = batch.logStartOffset.rawValue
-        guard acks == -1, !batch.isCommittedOnceWritten else { return }
+        guard acks == -1 ? !batch.isCommittedOnceWritten : acks == 1 && batch.isOnlyCached else {
+            return
+        }
         goals.append(
             Goal(replica: replica, batch: batch, topic: place.topic, partition: place.partition))
     }

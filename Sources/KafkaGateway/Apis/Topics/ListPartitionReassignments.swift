@@ -34,7 +34,8 @@ package enum ListPartitionReassignments: Api {
         var entry = Entry()
         entry.name = topic.name
         entry.partitions = Set(indexes).sorted().compactMap { index in
-            guard let partition = topic.partition(index), partition.isMoving else { return nil }
+            guard let partition = topic.partition(index)?.showingHandover, partition.isMoving
+            else { return nil }
             var result = Entry.Partitions()
             result.partitionIndex = index
             result.replicas = partition.replicas
@@ -48,4 +49,18 @@ package enum ListPartitionReassignments: Api {
 
 extension TopicImage {
     fileprivate var partitionIndexes: [Int32] { partitions.indices.map(Int32.init) }
+}
+
+extension PartitionImage {
+    /// The partition with the handover of a diskless leader written as a reassignment, for tools that wait for its end.
+    fileprivate var showingHandover: PartitionImage {
+        guard let successor = diskless?.successor, successor >= 0, successor != leader else {
+            return self
+        }
+        var shown: PartitionImage = self
+        shown.replicas = [successor, leader]
+        shown.adding = [successor]
+        shown.removing = [leader]
+        return shown
+    }
 }

@@ -1,3 +1,4 @@
+import Bytes
 import KafkaClient
 import KafkaMessages
 
@@ -111,9 +112,16 @@ package struct ClusterOverview {
         var failed: [String] = []
         var lost: [String] = []
         var stranded: [String] = []
+        let diskless: Set<Uuid> = Set(newest?.disklessTopics ?? [])
+        let running: [Int32] = nodes.values.filter { $0.isBroker && $0.state == .up }.map(\.id)
         for topic in metadata.topics {
             for partition in topic.partitions {
                 for id in partition.replicaNodes { nodes[id]?.partitions += 1 }
+                // Any other broker can take over, and the alerts of the nodes say why none does.
+                guard !diskless.contains(topic.topicId) else {
+                    if let sole = running.only { nodes[sole]?.solePartitions += 1 }
+                    continue
+                }
                 // An empty in-sync set means that the partition waits for one of its replicas to return.
                 let complete =
                     partition.isrNodes.isEmpty ? partition.replicaNodes : partition.isrNodes
@@ -144,7 +152,7 @@ package struct ClusterOverview {
         let usableBrokers = cluster.brokers.count { !$0.isFenced }
         self.usableBrokers = usableBrokers
         singleTopics = metadata.topics.filter { topic in
-            usableBrokers > 1 && !topic.isInternal
+            usableBrokers > 1 && !topic.isInternal && !diskless.contains(topic.topicId)
                 && topic.partitions.contains { $0.replicaNodes.count == 1 }
         }.compactMap(\.name).sorted()
     }

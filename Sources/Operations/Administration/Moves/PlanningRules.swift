@@ -10,12 +10,15 @@ import KafkaProtocol
 /// in the client, so both limits are read from the cluster.
 struct PlanningRules {
     let pinnedTopics: Set<Uuid>
+    /// The controller spreads their leaders itself.
+    let disklessTopics: Set<Uuid>
     /// How full a plan may make a disk; nil if the broker reports no limit, as with Apache Kafka or an older Strom.
     private let maxDiskPercent: Int64?
 
     /// Reads the rules from a response to DescribeNode; nil gives no pins and no disk limit.
     init(_ node: DescribeNodeResponse?) {
         pinnedTopics = Set(node?.pinnedTopics ?? [])
+        disklessTopics = Set(node?.disklessTopics ?? [])
         maxDiskPercent = node.flatMap { $0.maxDiskPercent > 0 ? Int64($0.maxDiskPercent) : nil }
     }
 

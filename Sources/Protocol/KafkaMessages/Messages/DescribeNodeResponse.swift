@@ -21,6 +21,7 @@ package struct DescribeNodeResponse: ResponseMessage {
     package var strayCount: Int32 = 0
     package var suggestions: [Suggestions] = []
     package var lostVoters: [Int32] = []
+    package var disklessTopics: [Uuid] = []
 
     package init() {}
 
@@ -41,6 +42,7 @@ package struct DescribeNodeResponse: ResponseMessage {
             case 7: strayCount = reader.int32()
             case 8: suggestions = reader.structs(true, version)
             case 9: lostVoters = reader.int32s(true)
+            case 10: disklessTopics = reader.uuids(true)
             default: break
             }
         }
@@ -99,6 +101,11 @@ package struct DescribeNodeResponse: ResponseMessage {
         if !lostVoters.isEmpty {
             writer.begin(9, &tags)
             writer.int32s(lostVoters, true)
+            writer.end(&tags)
+        }
+        if !disklessTopics.isEmpty {
+            writer.begin(10, &tags)
+            writer.uuids(disklessTopics, true)
             writer.end(&tags)
         }
     }

@@ -109,6 +109,15 @@ package struct ClusterRestorer {
             case .topic(let topic) where TopicName.isInternal(topic.name): return
             case .config(let config) where TopicName.isInternal(config.resourceName): return
             case .config(let config) where config.name == TopicConfiguration.closingName: return
+            case .config(let config)
+            where config.resourceName == SchemasTopic.name
+                && config.name == TopicSettings.disklessName:
+                // The restore appends the schemas without a write-ahead log, so their topic needs the disk.
+                records.append(
+                    .config(
+                        ConfigRecord(
+                            .topic(SchemasTopic.name), name: "remote.storage.enable",
+                            value: config.value)))
             default: records.append(record)
             }
         }
@@ -159,6 +168,10 @@ package struct ClusterRestorer {
         if image.countsLosses {
             new.lossCount = (old.image.topics[topic]?.partition(index.rawValue)?.lossCount ?? 0) + 1
         }
+        if old.image.topics[topic]?.isDiskless == true, partition.name.topic != SchemasTopic.name {
+            new.leader = -1
+            new.diskless = DisklessImage()
+        }
         if let pointer = partition.pointer {
             do throws(ObjectStoreError) {
                 new.tier = try tier.log(of: topic, index, in: name).inherit(
@@ -206,6 +219,9 @@ extension StoredCluster {
                 TopicConfiguration(overrides: $0, broker: layers).tableShape?.isUpsert == true
             }
         var features: [(name: String, level: Int16)] = []
+        if settings.contains(where: TopicSettings.isDiskless) {
+            features.append((SupportedFeature.disklessVersion, 1))
+        }
         if validates { features.append((SupportedFeature.validationVersion, 1)) }
         if hasLake { features.append((SupportedFeature.lakeVersion, hasUpserts ? 2 : 1)) }
         if !shareStarts.isEmpty { features.append((SupportedFeature.shareVersion, 1)) }

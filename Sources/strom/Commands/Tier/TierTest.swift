@@ -12,7 +12,7 @@ struct TierTest: ParsableCommand {
         commandName: "test",
         abstract: "Test whether an object store can be used for tiered storage.",
         discussion: """
-            The command writes two objects, reads, lists and deletes them, and says how fast
+            The command writes three objects, reads, lists and deletes them, and says how fast
             that was. It uses the same settings and variables as a broker.
 
             EXAMPLES
@@ -57,6 +57,18 @@ struct TierTest: ParsableCommand {
             guard found == keys else { throw .damaged("the list does not have the new objects") }
             guard try store.size(of: keys[0]) == body.count else {
                 throw .damaged("the object has another size than was written")
+            }
+        }
+        // Diskless topics rely on this: a cache must not repeat an earlier answer.
+        try step("see new objects") { () throws(ObjectStoreError) in
+            let key: String = "\(folder)/new"
+            defer { try? store.delete([key]) }
+            _ = try store.has(key)
+            try store.put(key, Array("strom".utf8))
+            guard try store.has(key), try store.list(folder + "/", after: nil).count == 3 else {
+                throw .damaged(
+                    "a new object is not visible at once, so the store is unfit for diskless topics"
+                )
             }
         }
         try step("delete objects") { () throws(ObjectStoreError) in

@@ -28,6 +28,7 @@ package struct PartitionChangeRecord: TypedMessage {
     package var disputedLeader: Int32 = -2
     package var missingDirs: [Uuid]? = nil
     package var lossCount: Int32 = -1
+    package var diskless: [UInt8]? = nil
 
     package init() {}
 
@@ -52,6 +53,7 @@ package struct PartitionChangeRecord: TypedMessage {
             case 10022: disputedLeader = reader.int32()
             case 10023: missingDirs = reader.optionalUuids(true, nullable: true)
             case 10024: lossCount = reader.int32()
+            case 10025: diskless = reader.optionalBytes(true, nullable: true)
             default: break
             }
         }
@@ -134,6 +136,11 @@ package struct PartitionChangeRecord: TypedMessage {
         if lossCount != -1 {
             writer.begin(10024, &tags)
             writer.int32(lossCount)
+            writer.end(&tags)
+        }
+        if diskless != nil {
+            writer.begin(10025, &tags)
+            writer.optionalBytes(diskless, true, nullable: true)
             writer.end(&tags)
         }
     }

@@ -30,6 +30,7 @@ package struct PartitionRecord: TypedMessage {
     package var disputedLeader: Int32 = -1
     package var missingDirs: [Uuid] = []
     package var lossCount: Int32 = 0
+    package var diskless: [UInt8]? = nil
 
     package init() {}
 
@@ -58,6 +59,7 @@ package struct PartitionRecord: TypedMessage {
             case 10022: disputedLeader = reader.int32()
             case 10023: missingDirs = reader.uuids(true)
             case 10024: lossCount = reader.int32()
+            case 10025: diskless = reader.optionalBytes(true, nullable: true)
             default: break
             }
         }
@@ -120,6 +122,11 @@ package struct PartitionRecord: TypedMessage {
         if lossCount != 0 {
             writer.begin(10024, &tags)
             writer.int32(lossCount)
+            writer.end(&tags)
+        }
+        if diskless != nil {
+            writer.begin(10025, &tags)
+            writer.optionalBytes(diskless, true, nullable: true)
             writer.end(&tags)
         }
     }

@@ -1,0 +1,69 @@
+extension TopicSettings {
+    package static let disklessName: String = "diskless.enable"
+    package static let disklessRackName: String = "strom.diskless.rack"
+
+    static let diskless: [Setting] = [
+        Setting(
+            disklessName, .boolean, "false", update: .clusterWide,
+            "If true, the object store makes the records durable instead of the disks of several replicas. It can be set only when the topic is created, and log.diskless.enable is its default. It turns remote.storage.enable on, and overrides the replication factor and strom.durability."
+        ),
+        Setting(
+            disklessRackName, .string, "", update: .clusterWide,
+            "The broker.rack whose brokers lead the partitions of a diskless topic, as long as one of them can. An empty value spreads the partitions over all brokers."
+        ),
+    ]
+
+    /// Whether a topic with these overrides is diskless; the controller stores the brokers' default as an override.
+    package static func isDiskless(_ overrides: [String: String]) -> Bool {
+        overrides[disklessName].flatMap(boolean) ?? false
+    }
+
+    /// Refuses to change the kind of an existing topic, and settings that would keep a diskless topic out of the tier.
+    static func checkDiskless(
+        _ overrides: [String: String], replacing previous: [String: String]?,
+        _ topic: TopicConfiguration
+    ) throws(SettingError) {
+        if let previous, isDiskless(previous) != topic.isDiskless {
+            throw .conflict(
+                [disklessName],
+                "\(disklessName) cannot be changed after the topic was created. Create another topic, and copy the records"
+            )
+        }
+        guard topic.isDiskless || overrides[disklessRackName, default: ""].isEmpty else {
+            throw .conflict([disklessRackName], "\(disklessRackName) needs \(disklessName)=true")
+        }
+        guard topic.isDiskless, !topic.copiesToTier else { return }
+        let (name, value) =
+            topic.remoteStorageEnable
+            ? ("remote.log.copy.disable", true) : ("remote.storage.enable", false)
+        throw .conflict(
+            [name, disklessName],
+            "a diskless topic cannot have \(name)=\(value), because only the object store keeps its records"
+        )
+    }
+}
+
+extension BrokerSettings {
+    static let diskless: [Setting] = [
+        Setting(
+            DisklessConfiguration.defaultSetting, .boolean, "false",
+            "Default of diskless.enable for new topics, including the internal ones. Existing topics stay as they are. Give all nodes the same value, because that of the active controller counts."
+        ),
+        Setting(
+            "diskless.append.commit.interval.ms", .int, "250", in: .between(1, 5000),
+            "Shortest time between two uploads of a broker's new records for diskless topics, unless diskless.append.buffer.max.bytes have come together. A shorter time lowers the latency and costs more requests."
+        ),
+        Setting(
+            "diskless.append.buffer.max.bytes", .int, "4194304", in: .between(1024, 67_108_864),
+            "Size at which a broker uploads the new records of diskless topics at once. It keeps up to eight such objects in memory."
+        ),
+        Setting(
+            DisklessConfiguration.metadataSetting, .boolean, "false",
+            "If true, the controller keeps the cluster's metadata in the object store, so that it needs no durable disk. It can be set only for a new cluster, and needs CLUSTER_ID, node.id and exactly one voter in controller.quorum.voters."
+        ),
+        Setting(
+            DisklessConfiguration.formerAddressSetting, .string, "",
+            "The HOST:PORT that the controller had before, if strom.metadata.in.tier is true and its address in controller.quorum.voters has changed. Without it the controller refuses to start, so that a copied configuration cannot take over a running cluster."
+        ),
+    ]
+}

@@ -1,0 +1,95 @@
+import Bytes
+import ClusterMetadata
+import Configuration
+import KafkaMessages
+import KafkaProtocol
+
+/// What administrators can do with diskless topics: create them, move their leaders, and accept a loss.
+extension Draft {
+    private static let diskless: FeatureUpdate = FeatureUpdate(
+        SupportedFeature.disklessVersion, to: 1, .upgrade)
+
+    /// Refuses a new diskless topic if the store or a node is unfit for it.
+    func checkDiskless(_ values: [String: String]) throws(SettingError) {
+        guard TopicSettings.isDiskless(values) else { return }
+        let name: String = TopicSettings.disklessName
+        let lacksStore: Bool = configuration.layers.given["strom.tier", default: ""].isEmpty
+        if let problem = lacksStore ? "strom.tier is not set" : configuration.diskless.storeProblem
+        {
+            throw .conflict([name], "\(name) needs a suitable object store, but \(problem)")
+        }
+        guard !image.usesWals else { return }
+        if let complaint = unsupported(Self.diskless) {
+            throw .conflict(
+                [name],
+                "\(name) needs the feature \(Self.diskless.feature) on all nodes. \(complaint)")
+        }
+        try checkUpgraded(for: name, to: 2)
+    }
+
+    /// Adds partitions to a diskless topic; each is led by the first of its `replicas` if the client has chosen them.
+    mutating func addDisklessPartitions(
+        on replicas: [[Int32]], areChosen: Bool, to topic: TopicImage
+    ) {
+        if !image.usesWals { setLevel(of: Self.diskless.feature, to: Self.diskless.level) }
+        arrangeWals()
+        var placement: DisklessPlacement = disklessPlacement
+        let candidates: [Int32] = placement.candidates(for: image.overrides(of: .topic(topic.name)))
+        for (number, brokers) in replicas.enumerated() {
+            let isKept: Bool = areChosen && placement.canLead(brokers[0])
+            let leader: Int32? =
+                isKept ? brokers[0] : placement.place(in: topic.id, among: candidates)
+            let host: Int32 = leader ?? brokers[0]
+            var partition = PartitionImage(
+                replicas: [host], isr: [host], leader: leader ?? -1,
+                leaderEpoch: LeaderEpoch(rawValue: 0),
+                partitionEpoch: 0, directories: [image.directoryOfNewReplica(on: host)])
+            partition.diskless = DisklessImage(wal: leader.flatMap(image.openWal)?.id ?? .zero)
+            add(
+                .partition(
+                    PartitionRecord(
+                        partition, index: Int32(topic.partitions.count + number), topic: topic.id)))
+        }
+    }
+
+    /// Hands a partition over to the only broker of `target`; with nil the leader succeeds itself.
+    mutating func reassign(
+        diskless key: PartitionKey, _ partition: PartitionImage, to target: [Int32]?
+    ) throws(ClusterError) {
+        guard room > 0 else {
+            throw .policyViolation("Excessively large number of partitions per request.")
+        }
+        guard let target else {
+            guard partition.nextHost != partition.leader else { throw .noReassignmentInProgress }
+            return handOver(key, to: partition.leader)
+        }
+        guard let broker = target.only else {
+            throw .invalidReplicaAssignment(
+                "A partition of a diskless topic has exactly one replica.")
+        }
+        guard broker != partition.nextHost else { return }
+        try checkAssignment(target, factor: 1)
+        handOver(key, to: broker)
+    }
+
+    /// Lets a partition with a lost object have a leader again.
+    ///
+    /// After a preferred election the leader looks for the object once more. An unclean one gives up all from there on.
+    mutating func elect(_ kind: Election, diskless key: PartitionKey, _ election: LeaderElection)
+        throws(ClusterError)
+    {
+        guard var partition = image.partition(key), var spans = partition.diskless?.spans,
+            let lost = partition.diskless?.lostObject, room > 2
+        else {
+            throw kind == .preferred ? .preferredLeaderNotAvailable : .eligibleLeadersNotAvailable
+        }
+        if kind == .unclean, let index = spans.firstIndex(where: { $0.epoch == lost.epoch }) {
+            spans.removeSubrange((index + 1)...)
+            spans[index].end = lost.number
+            partition.leaderRecoveryState = PartitionImage.isRecovering
+            partition = election.afterLoss(partition)
+        }
+        partition.diskless = DisklessImage(spans: spans)
+        change(key, to: partition)
+    }
+}

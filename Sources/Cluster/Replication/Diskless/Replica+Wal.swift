@@ -1,0 +1,99 @@
+import Configuration
+package import KafkaProtocol
+package import LogEngine
+package import Syscalls
+
+/// The leader of a diskless partition, whose log is a cache.
+///
+/// Such a replica lives for one leader epoch. It replays what the tier lacks (`Replica+WalReplay`), and then leads.
+/// The broker's writer reads its new batches, and only the writer's confirmation raises the high watermark.
+extension Replica {
+    /// Connects the replica to the writer, and returns false if it was connected before.
+    package func attachWal(_ observer: any WalObserver) -> Bool {
+        state.withLock { state in
+            guard state.wal == nil else { return false }
+            state.wal = ReplicaWal(observer)
+            return true
+        }
+    }
+
+    /// The log and the offset before which clients have deleted its records; nil unless the replica leads.
+    package var walSource: (view: LogView, start: Offset)? {
+        state.withLock { state in
+            state.isOnline && state.isLeading
+                ? state.log.map { ($0.view(), state.recordedStart) } : nil
+        }
+    }
+
+    /// Commits what the write-ahead log has, unless the leader has resigned.
+    package func confirm(_ position: WalPosition) {
+        let loops: [LoopWatch] = state.withLock { state in
+            guard state.isLeading, state.log != nil, let wal = state.wal else { return [] }
+            let hasDeleted: Bool = position.start > wal.confirmed.start
+            wal.confirmed = position
+            return state.advance() + (hasDeleted ? state.takeClientWatchers() : [])
+        }
+        tell(loops)
+    }
+
+    /// Takes no more writes, and returns whether all earlier ones are confirmed.
+    package func drain() -> Bool {
+        state.withLock { state in
+            state.wal?.isDraining = true
+            return !state.isLeading || state.wal?.confirmed == state.walPosition
+        }
+    }
+
+    /// Acknowledges nothing more, because the next leader may begin at any time.
+    package func resign() {
+        let loops: [LoopWatch] = state.withLock { state in
+            state.wal?.isDraining = true
+            return state.begin(state.leaderEpoch, under: -1, on: .max).loops
+        }
+        tell(loops)
+    }
+
+    /// Whether the local files have failed, so that the partition needs a new epoch with a new cache.
+    package var hasBrokenCache: Bool {
+        state.withLock {
+            $0.unreadable != nil || ($0.service.failure ?? .disk(.inProgress)) != .disk(.inProgress)
+        }
+    }
+
+    /// Removes the segments that the tier had at the previous call, unless the topic sets a local retention.
+    package func trimCache(now: Timestamp) {
+        let isDue: Bool = state.withLock { state in
+            guard state.isLeading, let wal = state.wal, wal.preloaded.slices.isEmpty,
+                let log = state.log
+            else { return false }
+            let end: Offset = state.tier?.pointer?.endOffset ?? .zero
+            if state.configuration.localRetentionMs == -2,
+                state.configuration.localRetentionBytes == -2
+            {
+                wal.evictable = (wal.evictable.next, end)
+            }
+            return log.segmentCount > 1
+        }
+        if isDue { _ = applyRetention(now: now) }
+    }
+}
+
+extension Replica.State {
+    var walPosition: WalPosition { WalPosition(start: recordedStart, end: log?.endOffset ?? .zero) }
+
+    /// Refuses a write during a handover, and that of a client while too much waits for the store.
+    func checkWal(isOfClient: Bool) throws(ReplicaError) {
+        guard let wal else { return }
+        guard !wal.isDraining else { throw .notLeader(leader: -1, epoch: leaderEpoch) }
+        if isOfClient, wal.observer.isFull { throw .notEnoughReplicas }
+    }
+
+    /// Returns the number of bytes of which the writer has not been told; nil if there is nothing to tell.
+    func takeWalGrowth() -> Int? {
+        guard isLeading, let wal, let log, wal.reported != (log.writtenByteCount, recordedStart)
+        else { return nil }
+        defer { wal.reported = (log.writtenByteCount, recordedStart) }
+        // A move to another directory begins the count anew.
+        return max(log.writtenByteCount - wal.reported.byteCount, 0)
+    }
+}

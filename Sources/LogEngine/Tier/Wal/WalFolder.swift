@@ -1,0 +1,53 @@
+package import Bytes
+package import ObjectStorage
+
+/// The keys of the write-ahead logs of a cluster.
+package struct WalFolder: Sendable {
+    private let path: String
+
+    /// `cluster` is the cluster's name in the object store.
+    package init(of cluster: String) { path = "\(cluster)/wal/" }
+
+    /// The object by which nodes recognize their cluster's store.
+    package var home: String { path + "home" }
+
+    /// The object that a node stores to find out whether its uploads work.
+    package func probe(of node: Int32) -> String { "\(path)probe-\(node)" }
+
+    /// The object that tells the writer of a WAL that it was closed.
+    package func fence(of wal: Uuid) -> String { "\(path)\(wal)/fence" }
+
+    /// The key of a numbered object.
+    package func key(_ number: Int64, of wal: Uuid) -> String {
+        "\(path)\(wal)/\(ObjectKey.digits(number))"
+    }
+
+    /// Parses the key of a numbered object; nil for any other key.
+    package func object(at key: String) -> (wal: Uuid, number: Int64)? {
+        guard key.hasPrefix(path) else { return nil }
+        let parts: [Substring] = key.dropFirst(path.count).split(separator: "/")
+        guard parts.count == 2, let wal = Uuid(String(parts[0])), let number = Int64(parts[1]),
+            key == self.key(number, of: wal)
+        else { return nil }
+        return (wal, number)
+    }
+
+    /// Lists the sizes of a WAL's objects with these numbers; the caller waits for the store.
+    package func sizes(of numbers: Range<Int64>, of wal: Uuid, in store: any ObjectStore)
+        throws(ObjectStoreError) -> [Int64: Int]
+    {
+        var sizes: [Int64: Int] = [:]
+        var last: String? = numbers.lowerBound > 0 ? key(numbers.lowerBound - 1, of: wal) : nil
+        while !numbers.isEmpty, last ?? "" < key(numbers.upperBound - 1, of: wal) {
+            let page: [StoredObject] = try store.list("\(path)\(wal)/", after: last)
+            guard !page.isEmpty else { break }
+            last = page.last?.key
+            for found in page {
+                if let number = object(at: found.key)?.number, numbers.contains(number) {
+                    sizes[number] = found.size
+                }
+            }
+        }
+        return sizes
+    }
+}

@@ -1,0 +1,266 @@
+import Bytes
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import ClusterReplication
+import KafkaMessages
+import KafkaProtocol
+import ObjectStorage
+import ServiceToolkit
+import Syscalls
+import Telemetry
+
+/// Takes a broker's diskless partitions from their replay to their resignation.
+///
+/// Each round compares the partitions with the image, and reports to the controller what that does not show yet. So a
+/// lost request, or a new controller, needs no care of its own.
+///
+/// It is not Sendable by itself: only the service's serial queue uses it.
+final class DisklessLeader: @unchecked Sendable {
+    private let context: WalContext
+    private let inbox: WalInbox
+    /// Bounds the memory of all replays together.
+    private let downloads: Semaphore = Semaphore(permits: 1)
+    private var writer: WalWriter?
+    /// Whether a probe has succeeded since the start, and since the last WAL was closed for its failures.
+    private var isStoreKnown: Bool = false
+    /// Set while a probe runs.
+    private var probe: Outage?
+    private var nextProbe: Instant?
+    /// The floor that the controller is asked for, and when it is computed again.
+    private var floor: (number: Int64, until: Instant)?
+    private var lastReport: (summary: [Int], time: Instant)?
+    /// Whether a controller may believe that this broker fails.
+    private var hasReportedFailure: Bool = false
+
+    private static let subject: String = "write-ahead log"
+    /// A report is repeated after this time, and a broken cache is given up no more often.
+    private static let retryMs: Int64 = 1000
+
+    init(_ context: WalContext, _ inbox: WalInbox) {
+        self.context = context
+        self.inbox = inbox
+    }
+
+    func proceed() {
+        let broker: BrokerCore = context.runner.broker
+        let image: MetadataImage = broker.image
+        guard let own = image.brokers[broker.nodeID], own.incarnation == broker.incarnation else {
+            return
+        }
+        let wal: WalImage? = image.openWal(of: own.id).flatMap {
+            $0.incarnation == own.incarnation ? $0 : nil
+        }
+        if writer?.id != wal?.id { replaceWriter(by: wal) }
+        let now: Instant = context.runner.now
+        if image.hasWalHome, !isStoreKnown || replayFailure != nil && nextProbe ?? now <= now {
+            beginProbe(after: Outage(since: now))
+        }
+        follow(image)
+        var report: AlterWalRequest = AlterWalRequest()
+        report.brokerId = own.id
+        report.brokerEpoch = own.epoch
+        if let writer, let wal {
+            writer.isStoreKnown = isStoreKnown
+            writer.proceed()
+            writer.rollSegments()
+            if isStoreKnown { beginReplays(of: writer, in: image) }
+            describe(writer, wal, in: image, to: &report)
+        }
+        raiseAlerts()
+        report.isFailing = failure != nil
+        guard
+            report.summary.contains(where: { $0 > 0 }) || hasReportedFailure
+                || wal == nil && own.isUsable
+        else { return lastReport = nil }
+        report.walId = wal?.id ?? .zero
+        send(report, from: broker)
+    }
+
+    // MARK: The store
+
+    /// The wait for the store that has become too long, if there is one.
+    private var failure: Outage? {
+        if let probe, probe.isRefusal { return probe }
+        return [probe, writer?.outage].compactMap(\.self).first(where: isLong)
+    }
+
+    /// The same for replays; one bad object fails on every broker, so only a probe can put the blame on this one.
+    private var replayFailure: Outage? {
+        writer?.partitions.values.compactMap(\.outage).first(where: isLong)
+    }
+
+    private func isLong(_ outage: Outage) -> Bool {
+        context.runner.now.milliseconds(since: outage.since) >= context.limits.outageMs
+    }
+
+    private func replaceWriter(by wal: WalImage?) {
+        if let failure {
+            isStoreKnown = false
+            beginProbe(after: failure)
+        }
+        writer?.close()
+        writer = wal.map { WalWriter($0.id, context, inbox) }
+        floor = nil
+    }
+
+    private func beginProbe(after outage: Outage) {
+        guard probe == nil else { return }
+        probe = outage
+        context.runner.startHere { [self] in
+            for failures in 1... {
+                guard case .failure(let error) = try await context.probe() else { break }
+                probe?.note(error)
+                try await context.backOff(afterFailures: failures)
+            }
+            probe = nil
+            nextProbe = context.runner.next(context.limits.outageMs).upperBound
+            isStoreKnown = true
+            proceed()
+        }
+    }
+
+    private func raiseAlerts() {
+        let now: Instant = context.runner.now
+        let replaying: [LedPartition] = writer?.partitions.values.filter(\.awaitsReplay) ?? []
+        context.metrics.replaying.set(replaying.count)
+        let slow: [String] = replaying.filter {
+            now.milliseconds(since: $0.began) >= WalSealer.maxQuietMs
+        }.map { "\($0.replica.partition)" }
+        context.alerts.clear(.awaitedElection, subject: Self.subject)
+        if let first = slow.min() {
+            context.alerts.raise(
+                NodeAlert(
+                    .awaitedElection, subject: Self.subject,
+                    problem:
+                        "the write-ahead log of \(first)\(slow.count > 1 ? " and \(slow.count - 1) more" : "") is being replayed",
+                    advice: "Clients wait until the new leader has read it from the object store.",
+                    stopsWrites: true))
+        }
+        context.report(
+            failure ?? replayFailure, as: Self.subject,
+            "diskless topics cannot use the object store")
+    }
+
+    // MARK: Partitions
+
+    /// Takes up the new replicas, and lets go of those whose epoch has ended.
+    private func follow(_ image: MetadataImage) {
+        let arrivals: [WalInbox.Arrival] = inbox.takeArrivals(upTo: image.offset)
+        guard let writer else { return }
+        let now: Instant = context.runner.now
+        for (replica, state, _) in arrivals where state.diskless?.wal == writer.id {
+            let partition = LedPartition(replica, state, at: now)
+            writer.partitions.updateValue(partition, forKey: partition.key)?.resign(confirmedEnd: 0)
+            writer.enqueue(partition)
+        }
+        for (key, partition) in writer.partitions {
+            guard let state = image.topics[key.topic]?.partition(key.partition),
+                state.leaderEpoch == partition.epoch
+            else {
+                writer.partitions.removeValue(forKey: key)?.resign(confirmedEnd: 0)
+                continue
+            }
+            partition.follow(state.tier)
+            if case .resigned = partition.stage { continue }
+            let isBroken: Bool =
+                partition.replica.hasBrokenCache
+                && now.milliseconds(since: partition.began) >= Self.retryMs
+            if isBroken || partition.lostObject != nil
+                || state.diskless?.successor != nil && partition.replica.drain()
+            {
+                partition.resign(confirmedEnd: writer.confirmedEnd)
+            }
+        }
+    }
+
+    /// Starts one replay for all partitions whose next spans lie in the same WAL.
+    private func beginReplays(of writer: WalWriter, in image: MetadataImage) {
+        var groups: [Uuid: [WalReplay.Member]] = [:]
+        for partition in writer.partitions.values
+        where partition.stage == .waiting && partition.replica.status.isOnline {
+            partition.spans.removeAll { image.objects(of: $0)?.isEmpty == true }
+            let span: WalSpan? = partition.spans.first
+            guard let objects = span.map(image.objects(of:)) ?? 0..<0 else { continue }
+            partition.stage = .replaying
+            groups[span?.wal ?? .zero, default: []].append(WalReplay.Member(partition, objects))
+        }
+        for (wal, members) in groups {
+            context.runner.start { [self] in
+                try await WalReplay(of: wal, members, context, downloads).run()
+                proceed()
+            }
+        }
+    }
+
+    // MARK: The controller
+
+    /// Adds what the image lacks to the report.
+    private func describe(
+        _ writer: WalWriter, _ wal: WalImage, in image: MetadataImage,
+        to report: inout AlterWalRequest
+    ) {
+        report.isFenced = writer.isClosed
+        guard !writer.isClosed else { return }
+        let now: Instant = context.runner.now
+        if floor?.until ?? now <= now {
+            floor = (writer.floor, now.advanced(byMilliseconds: context.limits.floorIntervalMs))
+        }
+        if let floor, floor.number > wal.floor { report.floor = floor.number }
+        for (key, partition) in writer.partitions {
+            if case .resigned(let objects) = partition.stage {
+                report.resignations.append(.init(of: partition, naming: objects))
+            } else if partition.stage == .leading, let replayed = partition.replayed,
+                let state = image.topics[key.topic]?.partition(key.partition),
+                state.diskless?.spans.isEmpty == false, replayed.isCovered(by: state.tier)
+            {
+                report.releases.append(.init(of: partition))
+            }
+        }
+    }
+
+    private func send(_ report: AlterWalRequest, from broker: BrokerCore) {
+        let now: Instant = context.runner.now
+        if let lastReport, lastReport.summary == report.summary,
+            now.milliseconds(since: lastReport.time) < Self.retryMs
+        {
+            return
+        }
+        lastReport = (report.summary, now)
+        hasReportedFailure = report.isFailing
+        if broker.controller.isActive {
+            try? broker.controller.alterWal(report, now: broker.wallTime)
+        } else {
+            broker.askController(report) { _ in }
+        }
+    }
+}
+
+extension AlterWalRequest {
+    /// Numbers that are zero if there is nothing to report, and that change with most news.
+    fileprivate var summary: [Int] {
+        [isFailing ? 1 : 0, isFenced ? 1 : 0, Int(floor), releases.count, resignations.count]
+    }
+}
+
+extension AlterWalRequest.Releases {
+    fileprivate init(of led: LedPartition) {
+        self.init()
+        topicId = led.key.topic
+        partition = led.key.partition
+        leaderEpoch = led.epoch.rawValue
+    }
+}
+
+extension AlterWalRequest.Resignations {
+    fileprivate init(of led: LedPartition, naming objects: Range<Int64>) {
+        self.init()
+        topicId = led.key.topic
+        partition = led.key.partition
+        leaderEpoch = led.epoch.rawValue
+        firstObject = objects.lowerBound
+        endObject = objects.upperBound
+        lostEpoch = (led.lostObject?.epoch ?? .none).rawValue
+        lostObject = led.lostObject?.number ?? 0
+    }
+}

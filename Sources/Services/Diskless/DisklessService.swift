@@ -1,0 +1,103 @@
+package import ClusterBroker
+package import ClusterMetadata
+package import ClusterReplication
+package import Configuration
+package import ObjectStorage
+import Scheduling
+import ServiceToolkit
+import Syscalls
+package import Telemetry
+
+/// Diskless topics: a write-ahead log (WAL) in the object store takes the place of disks and followers.
+///
+/// | part | runs on | does |
+/// |---|---|---|
+/// | ``DisklessLeader`` | brokers | follows the images, and reports to the controller |
+/// | ``WalWriter`` | brokers | packs new batches into objects, and confirms them |
+/// | ``WalReplay`` | brokers | gives a new leader the records that the tier lacks |
+/// | ``WalSealer`` | the controller | fences and seals closed WALs, and spreads the leaders |
+///
+/// None of them exists before the cluster's first diskless topic. docs/internals/diskless.md explains the protocol.
+package final class DisklessService: Service {
+    private struct Parts {
+        let context: WalContext
+        let leader: DisklessLeader
+        let sealer: WalSealer
+    }
+
+    private let store: (any ObjectStore)?
+    private let limits: WalLimits
+    private let context: ServiceContext
+    private let inbox: WalInbox = WalInbox()
+    private let parts: Lock<Parts?> = Lock(nil)
+
+    /// The service of a node with this store; a broker without one reports that it cannot lead.
+    package static func factory(_ store: (any ObjectStore)?, limits: WalLimits = WalLimits())
+        -> ServiceFactory
+    {
+        ServiceFactory(metrics: WalMetrics.all) { context in
+            // A command that opens a stopped broker's files has no threads, and serves no records.
+            if case .inline = context.execution {
+                nil
+            } else {
+                DisklessService(store, limits, context)
+            }
+        }
+    }
+
+    private init(_ store: (any ObjectStore)?, _ limits: WalLimits, _ context: ServiceContext) {
+        self.store = store
+        self.limits = limits
+        self.context = context
+    }
+
+    deinit { parts.withLock { $0 }?.context.runner.cancelTasks() }
+
+    package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
+        [
+            PeriodicTask { [self] _ in proceed(on: broker) },
+            // Consumers that keep up thus find a segment in the cache for ten seconds after the tier has got it.
+            PeriodicTask(everyMs: 10_000) { round in
+                guard broker.image.usesWals else { return }
+                for replica in broker.replicas.inUse where !broker.isStopping {
+                    replica.trimCache(now: round.trustedTime)
+                }
+            },
+        ]
+    }
+
+    package func follow(
+        _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
+        in image: MetadataImage
+    ) {
+        guard partition.diskless != nil, replica.attachWal(inbox) else { return }
+        inbox.add(replica, of: partition, at: image.offset)
+    }
+
+    package func imageChanged(on broker: BrokerCore) { proceed(on: broker) }
+
+    package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
+        parts.withLock { $0 }?.context.metrics.write(to: &page)
+    }
+
+    package func stop() { parts.withLock { $0 }?.context.stop() }
+
+    private func proceed(on broker: BrokerCore) {
+        let image: MetadataImage = broker.image
+        guard image.usesWals, let name = image.tierName else { return }
+        let parts: Parts = parts.withLock { parts in
+            if let parts { return parts }
+            let shared = WalContext(store, of: name, limits, on: broker, context)
+            let made = Parts(
+                context: shared, leader: DisklessLeader(shared, inbox), sealer: WalSealer(shared))
+            parts = made
+            return made
+        }
+        guard inbox.requestRound() else { return }
+        parts.context.runner.run { [inbox] in
+            inbox.beginRound()
+            parts.leader.proceed()
+            parts.sealer.proceed()
+        }
+    }
+}

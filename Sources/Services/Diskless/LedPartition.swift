@@ -1,0 +1,99 @@
+import Bytes
+import ClusterMetadata
+import ClusterReplication
+import KafkaProtocol
+import LogEngine
+import Syscalls
+
+/// A diskless partition during one leader epoch on this broker.
+///
+/// It is not Sendable by itself: only the service's serial queue uses its variables.
+final class LedPartition: @unchecked Sendable {
+    enum Stage: Equatable {
+        /// Its next span has no seal yet, or no replay has taken it up.
+        case waiting
+        case replaying
+        case leading
+        /// The objects are those that the resignation names.
+        case resigned(Range<Int64>)
+    }
+
+    /// The entries of one segment, which the tier takes all at once.
+    struct Run {
+        let firstObject: Int64
+        let began: Instant
+        var position: WalPosition
+        var byteCount: Int = 0
+        var isClosed: Bool = false
+    }
+
+    let replica: Replica
+    let key: PartitionKey
+    let epoch: LeaderEpoch
+    let began: Instant
+    /// What the tier had when the epoch began; only a leader can change that.
+    let tier: TierPointer?
+    var stage: Stage
+    /// The spans that are still to be replayed.
+    var spans: [WalSpan]
+    /// How far the replay has come; nil before the log was emptied.
+    var replayed: WalPosition?
+    var lostObject: DisklessImage.LostObject?
+    /// Set while the replay fails.
+    var outage: Outage?
+    /// How far the log is in objects of this broker's WAL, confirmed or not, and the number after the last of them.
+    var packed: WalPosition = WalPosition()
+    private var endObject: Int64 = 0
+    /// The bytes that are not packed yet; nil unless the partition is in the writer's queue.
+    var queuedBytes: Int?
+    /// What the WAL has and the tier lacks, oldest first.
+    private(set) var runs: [Run] = []
+
+    init(_ replica: Replica, _ partition: PartitionImage, at now: Instant) {
+        self.replica = replica
+        key = PartitionKey(replica)
+        epoch = partition.leaderEpoch
+        began = now
+        tier = partition.tier
+        spans = partition.diskless?.spans ?? []
+        stage = replica.awaitsReplay ? .waiting : .leading
+    }
+
+    var awaitsReplay: Bool { stage == .waiting || stage == .replaying }
+
+    /// The run of the active segment, if that has records.
+    var openRun: Run? { runs.last.flatMap { $0.isClosed ? nil : $0 } }
+
+    /// Notes that an entry of the object `number` has brought the WAL to `position`.
+    func notePacked(
+        _ position: WalPosition, byteCount: Int, beginsSegment: Bool, in number: Int64,
+        at now: Instant
+    ) {
+        if beginsSegment || runs.isEmpty {
+            runs.append(Run(firstObject: number, began: now, position: position))
+        }
+        runs[runs.count - 1].position = position
+        runs[runs.count - 1].byteCount += byteCount
+        packed = position
+        endObject = number + 1
+    }
+
+    /// Forgets the entries that a committed pointer covers.
+    func follow(_ pointer: TierPointer?) { runs.removeAll { $0.position.isCovered(by: pointer) } }
+
+    /// Closes the active segment, so that the tier takes it; the next round tries again if the disk refuses.
+    func roll() {
+        guard openRun != nil,
+            (try? replica.withLog { log throws(LogError) in try log.roll() }) != nil
+        else { return }
+        runs[runs.count - 1].isClosed = true
+        replica.requestSync()
+    }
+
+    /// Ends the epoch for good; all that was acknowledged lies before the object `confirmedEnd`.
+    func resign(confirmedEnd: Int64) {
+        replica.resign()
+        let end: Int64 = min(endObject, confirmedEnd)
+        stage = .resigned(min(runs.first?.firstObject ?? end, end)..<end)
+    }
+}

@@ -1,0 +1,154 @@
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import LogEngine
+import LogTier
+import ObjectStorage
+import Scheduling
+import ServiceToolkit
+import Syscalls
+import Telemetry
+
+/// What the parts of the service share: their serial queue, and the threads that wait for the store.
+///
+/// All decisions run on the serial queue, so the parts need no locks.
+final class WalContext: Sendable {
+    typealias Outcome<Value> = Result<Value, ObjectStoreError>
+
+    let runner: ServiceRunner
+    let folder: WalFolder
+    /// The cluster's name in the store.
+    let cluster: String
+    let limits: WalLimits
+    let metrics: WalMetrics = WalMetrics()
+    let memory: ServiceAccount
+    let log: Log
+    let alerts: NodeAlerts
+    private let store: Outcome<any ObjectStore>
+    /// Replays have threads of their own, so that they delay no producer.
+    private let calls: WorkQueue
+    private let replays: WorkQueue
+
+    init(
+        _ store: (any ObjectStore)?, of cluster: String, _ limits: WalLimits, on broker: BrokerCore,
+        _ context: ServiceContext
+    ) {
+        let problem: String? = context.configuration.diskless.storeProblem
+        if let store, problem == nil {
+            self.store = .success(store)
+        } else {
+            self.store = .failure(.refused(problem ?? "strom.tier is not set"))
+        }
+        self.cluster = cluster
+        self.limits = limits
+        folder = WalFolder(of: cluster)
+        memory = context.memory.openAccount("diskless")
+        log = context.log
+        alerts = context.alerts
+        runner = ServiceRunner(
+            on: broker, queue: WorkQueue(name: "strom-wal", .serial, execution: context.execution))
+        calls = WorkQueue(
+            name: "strom-wal-put", .background(threads: 3 * WalLimits.maxUnconfirmed),
+            execution: context.execution)
+        replays = WorkQueue(
+            name: "strom-wal-get", .background(threads: 32), execution: context.execution)
+    }
+
+    /// Runs `body` with the store on a thread that may wait.
+    func call<Value: Sendable>(_ body: @escaping @Sendable (any ObjectStore) throws -> Value)
+        async throws -> Outcome<Value>
+    {
+        try await runner.result { done in calls.add { [self] in done(attempt(body)) } }
+    }
+
+    /// Runs `body` for all items side by side, on the threads for replays.
+    func map<Item: Sendable, Value: Sendable>(
+        _ items: [Item], _ body: @escaping @Sendable (Item, any ObjectStore) throws -> Value
+    ) async throws -> [Outcome<Value>] {
+        guard !items.isEmpty else { return [] }
+        let outcomes = Lock<[Int: Outcome<Value>]>([:])
+        try await runner.result { (done: @escaping @Sendable (()) -> Void) in
+            for (index, item) in items.enumerated() {
+                replays.add { [self] in
+                    let outcome: Outcome<Value> = attempt { try body(item, $0) }
+                    let count: Int = outcomes.withLock { outcomes in
+                        outcomes[index] = outcome
+                        return outcomes.count
+                    }
+                    if count == items.count { done(()) }
+                }
+            }
+        }
+        return outcomes.withLock { all in items.indices.compactMap { all[$0] } }
+    }
+
+    private func attempt<Value>(_ body: (any ObjectStore) throws -> Value) -> Outcome<Value> {
+        Result { try body(store.get()) }.mapError {
+            $0 as? ObjectStoreError ?? .unavailable("\($0)")
+        }
+    }
+
+    /// Throws unless the store is the one in which the controller has left the cluster's mark.
+    func checkHome(in store: any ObjectStore) throws(ObjectStoreError) {
+        guard try !store.has(folder.home) else { return }
+        throw .refused(
+            "it lacks \(folder.home), so strom.tier does not name the store of this cluster")
+    }
+
+    /// Finds out whether this node has the cluster's store, and can write to it.
+    func probe() async throws -> Outcome<Void> {
+        let key: String = folder.probe(of: runner.broker.nodeID)
+        return try await call { [self] store in
+            try checkHome(in: store)
+            try store.putMark(key)
+        }
+    }
+
+    /// Pauses before the next attempt, the longer the more have failed.
+    func backOff(afterFailures count: Int) async throws {
+        try await runner.sleep(
+            until: runner.next(Backoff(firstMs: 50, maxMs: 2000).delayMs(afterFailures: count))
+                .upperBound)
+    }
+
+    /// Raises the alert for an outage, or clears it for nil; `effect` says what the outage prevents.
+    func report(_ outage: Outage?, as subject: String, _ effect: String) {
+        guard let outage else {
+            if alerts.clear(.failingStore, subject: subject) {
+                log.info("the object store works again", ["for": subject])
+            }
+            return
+        }
+        let alert = NodeAlert(
+            .failingStore, subject: subject, problem: "\(effect): \(outage.reason)",
+            advice:
+                "Clients of diskless topics wait meanwhile. Run `strom tier test` with this node's settings.",
+            stopsWrites: true)
+        if alerts.raise(alert) { log.error(effect, ["reason": outage.reason]) }
+    }
+
+    func stop() {
+        runner.stop()
+        for queue in [calls, replays] { queue.stop(waitingMs: 200) }
+    }
+}
+
+extension ObjectStore {
+    /// Stores an object that only has to exist.
+    func putMark(_ key: String) throws(ObjectStoreError) {
+        try putAndCheck(key, Array("strom\n".utf8))
+    }
+}
+
+/// Work that waits for the object store.
+struct Outage {
+    let since: Instant
+    var reason: String = "it does not answer in time"
+    /// Whether the store has said that only an operator can help.
+    var isRefusal: Bool = false
+
+    mutating func note(_ error: ObjectStoreError) {
+        reason = error.reason
+        isRefusal = if case .refused = error { true } else { false }
+    }
+}

@@ -1,0 +1,17 @@
+/// The limits that keep a write-ahead log short; a simulation lowers them.
+package struct WalLimits: Sendable {
+    /// A segment is closed for the tier when it began so long ago, or so many objects ago.
+    package var maxSegmentMs: Int64 = 15 * 60_000
+    package var maxSegmentObjects: Int64 = 4000
+    /// The largest segments are closed while the open ones of a broker have more, which a failover would replay.
+    package var maxOpenBytes: Int = 1 << 30
+    /// The shortest time between two floors, each of which is a record of the metadata log.
+    package var floorIntervalMs: Int64 = 60_000
+    /// The store counts as failing for a node after so long without a success.
+    package var outageMs: Int64 = 10_000
+
+    /// At most so many objects are unconfirmed, so all before the last eight of a list were confirmed.
+    static let maxUnconfirmed: Int = 8
+
+    package init() {}
+}

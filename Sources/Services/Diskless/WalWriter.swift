@@ -1,0 +1,199 @@
+import Bytes
+import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
+import Configuration
+import LogTier
+import ObjectStorage
+import ServiceToolkit
+import Syscalls
+import Telemetry
+
+/// Uploads the new batches of a broker's diskless partitions as numbered objects, and confirms them in order.
+///
+/// The controller may close the WAL without this broker's knowledge. It then stores a fence, and lists the objects. The
+/// writer does the opposite: it stores an object, and then looks for the fence. If there is none, the controller's list
+/// will have the object, so its records may be acknowledged (ZD3).
+///
+/// It is not Sendable by itself: only the service's serial queue uses it.
+final class WalWriter: @unchecked Sendable {
+    let id: Uuid
+    /// The partitions whose leader epochs belong to this WAL.
+    var partitions: [PartitionKey: LedPartition] = [:]
+    /// Nothing is uploaded before this node has recognized the store.
+    var isStoreKnown: Bool = false
+    /// Whether the writer has seen the fence, or an image without its WAL.
+    private(set) var isClosed: Bool = false
+    /// The number of the first unconfirmed object.
+    private(set) var confirmedEnd: Int64 = 0
+    private var unconfirmed: [WalObject] = []
+    /// The partitions that may have something new, in the order of their turns.
+    private var queue: [LedPartition] = []
+    private var nextDeparture: Instant
+    private var hasTimer: Bool = false
+    private let context: WalContext
+    private let inbox: WalInbox
+    private let settings: DisklessConfiguration
+
+    /// After this time the oldest object is uploaded a second time, because stores have a few very slow requests.
+    private static let maxAttemptMs: Int64 = 1000
+
+    init(_ id: Uuid, _ context: WalContext, _ inbox: WalInbox) {
+        self.id = id
+        self.context = context
+        self.inbox = inbox
+        settings = context.runner.broker.configuration.diskless
+        nextDeparture = context.runner.now
+    }
+
+    /// The wait of the oldest unconfirmed object.
+    var outage: Outage? { unconfirmed.first?.outage }
+
+    /// The first object with an entry that the tier lacks.
+    var floor: Int64 {
+        partitions.values.reduce(confirmedEnd) { min($0, $1.runs.first?.firstObject ?? $0) }
+    }
+
+    func enqueue(_ partition: LedPartition, byteCount: Int = 0) {
+        if partition.queuedBytes == nil { queue.append(partition) }
+        partition.queuedBytes = (partition.queuedBytes ?? 0) + byteCount
+    }
+
+    /// Confirms nothing more, and sends the waiting clients to the next leaders.
+    func close() {
+        isClosed = true
+        for partition in partitions.values { partition.resign(confirmedEnd: confirmedEnd) }
+        for object in unconfirmed { context.memory.enter(-object.bytes.count) }
+        unconfirmed = []
+        queue = []
+        countBacklog()
+    }
+
+    // MARK: Packing
+
+    /// Begins the uploads that are due, and arranges to be called again.
+    ///
+    /// The interval counts from the previous object, so the first record after a pause leaves at once.
+    func proceed() {
+        guard !isClosed else { return }
+        for (key, count) in inbox.takeGrowth() {
+            if let partition = partitions[key] { enqueue(partition, byteCount: count) }
+        }
+        let now: Instant = context.runner.now
+        while hasRoom, now >= nextDeparture || queuedBytes >= settings.maxBufferBytes,
+            let object = WalObject(
+                confirmedEnd + Int64(unconfirmed.count), of: id, confirmedEnd: confirmedEnd,
+                from: &queue,
+                maxBytes: settings.maxBufferBytes, at: now)
+        {
+            nextDeparture = now.advanced(byMilliseconds: settings.commitIntervalMs)
+            unconfirmed.append(object)
+            context.memory.enter(object.bytes.count)
+            context.runner.startHere { [self] in try await upload(object) }
+        }
+        if let oldest = unconfirmed.first, !oldest.hasSecondAttempt,
+            now.milliseconds(since: oldest.outage.since) >= Self.maxAttemptMs
+        {
+            oldest.hasSecondAttempt = true
+            context.runner.startHere { [self] in try await upload(oldest) }
+        }
+        countBacklog()
+        waitForWork(at: now)
+    }
+
+    private var hasRoom: Bool { isStoreKnown && unconfirmed.count < WalLimits.maxUnconfirmed }
+
+    private var queuedBytes: Int { queue.reduce(0) { $0 + max($1.queuedBytes ?? 0, 0) } }
+
+    private func countBacklog() {
+        inbox.backlog.set(unconfirmed.reduce(queuedBytes) { $0 + $1.bytes.count })
+        context.metrics.unconfirmedBytes.set(inbox.backlog.value)
+    }
+
+    private func waitForWork(at now: Instant) {
+        let missing: Int = settings.maxBufferBytes - (hasRoom ? queuedBytes : 0)
+        inbox.setAlarm(atByteCount: queue.isEmpty ? 0 : missing) { [weak self] in
+            guard let self else { return }
+            context.runner.run { self.proceed() }
+        }
+        guard !queue.isEmpty, hasRoom, !hasTimer else { return }
+        hasTimer = true
+        context.runner.broker.later(withinMs: nextDeparture.milliseconds(since: now) + 1) {
+            [weak self] in
+            guard let self else { return }
+            context.runner.run {
+                self.hasTimer = false
+                self.proceed()
+            }
+        }
+    }
+
+    // MARK: Confirming
+
+    /// Tries until the object is stored, because a skipped number would end the WAL.
+    private func upload(_ object: WalObject) async throws {
+        let key: String = context.folder.key(object.number, of: id)
+        let fence: String = context.folder.fence(of: id)
+        var failures: Int = 0
+        while !isClosed, !object.isStored {
+            do {
+                context.metrics.requests.add(1)
+                try await context.call { try $0.putAndCheck(key, object.bytes) }.get()
+                context.metrics.requests.add(1)
+                let isFenced: Bool = try await context.call { try $0.has(fence) }.get()
+                guard !isClosed else { return }
+                guard !isFenced else { return close() }
+                object.isStored = true
+                confirmStored()
+            } catch let error as ObjectStoreError {
+                object.outage.note(error)
+                failures += 1
+                try await context.backOff(afterFailures: failures)
+            }
+        }
+    }
+
+    private func confirmStored() {
+        while let object = unconfirmed.first, object.isStored {
+            unconfirmed.removeFirst()
+            confirmedEnd += 1
+            for (replica, position) in object.positions { replica.confirm(position) }
+            context.memory.enter(-object.bytes.count)
+            context.metrics.objects.add(1)
+            context.metrics.bytes.add(object.bytes.count)
+            context.metrics.confirmationMs.add(
+                Int(context.runner.now.milliseconds(since: object.outage.since)))
+        }
+        proceed()
+    }
+
+    // MARK: Staying short
+
+    /// Closes the segments that would make a replay long.
+    func rollSegments() {
+        let now: Instant = context.runner.now
+        let limits: WalLimits = context.limits
+        var open: [(partition: LedPartition, byteCount: Int)] = []
+        var floorAgeMs: Int64 = 0
+        for partition in partitions.values {
+            floorAgeMs = max(
+                floorAgeMs, now.milliseconds(since: partition.runs.first?.began ?? now))
+            guard let run = partition.openRun else { continue }
+            if now.milliseconds(since: run.began) >= limits.maxSegmentMs
+                || confirmedEnd - run.firstObject >= limits.maxSegmentObjects
+            {
+                partition.roll()
+            } else {
+                open.append((partition, run.byteCount))
+            }
+        }
+        context.metrics.floorAgeMs.set(Int(floorAgeMs))
+        var excess: Int = open.reduce(-limits.maxOpenBytes) { $0 + $1.byteCount }
+        guard excess > 0 else { return }
+        for (partition, byteCount) in open.sorted(by: { $0.byteCount > $1.byteCount })
+        where excess > 0 {
+            partition.roll()
+            excess -= byteCount
+        }
+    }
+}
