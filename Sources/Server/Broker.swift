@@ -57,7 +57,7 @@ package struct Broker {
         var peers = try startup.peerSecurity(log)
         peers.logins = try startup.peerLogins(log)
         let descriptors = DescriptorBudget(limit: Machine.raiseOpenFiles())
-        node = try Self.started(directories, startup, listeners, peers, descriptors)
+        node = try Self.started(directories, startup, listeners, peers, descriptors, watch)
         let broker = node.broker
         for alert in OpenListeners.alerts(startup.configuration) + marker.alerts {
             broker.alerts.raise(alert)
@@ -249,7 +249,7 @@ extension Broker {
 
     private static func started(
         _ directories: DataDirectories, _ startup: Startup, _ listeners: [BoundListener],
-        _ security: PeerSecurity, _ descriptors: DescriptorBudget
+        _ security: PeerSecurity, _ descriptors: DescriptorBudget, _ watch: StepWatch
     ) throws(Failure) -> Node {
         let configuration = startup.configuration
         return try Node(startup, directories, now: .now(), threads: true) {
@@ -266,9 +266,19 @@ extension Broker {
             environment.controllerEndpoints = endpoints(
                 of: configuration.controllerListeners, configuration.advertisedControllerListeners,
                 listeners, host: nodeHost)
+            let store = try startup.open(configuration.tier, of: "strom.tier")
             environment.services = Services.all(
-                store: try startup.open(configuration.tier, of: "strom.tier"),
+                store: store,
                 lake: try startup.open(configuration.lake.store, of: "strom.lake.store"))
+            guard let takeover = MetadataTakeover(startup, directories, store) else { return }
+            watch.wait(for: "the object store to give the metadata")
+            environment.archive = try takeover.run {
+                watch.wait(for: "a broker to call, before this controller takes over")
+                while !listeners.contains(where: \.hasCaller) { Thread.sleep(milliseconds: 20) }
+                watch.wait(for: "the object store to give the metadata")
+            } pause: {
+                Thread.sleep(milliseconds: $0)
+            }
         }
     }
 

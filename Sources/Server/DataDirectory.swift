@@ -60,7 +60,7 @@ package struct DataDirectory {
     private static func checkNew(
         _ name: String, _ path: String, _ startup: Startup
     ) throws(Failure) {
-        guard !startup.requiresData else {
+        guard !startup.requiresData || startup.configuration.diskless.isMetadataInTier else {
             throw Failure(
                 "the data directory \(path) has no data, and strom.require.data is true",
                 advice: "Mount the disk. For the first start, set strom.require.data=false.")

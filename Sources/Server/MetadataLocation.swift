@@ -54,6 +54,7 @@ struct MetadataLocation {
     /// Fails if another directory has a metadata log, or if the log is missing and no other node can supply it.
     func check(_ configuration: BrokerConfiguration) throws(Failure) {
         if let other = others.first(where: \.hasMetadata) { throw failure(foundIn: other) }
+        guard !configuration.archivesMetadata else { return }
         let voters = configuration.quorum.voters.keys
         let isAlone =
             voters.isEmpty

@@ -32,6 +32,13 @@ struct StoppedBroker {
         guard !configuration.quorum.hasOthers(than: configuration.nodeID) else {
             throw notAlone
         }
+        guard !configuration.diskless.isMetadataInTier else {
+            throw Failure(
+                "this command changes the metadata on the disk, which every start replaces because strom.metadata.in.tier is true",
+                advice:
+                    "A node with this setting needs no restore. For its first user, set strom.add.scram."
+            )
+        }
     }
 
     /// Adds a user.

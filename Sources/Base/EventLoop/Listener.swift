@@ -6,6 +6,8 @@ package final class ListeningSocket: Sendable {
     package let address: SocketAddress
     fileprivate let socket: Socket
 
+    var hasCaller: Bool { (try? socket.descriptor.waitUntilReadable(milliseconds: 0)) == true }
+
     /// Binds the address; see ``Socket/listening(on:backlog:alsoVersion4:buffers:)``.
     package init(
         on address: SocketAddress, backlog: Int32, alsoVersion4: Bool = false,

@@ -2,7 +2,7 @@ package import Bytes
 import ClusterController
 package import ClusterMetadata
 package import ClusterPeers
-import ClusterRaft
+package import ClusterRaft
 import ClusterReplication
 import Configuration
 import EventLoop
@@ -44,6 +44,8 @@ package struct BrokerEnvironment: Sendable {
     package var isNew: Bool
     /// Whether Apache Kafka has written the data directory.
     package var isOfKafka = false
+    /// The metadata that the start has found in the object store, which replaces that on the disk.
+    package var archive: ClaimedArchive?
     /// The monotonic clock.
     package var clock: @Sendable () -> Instant
     /// How many files of logs may be open at a time.

@@ -42,9 +42,8 @@ extension LocalBroker {
         var formatted =
             environment.isOfKafka && environment.isNew
             ? try KafkaBootstrap.records(on: environment.disk) : []
-        let files = try MetadataFiles.open(
-            configuration, clusterID: environment.clusterID, resources.storage.metadataStorage,
-            replacesDamage: !environment.isNew && !environment.isOfKafka, now: now)
+        let files = try environment.metadataFiles(
+            configuration, resources.storage.metadataStorage, now: now)
         if files.isIncomplete,
             !files.isOnlyVoter(environment.key(configuration), environment.clusterID)
         {
@@ -60,8 +59,10 @@ extension LocalBroker {
             configuration, incarnation: incarnation, files.log,
             isNew: environment.isNew && environment.formerIDs.isEmpty, clock: environment.clock,
             brokerLog: resources.brokerLog)
+        var dependencies = environment.quorum(configuration, member, admission, threads: threads)
+        dependencies.archive = environment.archive
         let opened = try RaftQuorum.open(
-            environment.quorum(configuration, member, admission, threads: threads), files,
+            dependencies, files,
             seed: random.next(), adding: &replacements, now: now)
         if !environment.isNew, opened.image.features.isEmpty {
             // The first start has ended before a controller has appended them.
@@ -158,6 +159,7 @@ extension LocalBroker {
             throw .storage("The data directory cannot be written: \(error)")
         }
         syncs.runRound()
+        try quorum.uploader?.finish()
         quorum.finishDecisions()
         if let failure { throw failure }
         guard image.offset >= decision.offset else {
@@ -185,5 +187,20 @@ extension LocalBroker {
         } catch {
             throw .storage("No thread can be started: \(error)")
         }
+    }
+}
+
+extension BrokerEnvironment {
+    fileprivate mutating func metadataFiles(
+        _ configuration: BrokerConfiguration, _ storage: MetadataFiles.Storage, now: Timestamp
+    ) throws(ClusterError) -> MetadataFiles {
+        guard let archive else {
+            return try MetadataFiles.open(
+                configuration, clusterID: clusterID, storage, replacesDamage: !isNew && !isOfKafka,
+                now: now)
+        }
+        // An empty directory does not make the cluster a new one.
+        if archive.end > .zero { isNew = false }
+        return try MetadataFiles.replace(with: archive, configuration, storage, now: now)
     }
 }

@@ -89,6 +89,7 @@ extension LocalBroker {
         for service in services.reversed() { service.stop() }
         core.fetchers.stop()
         syncs.stop()
+        quorum.uploader?.stop()
         cleaner.storeCleanedOffsets()
         trustedClock.store()
         disks.standby.stop()

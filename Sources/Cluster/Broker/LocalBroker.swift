@@ -155,7 +155,8 @@ package final class LocalBroker: Sendable {
         ]
         let coordination: [[PeriodicTask]] = [
             disks.tasks, groupDriver.tasks, transactionDriver.tasks, PauseDetector.tasks(of: core),
-            admission.tasks, fencing.tasks, ControllerTasks.forTokens(core), growth.tasks,
+            admission.tasks, fencing.tasks, ControllerTasks.forTokens(core),
+            ControllerTasks.forArchive(core), growth.tasks,
             inSync.tasks, ControllerTasks.forLeaders(core), assignments.tasks,
             elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
             NeglectedReplicas(core).tasks, ControllerTasks.forClosings(core),
@@ -203,6 +204,7 @@ package final class LocalBroker: Sendable {
     /// Why metadata can be changed no more, if so: then the broker must be started anew.
     package var failure: ClusterError? {
         core.publisher.failure ?? core.storage.failure.withLock { $0 } ?? admission.displacement
+            ?? quorum.uploader?.failure
             ?? quorum.log.failure.map { error in
                 ClusterError.storage("The metadata log is out of service: \(error)")
             }

@@ -66,6 +66,36 @@ package struct MetadataFiles {
         }
     }
 
+    /// Replaces the files with the metadata from the object store, so that the only voter leads in its claim's epoch.
+    ///
+    /// A crash may leave anything, because every start does this again.
+    package static func replace(
+        with claimed: ClaimedArchive, _ configuration: BrokerConfiguration, _ storage: Storage,
+        now: Timestamp
+    ) throws(ClusterError) -> MetadataFiles {
+        let disk: any Disk = storage.files.disk
+        try RaftQuorum.reading { () throws(Errno) in
+            try disk.makeDirectory(MetadataLog.directory)
+            for name in try MetadataSnapshot.names(on: disk) where name != QuorumState.fileName {
+                try disk.remove("\(MetadataLog.directory)/\(name)")
+            }
+            var file = Replacements(on: disk)
+            let election = ElectionState(epoch: Epoch(rawValue: claimed.claim.rawValue - 1))
+            try QuorumState(election, version: 0).store(with: &file)
+            try file.place()
+            guard claimed.end > .zero else { return }
+            try MetadataSnapshot.write(claimed.image, .none, end: claimed.end, on: disk, now: now)
+        }
+        do throws(LogError) {
+            let files = try MetadataFiles(
+                configuration, claimed.image.clusterID, storage, .none, now)
+            try files.log.restart(at: claimed.end, now: now)
+            return files
+        } catch {
+            throw .storage("The metadata log cannot be written: \(error)")
+        }
+    }
+
     /// Closes the log and throws if a batch after the snapshot is damaged or missing.
     private func checkBatches() throws(LogError) {
         guard let damage = log.damage(from: snapshot?.end ?? .zero) else { return }

@@ -78,6 +78,13 @@ package enum MetadataSnapshot {
         now: Timestamp
     ) throws(Errno) {
         let name = Name(end: end, epoch: image.epoch)
+        try CheckpointFile.replace(
+            name.path, with: bytes(of: image, membership, now: now), on: disk)
+    }
+
+    /// Encodes the contents of a snapshot's file.
+    static func bytes(of image: MetadataImage, _ membership: Membership, now: Timestamp) -> [UInt8]
+    {
         var batches = MetadataBatches(epoch: image.epoch, now: now)
         batches.add(.snapshotHeader, SnapshotHeaderRecord(now))
         if membership.canChange {
@@ -88,8 +95,7 @@ package enum MetadataSnapshot {
         }
         image.forEachRecord { batches.add($0) }
         batches.add(.snapshotFooter, SnapshotFooterRecord())
-        let bytes = unsafe batches.bytes.bytes.withUnsafeBytes { unsafe Array($0) }
-        try CheckpointFile.replace(name.path, with: bytes, on: disk)
+        return unsafe batches.bytes.bytes.withUnsafeBytes { unsafe Array($0) }
     }
 
     /// What a snapshot holds.
@@ -151,7 +157,7 @@ package enum MetadataSnapshot {
         }
     }
 
-    private static func replay(
+    static func replay(
         _ bytes: [UInt8], clusterID: String
     ) -> (MetadataImage, Membership?)? {
         var image = MetadataImage(clusterID: clusterID)

@@ -182,10 +182,11 @@ extension RaftQuorum {
 extension RaftQuorum: ReplicaObserver {
     func replicaAdvanced(_ replica: Replica) { noteSync() }
 
-    /// A sync of the log has ended.
-    private func noteSync() {
+    /// A sync of the log has ended, or an upload.
+    func noteSync() {
         guard log.failure == nil else { return step(.logFailed, mayWait: true) }
-        let synced = LogOffset(log.syncedEnd)
+        uploader?.proceed()
+        let synced = LogOffset(min(log.syncedEnd, uploader?.storedEnd ?? Offset(rawValue: .max)))
         if let election = state.withLock({ $0.takeFirstSaved() }) {
             step(.saved(election), mayWait: true)
         }

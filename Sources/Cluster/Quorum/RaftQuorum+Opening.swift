@@ -26,6 +26,8 @@ extension RaftQuorum {
         package let wake: @Sendable (Instant?) -> Void
         /// Who does the work that waits for the disk.
         package let execution: Execution
+        /// Where the only voter keeps its log, with `strom.metadata.in.tier`.
+        package var archive: ClaimedArchive?
 
         package init(
             clusterID: String, local: Voter, membership: Membership, settings: RaftSettings,
@@ -107,6 +109,7 @@ extension RaftQuorum {
             log: log, node: RaftNode(start, at: Moment(dependencies.clock())), dependencies,
             wallTime: now)
         log.reportSyncs(to: quorum)
+        quorum.uploader?.report(to: quorum)
         let epoch = isAlone ? try quorum.leadAlone(adding: &replacements) : nil
         if !isAlone, election == nil, isFirst {
             // Without the file, the next start would take the election state for lost.

@@ -25,6 +25,8 @@ package import Syscalls
 package final class RaftQuorum: Sendable {
     let clusterID: String
     package let log: MetadataLog
+    /// Nil unless the object store is this voter's disk.
+    package let uploader: MetadataUploader?
     package let clock: @Sendable () -> Instant
     let transport: any QuorumTransport
     /// Schedules ``tick(mayWait:)`` for that time; nil for never.
@@ -65,6 +67,9 @@ package final class RaftQuorum: Sendable {
         transport = dependencies.transport
         wake = dependencies.wake
         admission = dependencies.admission
+        uploader = dependencies.archive.map {
+            MetadataUploader($0, of: log, dependencies.execution)
+        }
         logWork = WorkQueue(name: "strom-quorum", .serial, execution: dependencies.execution)
         decisions = WorkQueue(name: "strom-metadata", .serial, execution: dependencies.execution)
         state = Lock(State(node: node, wallTime: wallTime))

@@ -52,6 +52,7 @@ package final class SimulatedStore: ObjectStore {
         var failingCall: Int?
         var misuse: String?
         var lockedKeys: Set<String> = []
+        var landingChance = 0.3
     }
 
     private let state: Lock<State>
@@ -60,6 +61,11 @@ package final class SimulatedStore: ObjectStore {
     private static let hints = [
         "/snapshot/LATEST", "/snapshot/EARLIEST", "/_delta_log/_last_checkpoint",
     ]
+
+    /// Whether readers trust every listed object of this kind, and so need a store whose uploads are atomic.
+    private static func isFoundByListing(_ key: String) -> Bool {
+        key.hasPrefix("strom-metadata/") || key.split(separator: "/").dropFirst().first == "wal"
+    }
 
     package init(seed: UInt64 = 1) {
         state = Lock(State(random: SeededGenerator(seed: seed)))
@@ -90,6 +96,9 @@ package final class SimulatedStore: ObjectStore {
         get { state.withLock { $0.lockedKeys } }
         set { state.withLock { $0.lockedKeys = newValue } }
     }
+
+    /// Sets the chance that a late write lands before a call.
+    package func setLandingChance(_ chance: Double) { state.withLock { $0.landingChance = chance } }
 
     /// Sets the time that new objects get.
     package func setTime(_ now: Int64) { state.withLock { $0.now = now } }
@@ -138,7 +147,7 @@ package final class SimulatedStore: ObjectStore {
                 state.misuse = "\(key) was stored with other bytes"
             }
             if state.happens(state.faults.emptyAnswers) {
-                if state.happens(0.5) {
+                if state.happens(0.5), !Self.isFoundByListing(key) {
                     state.objects[key] = Array(stored.dropLast())
                     state.uncut[key] = stored
                 }
@@ -210,7 +219,7 @@ extension SimulatedStore.State {
     fileprivate mutating func begin() throws(ObjectStoreError) -> Bool {
         calls += 1
         guard !faults.isGone else { throw .unavailable("nothing answers") }
-        while !late.isEmpty, random.happens(0.3) {
+        while !late.isEmpty, random.happens(landingChance) {
             let (key, bytes) = late.removeFirst()
             objects[key] = bytes
         }

@@ -55,6 +55,12 @@ package struct Scenario: Sendable, CustomStringConvertible {
         Scenario("balancer", seeds: 12, steps: 40) {
             try ClusterWorld(seed: $0, hasBalancer: true)
         },
+        Scenario("diskless", seeds: 40, steps: 30) { seed in
+            guard seed % 10 != 9 else { return try KeyedWorld(seed: seed, isDiskless: true) }
+            return try ClusterWorld(
+                seed: seed, hasRegistry: seed % 10 == 8, hasLake: seed % 10 == 7,
+                hasQueues: seed % 10 == 6, isSmall: true, isDiskless: true)
+        },
         Scenario("keyed", seeds: 25, steps: 20) { try KeyedWorld(seed: $0) },
         Scenario("damage", seeds: 12, steps: 24) { DamageWorld(seed: $0) },
         Scenario("tier", seeds: 300, steps: 250) { try TierWorld(seed: $0) },

@@ -1,5 +1,6 @@
 import ClusterController
 import ClusterMetadata
+import ClusterRaft
 import Configuration
 import Syscalls
 import Telemetry
@@ -51,6 +52,12 @@ enum ControllerTasks {
                 }
             }
         ]
+    }
+
+    /// Returns the task that looks after the metadata in the object store.
+    static func forArchive(_ broker: BrokerCore) -> [PeriodicTask] {
+        guard let uploader = broker.quorum.uploader else { return [] }
+        return [PeriodicTask { round in uploader.tend(broker.image, at: round.now, broker.alerts) }]
     }
 
     /// Returns the task that deletes expired delegation tokens.

@@ -199,6 +199,12 @@ package final class QuorumServer: Sendable {
                     "Invalid update version \(level) for feature kraft.version. The level is "
                         + "\(present), and it can only be raised to 1."))
         }
+        guard level == present || core.quorum.uploader == nil else {
+            return done(
+                .invalidUpdateVersion(
+                    "With strom.metadata.in.tier=true the only voter cannot be changed or joined by others."
+                ))
+        }
         guard !validateOnly else { return done(nil) }
         core.quorum.receive(.upgrade(to: level)) { reply in
             guard case .rejected(let error) = reply.content else { return done(nil) }

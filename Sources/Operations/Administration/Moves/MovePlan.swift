@@ -93,7 +93,7 @@ package struct MovePlan {
 }
 
 extension ClusterLayout {
-    /// The running brokers with their free space, and all partitions with their sizes; pinned topics are fixed.
+    /// The running brokers with their free space, and all partitions with disks and their sizes; pinned topics are fixed.
     ///
     /// - Throws: a failure while partitions are moving, because their placement is not final. With `needsAll`, also if
     ///   the brokers hold a topic that the user may not see.
@@ -132,7 +132,8 @@ extension ClusterLayout {
         let rules = PlanningRules(described)
         let modes = described?.modes ?? [:]
         var partitions: [Partition] = []
-        for topic in try client.metadata(of: nil).topics {
+        for topic in try client.metadata(of: nil).topics
+        where !rules.disklessTopics.contains(topic.topicId) {
             for partition in topic.partitions {
                 let name = PartitionName(topic.name ?? "", partition.partitionIndex)
                 var entry = Partition(

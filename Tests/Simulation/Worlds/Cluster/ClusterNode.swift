@@ -2,7 +2,9 @@ internal import ClusterBroker
 internal import ClusterMetadata
 internal import ClusterRaft
 internal import Configuration
+import Diskless
 import Encoding
+import ObjectStorage
 internal import Server
 internal import StorageSimulation
 internal import Syscalls
@@ -49,6 +51,7 @@ final class ClusterNode {
     var slowdown = 1
     /// The disk has had no room since the process was started.
     var hasFullDisk = false
+    var reachesStore = true
 
     init(_ index: Int, id: Int32, at address: QuorumConfiguration.Address, disks: [SimulatedDisk]) {
         self.index = index
@@ -76,7 +79,7 @@ final class ClusterNode {
     /// Whether the process may fail for this reason: a disk has given it, or the cluster has the node already.
     func excuses(_ reason: String) -> Bool {
         disks.contains { $0.isDown } || hasFullDisk || !isMember
-            || reason.contains("\(Errno.tooManyOpenFiles)")
+            || reason.contains("\(Errno.tooManyOpenFiles)") || StoreLink.excuses(reason)
     }
 
     // MARK: The process
@@ -128,12 +131,17 @@ final class ClusterNode {
         let stage = world.stage
         let directories = try DataDirectories(startup, startup.logs.log("broker"))
         let node = try Node(startup, directories, now: stage.wallTime(at: index), threads: false) {
-            environment in
+            environment throws(Failure) in
             equip(&environment, on: stage)
             if let journal = world.journal { environment.journalLimits = journal }
+            let link = world.diskless == nil ? nil : StoreLink(from: self, in: world)
             environment.services = Services.all(
-                store: world.store, lake: world.lake, keys: SimulatedKeyStore.self,
-                segmentsInPage: 3)
+                store: link.map { $0 as any ObjectStore } ?? world.store, lake: world.lake,
+                keys: SimulatedKeyStore.self,
+                segmentsInPage: 3, walLimits: world.diskless?.limits ?? WalLimits())
+            environment.archive = try MetadataTakeover(startup, directories, link)?.run(
+                awaitBroker: {}, pause: { _ in })
+            link?.isStarting = false
         }
         life = try SimulatedProcess(
             node: process.node, number: process.number, broker: node.broker, disks: disks,

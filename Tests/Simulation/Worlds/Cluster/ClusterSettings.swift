@@ -6,9 +6,9 @@ internal import SimulationCore
 /// The settings that all nodes of a simulated cluster share.
 struct ClusterSettings {
     /// Whether the settings name the voters, or only addresses.
-    let namesVoters: Bool
+    private(set) var namesVoters: Bool
     /// How many nodes found the cluster; the settings name only these.
-    let founders: Int
+    private(set) var founders: Int
     private var environment: [String: String] = [:]
     private var values = [
         "num.recovery.threads.per.data.dir": "1", "offsets.topic.num.partitions": "1",
@@ -60,6 +60,19 @@ struct ClusterSettings {
         values["strom.balance.interval.ms"] = "200"
         values["strom.balance.replace.after.ms"] = "1000"
         values["strom.balance.max.moves"] = "3"
+    }
+
+    /// Makes all topics diskless; with `hasArchive` the only voter keeps the metadata in the store too.
+    mutating func doWithoutDisks(hasArchive: Bool) {
+        namesVoters = true
+        founders = hasArchive ? 1 : 3
+        environment["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
+        values["controller.quorum.auto.join.enable"] = "false"
+        values["log.diskless.enable"] = "true"
+        values["strom.metadata.in.tier"] = "\(hasArchive)"
+        values["diskless.append.commit.interval.ms"] = "50"
+        values["diskless.append.buffer.max.bytes"] = "1024"
+        values["remote.log.manager.task.retry.backoff.max.ms"] = "2000"
     }
 
     /// Gives tables a store of their own.

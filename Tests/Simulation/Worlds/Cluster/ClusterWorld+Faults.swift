@@ -57,6 +57,7 @@ extension ClusterWorld {
         try changeLake()
         try changeQueue()
         try disturbBalance()
+        try diskless?.takeStep(in: self)
     }
 
     /// Repairs the network and the disks, and has paused processes go on.
@@ -66,10 +67,12 @@ extension ClusterWorld {
             state.network.loss = 0
             state.network.lateness = 0
         }
+        diskless?.endFaults(in: self)
         store?.faults = SimulatedStore.Faults()
         lake?.faults = SimulatedStore.Faults()
         for node in nodes {
             node.slowdown = 1
+            node.reachesStore = true
             node.hasFullDisk = node.hasFullDisk && node.life != nil
             for disk in node.disks {
                 disk.heal()
@@ -88,7 +91,7 @@ extension ClusterWorld {
         random.pick(node.disks).crash(kind, after: changes)
     }
 
-    private func pause(_ node: ClusterNode) {
+    func pause(_ node: ClusterNode) {
         guard node.life != nil, node.missed == nil else { return resume(node) }
         note("node \(node.index + 1) pauses")
         node.missed = []

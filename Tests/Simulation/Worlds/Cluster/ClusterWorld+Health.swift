@@ -66,7 +66,8 @@ extension ClusterWorld {
         try wait(ailment ?? "the cluster does not stay healthy", breaking: "OP1") {
             rounds = ailment == nil ? rounds + 1 : 0
             if rounds == 0, isSettled { try electAfterLosses() }
-            return rounds > 2
+            // The controller spreads diskless leaders once a second.
+            return rounds > (diskless == nil ? 2 : 14)
         }
     }
 
@@ -92,6 +93,9 @@ extension ClusterWorld {
             let state = partition.state
             guard state.hasLeader, state.isr.count == state.replicas.count,
                 state.adding.isEmpty, state.removing.isEmpty,
+                state.diskless == nil
+                    || state.diskless?.successor == nil
+                        && leader(of: partition.name)?.awaitsReplay == false,
                 state.replicas.allSatisfy({
                     node(withID: $0)?.status(of: partition)?.isOnline == true
                 })
@@ -104,6 +108,7 @@ extension ClusterWorld {
                 return
                     "\(partition.name) has the leader \(state.leader) and in sync \(state.isr) of "
                     + "\(state.replicas), whose logs end at \(ends)"
+                    + (state.diskless.map { ", \($0.spans), lost: \($0.lostObject as Any)" } ?? "")
             }
         }
         return nil

@@ -45,6 +45,12 @@ extension ClusterWorld {
             }
             return Set(ends).count == 1
         }
+        try wait("a replica cannot read the tier") {
+            self.diskless == nil
+                || self.inSyncReplicas(of: topic)?.allSatisfy {
+                    (try? NewestRecords(of: $0.replica)) != nil
+                } == true
+        }
         try EqualKeys.check(inSyncReplicas(of: topic) ?? [])
     }
 

@@ -119,8 +119,14 @@ extension ClusterWorld {
             outcome.settle(try? $0.get())
         }
         defer { connection.close() }
-        let end = stage.now + 50_000
-        while !outcome.isSettled,
+        runEvents(forMicroseconds: 50_000) { outcome.isSettled }
+        return outcome.answer
+    }
+
+    /// Lets events happen while the start of a node waits.
+    func runEvents(forMicroseconds time: Int64, until isDone: () -> Bool = { false }) {
+        let end = stage.now + time
+        while !isDone(),
             let event = stage.state.withLock({ $0.schedule.next(until: end) })
         {
             do {
@@ -130,7 +136,6 @@ extension ClusterWorld {
                 checkers.records.report(breach.statement, breach.details)
             }
         }
-        return outcome.answer
     }
 
     /// Sends a request as a client, and lets time pass until it is answered or given up.

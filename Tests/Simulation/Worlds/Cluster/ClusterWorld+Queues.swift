@@ -98,6 +98,7 @@ extension ClusterWorld {
                 }
             }
         }
+        try wait("the dead letters cannot be read") { (try? deadLetters()) != nil }
         let letters = try deadLetters()
         try queue.checker.check(committed: committed, letters: letters)
         note(

@@ -23,6 +23,7 @@ internal import Telemetry
 /// - `ClusterWorld+Lake`: the tables of topics
 /// - `ClusterWorld+Balance`: automatic balancing
 /// - `ClusterWorld+Tier`: the object store
+/// - `Diskless`: write-ahead logs and metadata in that store, wiped disks, rival controllers
 /// - `ClusterWorld+Machines`, `ClusterNode`: addresses, and the start and the stop of processes
 /// - `ClusterWorld+Faults`: what befalls the nodes
 /// - `ClusterWorld+Clocks`, `ClusterWorld+Disks`: wrong clocks, full disks, damaged files
@@ -81,6 +82,8 @@ package final class ClusterWorld: SeededWorld {
     /// Where tables lie: in ``store``, if there is one.
     let lake: SimulatedStore?
     let lakeFormats: String
+    /// Nil unless all topics are diskless.
+    let diskless: DisklessCluster?
 
     /// With `hasRegistry` clients also register schemas, and no operator works, whose acts may lose all copies of a log.
     ///
@@ -89,22 +92,26 @@ package final class ClusterWorld: SeededWorld {
     /// One that `isSmall` has three nodes, short time-outs and no operator.
     package init(
         seed: UInt64, hasRegistry: Bool = false, hasLake: Bool = false, hasQueues: Bool = false,
-        hasBalancer: Bool = false, isSmall: Bool = false
+        hasBalancer: Bool = false, isSmall: Bool = false, isDiskless: Bool = false
     ) throws {
         self.hasQueues = hasQueues
         schemas = hasRegistry ? Schemas((0, [:])) : nil
         random = SeededGenerator(seed: seed)
-        let count = hasBalancer ? 5 : isSmall ? 3 : random.pick([3, 3, 5])
+        let diskless = isDiskless ? DisklessCluster(seed: random.next()) : nil
+        self.diskless = diskless
+        let count = hasBalancer ? 5 : isSmall ? diskless?.nodeCount ?? 3 : random.pick([3, 3, 5])
         plan = hasRegistry || hasBalancer || isSmall ? [] : Operator.plan(of: seed)
         // A procedure may need another machine.
-        stage = ClusterStage(nodes: count + plan.count, seed: random.next())
+        stage = ClusterStage(
+            nodes: count + plan.count + (diskless?.rivalsLeft ?? 0), seed: random.next())
         rates = FaultRates(&random, risksVoters: plan.isEmpty && !isSmall)
         minInsyncReplicas = random.pick([1, 2])
         var workload = SeededGenerator(seed: ~seed)
         hasTransactions = workload.happens(0.3) || hasLake || hasQueues
         hasGroups = workload.happens(0.3)
         hasRenewedTopic = workload.happens(0.3)
-        let store = workload.happens(0.4) ? SimulatedStore(seed: workload.next()) : nil
+        let store =
+            workload.happens(0.4) || isDiskless ? SimulatedStore(seed: workload.next()) : nil
         self.store = store
         lake = hasLake ? store ?? SimulatedStore(seed: seed) : nil
         lakeFormats = seed % 5 == 2 ? "delta,hudi,paimon" : "iceberg"
@@ -115,6 +122,7 @@ package final class ClusterWorld: SeededWorld {
         if !plan.isEmpty, random.happens(0.8) { settings.shortenTimeouts() }
         if isSmall { settings.shortenTimeouts() }
         if hasLake, store == nil { settings.nameLake() }
+        if let diskless { settings.doWithoutDisks(hasArchive: diskless.hasArchive) }
         if hasQueues { settings.shortenLocks() }
         if hasBalancer {
             settings.balanceQuickly()
@@ -186,6 +194,7 @@ package final class ClusterWorld: SeededWorld {
             }
             let neglected = life.broker.alerts.all(of: .neglectedReplica)
             try hold("WK2", neglected.isEmpty, "\(neglected.map(\.problem))")
+            try diskless?.checker.noteLeaders(at: life)
             try follow(node, life)
         }
         try advance(node)
@@ -217,6 +226,7 @@ package final class ClusterWorld: SeededWorld {
         life.planTurn()
         life.planMarkers()
         try checkers.check(life)
+        try diskless?.checker.noteImage(of: life)
         for losses in electionLosses {
             losses.watch(life)
             try losses.checkCount(at: life)

@@ -24,10 +24,10 @@ package final class KeyedWorld: SeededWorld {
 
     package var trace: [String] { world.trace }
 
-    package init(seed: UInt64) throws {
-        world = try ClusterWorld(seed: seed, hasLake: true, isSmall: true)
+    package init(seed: UInt64, isDiskless: Bool = false) throws {
+        world = try ClusterWorld(seed: seed, hasLake: true, isSmall: true, isDiskless: isDiskless)
         lookups = LookupChecker(reportingTo: world.checkers.records)
-        isUnclean = seed % 3 == 0
+        isUnclean = seed % 3 == 0 && !isDiskless
     }
 
     package func run(steps: Int) throws {
@@ -37,6 +37,7 @@ package final class KeyedWorld: SeededWorld {
         for _ in 0..<steps {
             try world.pass(world.random.number(in: 10..<600))
             world.causeFaults()
+            try world.diskless?.takeStep(in: world)
             try world.changeLake()
             if world.random.happens(0.08) { loseIndex(of: world.random.pick(world.nodes)) }
             try lookUp(in: topic)
@@ -203,5 +204,6 @@ package final class KeyedWorld: SeededWorld {
             }
         }
         try world.settleUpserts(of: topic, rows: rows)
+        try world.diskless?.settle(world)
     }
 }

@@ -2,6 +2,7 @@ internal import Bytes
 internal import ClusterBroker
 internal import ClusterGroups
 internal import ClusterReplication
+import Configuration
 internal import KafkaProtocol
 internal import LogEngine
 internal import SimulationCore
@@ -158,9 +159,11 @@ final class RecordCheckers: Sendable {
             check(topic) { known throws(Breach) in
                 let change = known.copies.note(replica.status, of: partition, at: life, topic)
                 guard let change else { return }
-                try HighWatermarks.check(change)
-                try CommittedCopies.check(change)
-                try Truncations.check(change)
+                if !replica.configuration.isDiskless {
+                    try HighWatermarks.check(change)
+                    try CommittedCopies.check(change)
+                    try Truncations.check(change)
+                }
                 guard change.beginsToLead else { return }
                 let log = try replica.batchHeaders(in: life.broker.image, store)
                 known.newest.begins(with: log, change)

@@ -1,0 +1,119 @@
+import Bytes
+import ClusterMetadata
+package import ClusterRaft
+import Configuration
+import KafkaProtocol
+import LogEngine
+package import ObjectStorage
+package import Syscalls
+import Telemetry
+
+/// The start of the only voter with `strom.metadata.in.tier`: it claims the archive, and reads the metadata there.
+///
+/// A claim deposes the running controller, so all that can be checked is checked before.
+package struct MetadataTakeover {
+    private let archive: MetadataArchive
+    private let startup: Startup
+    private let directory: DataDirectory
+    private let address: String
+
+    private static let maxAttempts: Int = 5
+
+    /// Returns nil unless this node keeps the metadata in the store.
+    package init?(_ startup: Startup, _ directories: DataDirectories, _ store: (any ObjectStore)?) {
+        let configuration: BrokerConfiguration = startup.configuration
+        guard configuration.archivesMetadata, let store,
+            let own = configuration.quorum.voters[configuration.nodeID]
+        else { return nil }
+        archive = MetadataArchive(of: directories.properties.clusterID, in: store)
+        self.startup = startup
+        directory = directories.first
+        address = "\(own)"
+    }
+
+    /// Takes the archive over.
+    ///
+    /// `awaitBroker` returns when another node calls, so that a controller that nobody can reach deposes nobody.
+    /// `pause` waits for so many milliseconds.
+    package func run(awaitBroker: () -> Void, pause: (Int) -> Void) throws(Failure)
+        -> ClaimedArchive
+    {
+        var random = startup.host.random()
+        var reason: String = "another controller starts at the same time"
+        for _ in 0..<Self.maxAttempts {
+            do {
+                if let claimed = try attempt(as: .random(using: &random), awaitBroker) {
+                    return claimed
+                }
+            } catch let failure as Failure {
+                throw failure
+            } catch {
+                reason = (error as? ObjectStoreError)?.reason ?? "\(error)"
+            }
+            pause(.random(in: 0..<500, using: &random))
+        }
+        throw Failure(
+            "cannot take over the metadata in the object store: \(reason)",
+            advice:
+                "`strom tier test` tests the store. Put a missing or damaged object back from an earlier version or a backup."
+        )
+    }
+
+    /// Returns nil if a rival has come in between.
+    private func attempt(as id: Uuid, _ awaitBroker: () -> Void) throws -> ClaimedArchive? {
+        let last: String? = try archive.lastAddress()
+        try checkAddress(last ?? address)
+        if !directory.log.isNew || startup.requiresData { try check(archive.load()) }
+        if last != nil, !startup.configuration.roles.isBroker { awaitBroker() }
+        guard let claim = try archive.claim(as: id, at: address) else { return nil }
+        let found: MetadataImage? = try archive.load()
+        let image: MetadataImage =
+            found ?? MetadataImage(clusterID: directory.log.properties.clusterID)
+        guard try archive.add(snapshot: image, under: claim) else { return nil }
+        startup.logs.log("broker").info(
+            found == nil
+                ? "founded a cluster in the object store"
+                : "read the metadata from the object store",
+            [
+                "folder": archive.path, "epoch": "\(claim.rawValue)",
+                "topics": "\(image.topics.count)",
+            ])
+        return ClaimedArchive(archive, claim: claim, image: image)
+    }
+
+    private func checkAddress(_ last: String) throws(Failure) {
+        guard ![address, startup.configuration.diskless.formerAddress].contains(last) else {
+            return
+        }
+        throw Failure(
+            "the cluster in \(archive.path) has its controller at \(last), not at \(address)",
+            advice:
+                "Another cluster needs another CLUSTER_ID. If the controller has moved, start it once with "
+                + "\(DisklessConfiguration.formerAddressSetting)=\(last).")
+    }
+
+    /// Refuses a store that lacks what the disk or the settings say it has.
+    private func check(_ stored: MetadataImage?) throws(Failure) {
+        guard stored != nil || !startup.requiresData else {
+            throw Failure(
+                "the object store has no metadata in \(archive.path), and strom.require.data is true",
+                advice:
+                    "Check strom.tier and CLUSTER_ID. For the first start, set strom.require.data=false."
+            )
+        }
+        guard !directory.log.isNew else { return }
+        let checkpoint: OffsetCheckpoint? = try? .load(.highWatermark, from: directory.disk)
+        let committed: Offset = checkpoint?.offsets[MetadataLog.partition] ?? .zero
+        // A first start may have died with a founding that the store never got; it had no topic yet.
+        let own: MetadataImage? = try? DirectoryChecks.image(
+            on: directory.disk, directory.log.properties, directory.path)
+        let isOther: Bool =
+            own?.topics.count ?? 0 > 0 && (stored == nil || own?.birth != stored?.birth)
+        guard isOther || committed > stored?.offset.advanced(by: 1) ?? .zero else { return }
+        throw Failure(
+            "\(directory.path) has metadata that the object store lacks in \(archive.path)",
+            advice:
+                "Check strom.tier. Only a new cluster can begin with \(DisklessConfiguration.metadataSetting)=true. "
+                + "If the store is right, empty the directory.")
+    }
+}
