@@ -6,7 +6,10 @@ package final class ListeningSocket: Sendable {
     package let address: SocketAddress
     fileprivate let socket: Socket
 
-    var hasCaller: Bool { (try? socket.descriptor.waitUntilReadable(milliseconds: 0)) == true }
+    /// Whether a connection waits to be accepted.
+    package var hasCaller: Bool {
+        (try? socket.descriptor.waitUntilReadable(milliseconds: 0)) == true
+    }
 
     /// Binds the address; see ``Socket/listening(on:backlog:alsoVersion4:buffers:)``.
     package init(

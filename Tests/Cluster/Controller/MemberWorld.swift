@@ -16,10 +16,13 @@ final class MemberWorld {
     let controller: Controller
     private(set) var epochs: [Int32: Int64] = [:]
     var milliseconds: Int64 = 0
+    var racks: [Int32: String] = [:]
     private var incarnations: UInt64 = 0
 
     init(
-        brokers: ClosedRange<Int32> = 1...1, _ prepare: (inout MetadataImage) -> Void = { _ in }
+        brokers: ClosedRange<Int32> = 1...1,
+        configuration: BrokerConfiguration = BrokerConfiguration(),
+        _ prepare: (inout MetadataImage) -> Void = { _ in }
     ) throws {
         var image = MetadataImage(clusterID: "")
         for (name, level) in SupportedFeature.finalizedAtBirth {
@@ -28,7 +31,7 @@ final class MemberWorld {
         prepare(&image)
         controller = Controller(
             quorum: quorum, image: image, epoch: LeaderEpoch(rawValue: 1),
-            configuration: BrokerConfiguration(), memory: MemoryLedger(ceiling: 1 << 30),
+            configuration: configuration, memory: MemoryLedger(ceiling: 1 << 30),
             random: SeededGenerator(seed: 1))
         for id in brokers { try join(id) }
     }
@@ -56,7 +59,7 @@ final class MemberWorld {
             id: id, incarnation: Uuid(high: 1, low: incarnations),
             endpoints: [
                 Endpoint(name: "PLAINTEXT", host: "h\(id)", port: 9092, securityProtocol: 0)
-            ], rack: nil, directories: directories ?? [Uuid(high: 2, low: UInt64(id))],
+            ], rack: racks[id], directories: directories ?? [Uuid(high: 2, low: UInt64(id))],
             features: features)
     }
 

@@ -1,4 +1,6 @@
+import Bytes
 import Configuration
+import KafkaMessages
 import LogTier
 import ObjectStorage
 import StorageSimulation
@@ -33,6 +35,35 @@ import Testing
         world.settle()
         tiered.tick(3, everyMs: OrphanSweep.intervalMs)
         #expect(Set(store.objects.keys.filter { !$0.hasPrefix(TierCatalog.root) }) == Set(foreign))
+    }
+
+    @Test func `write-ahead logs keep their fences, their spans, and all from the floor on`() throws
+    {
+        let tiered = try TieredBroker()
+        let world = tiered.world
+        let controller = world.broker.controller
+        _ = try controller.createTopics(
+            [NewTopic(name: "d", configs: [("diskless.enable", "true")])], now: world.now)
+        func raiseFloor(to floor: Int64) throws -> Uuid {
+            var request = AlterWalRequest()
+            (request.brokerId, request.brokerEpoch, request.floor) = (1, world.broker.epoch, floor)
+            request.walId = try #require(controller.latestImage.openWal(of: 1)).id
+            try controller.alterWal(request, now: world.now)
+            return request.walId
+        }
+        let sealed = try raiseFloor(to: 1)
+        try controller.closeWal(sealed, now: world.now)
+        try controller.sealWal(sealed, at: 2, now: world.now)
+        let (open, gone) = (try raiseFloor(to: 2), Uuid(high: 7, low: 7))
+        world.settle()
+        let folder = WalFolder(of: try #require(world.broker.image.tierName))
+        let kept = [
+            folder.home, folder.fence(of: gone), folder.key(1, of: sealed), folder.key(2, of: open),
+        ]
+        let old = [folder.key(0, of: sealed), folder.key(1, of: open), folder.key(5, of: gone)]
+        for key in kept + old { tiered.store.objects[key] = [1] }
+        tiered.tick(4, everyMs: OrphanSweep.intervalMs)
+        #expect((kept + old).filter { tiered.store.objects[$0] != nil } == kept)
     }
 
     @Test func `a partition whose manifest is lost keeps its objects, and others are swept`() throws

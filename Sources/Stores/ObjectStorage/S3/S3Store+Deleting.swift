@@ -1,5 +1,6 @@
 import Encoding
 import HttpClient
+import Scheduling
 import Syscalls
 
 extension S3Store {
@@ -28,7 +29,17 @@ extension S3Store {
             let isTried = batch.count > 1 && batchesToSkip.withLock { $0 == 0 }
             if isTried, deleteAtOnce(batch) { continue }
             try refusals.note { () throws(ObjectStoreError) in
-                try delete(batch)
+                // Google has no such request, and a busy broker leaves thousands of objects an hour.
+                let failure: Lock<ObjectStoreError?> = Lock(nil)
+                ThreadGroup.forEach(
+                    batch.count, threads: 1 + batch.count / 64, name: "strom-delete"
+                ) { index in
+                    if case .unavailable? = failure.withLock({ $0 }) { return }
+                    do throws(ObjectStoreError) { try delete([batch[index]]) } catch {
+                        failure.withLock { $0 = error }
+                    }
+                }
+                if let error = failure.withLock({ $0 }) { throw error }
                 batchesToSkip.withLock { $0 = isTried ? Self.skippedBatchCount : max(0, $0 - 1) }
             }
         }

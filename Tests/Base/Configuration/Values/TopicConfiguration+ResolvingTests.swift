@@ -35,7 +35,7 @@ struct TopicConfigurationResolvingTests {
             "leader.replication.throttled.replicas", "follower.replication.throttled.replicas",
             "remote.log.copy.disable", "remote.log.delete.on.disable", "strom.mirror.topic.id",
             IndexedField.setting, KeyFormat.setting, BalanceConfiguration.pinSetting,
-            TopicSettings.definitionName,
+            TopicSettings.definitionName, TopicSettings.disklessRackName,
         ]
         // Those of tables have a test of their own.
         for row in TopicSettings.all

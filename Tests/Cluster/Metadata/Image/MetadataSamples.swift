@@ -144,6 +144,13 @@ extension MetadataSample {
             $0.lastEpochs = [3]
             $0.epochEnds = "0:2 3:5"
         },
+        MetadataSample(WalRecord.self) {
+            $0.walId = accessID
+            $0.brokerId = 2
+            $0.incarnationId = topicID
+            $0.floor = 3
+            $0.seal = 9
+        },
         MetadataSample(AccessControlEntryRecord.self) {
             $0.id = accessID
             $0.resourceType = 2
@@ -233,6 +240,7 @@ extension MetadataSample {
         },
         MetadataSample(RemoveAccessControlEntryRecord.self) { $0.id = laterAccessID },
         MetadataSample(RemoveAccessControlEntryRecord.self) { $0.id = accessID },
+        MetadataSample(RemoveWalRecord.self) { $0.walId = accessID },
         MetadataSample(RemoveLakeTableRecord.self) { $0.tableId = accessID },
         quota(QuotaEntity.user, "ann", remove: true),
         MetadataSample(ConfigRecord.self) {
