@@ -16,7 +16,8 @@ from lib.cluster import until
 ADDRESS = ("127.0.0.1", 6443)
 URL = "https://%s:%d" % ADDRESS
 ETCD = "http://127.0.0.1:2379"
-CONTROLLERS = "statefulset,job,disruption,serviceaccount,root-ca-cert-publisher,garbagecollector,pvc-protection"
+CONTROLLERS = ("statefulset,deployment,replicaset,job,disruption,serviceaccount,root-ca-cert-publisher,"
+               "garbagecollector,pvc-protection")
 
 
 class Api:

@@ -106,7 +106,7 @@ class Pod:
         for service in self.api("GET", f"{self.inputs.base}/services")["items"]:
             if selects(service, self):
                 name = service["metadata"]["name"]
-                prefix = f"{self.name}." if name == self.spec.get("subdomain") else ""
+                prefix = f"{self.spec['hostname']}." if name == self.spec.get("subdomain") else ""
                 names.append(f"{prefix}{name}.{self.namespace}.svc")
         self.kubelet.names.set(self.uid, self.address, names)
         ready = {"type": "Ready", "status": str(is_ready), "lastTransitionTime": time.strftime("%FT%TZ", time.gmtime())}

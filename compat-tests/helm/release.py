@@ -15,7 +15,8 @@ PATIENCE = 180
 class Release:
     def __init__(self, kubelet, namespace):
         self.kubelet, self.api, self.namespace, self.name = kubelet, kubelet.api, namespace, "strom"
-        self.base, self.sets = f"/api/v1/namespaces/{namespace}", f"/apis/apps/v1/namespaces/{namespace}/statefulsets"
+        self.base, self.apps = f"/api/v1/namespaces/{namespace}", f"/apis/apps/v1/namespaces/{namespace}"
+        self.sets, self.deployments = f"{self.apps}/statefulsets", f"{self.apps}/deployments"
         self.bootstrap = f"strom.{namespace}.svc:9092"
         self.chart = CHART
         self.values = {"upgrade": {"minReadySeconds": 0}}
@@ -28,7 +29,8 @@ class Release:
     def __exit__(self, failure, *_):
         for pod in self.pods.values() if failure else ():
             print(f"--- {pod.name}\n{pod.log()[-2500:]}")
-        for path in (self.sets, f"/apis/batch/v1/namespaces/{self.namespace}/jobs", f"{self.base}/pods"):
+        jobs = f"/apis/batch/v1/namespaces/{self.namespace}/jobs"
+        for path in (self.sets, self.deployments, f"{self.apps}/replicasets", jobs, f"{self.base}/pods"):
             self.api("DELETE", path, {"propagationPolicy": "Background"})
         for pod in self.kubelet.pods_of(self.namespace).values():
             pod.deleted.set()
@@ -97,7 +99,8 @@ class Release:
             is_seen = each["status"]["observedGeneration"] == each["metadata"]["generation"]
             return is_seen and counts == {each["spec"]["replicas"]}
 
-        self.wait(lambda: all(map(is_done, self.api("GET", self.sets)["items"])), "all pods are new and ready")
+        for path in (self.sets, self.deployments):
+            self.wait(lambda: all(map(is_done, self.api("GET", path)["items"])), "all pods are new and ready")
         for pod in self.pods.values():
             if pod.is_ready:
                 pod.inputs.volumes()

@@ -12,6 +12,7 @@ CONSOLE = {"http": {"services": ["console"]}}
 INGRESS = {"enabled": True, "host": "console.test"}
 FIXED = [{"loadBalancerIP": f"192.0.2.{number}"} for number in (1, 2, 3)]
 SIDECAR = {"name": "agent", "image": "agent"}
+DISKLESS = {"diskless": {"enabled": True}, "tier": {"url": "s3://bucket"}}
 EVERYTHING = {
     "controllers": {"replicas": 3, "storage": {"className": "fast"}, "affinity": {"nodeAffinity": {}}},
     "brokers": {
@@ -71,6 +72,14 @@ CONTRADICTIONS = [
     ("group for consumer", {"auth": AUTH, "acls": [{"allow": "a", "consumer": True, "topic": "a"}]}),
     ("without tier.url", {"tier": {"region": "a"}}),
     ("extraVolumeMounts", {"tier": {"url": "file:///tmp/tier"}}),
+    ("needs a bucket", DISKLESS | {"tier": {}}),
+    ("a shared folder", DISKLESS | {"tier": {"url": "file:///tier"}}),
+    ("0.3.0 or newer", DISKLESS | {"image": {"tag": "0.2.0"}}),
+    ("only one controller", DISKLESS | {"controllers": {"replicas": 3}}),
+    ("className has no effect", DISKLESS | {"brokers": {"storage": {"className": "a"}}}),
+    ("a must be diskless", DISKLESS | {"topics": [{"name": "a", "config": {"diskless.enable": False}}]}),
+    ("has one replica", DISKLESS | {"topics": [{"name": "a", "replicas": 3}]}),
+    ("the chart sets log.diskless.enable", DISKLESS | {"config": {"log.diskless.enable": False}}),
     ("the chart sets listeners", {"config": {"listeners": "PLAINTEXT://:1"}}),
     ("the chart sets super.users", {"auth": AUTH, "config": {"super.users": "User:a"}}),
     ("in quotes", {"config": {"log.flush.interval.messages": 2**63 - 1}}),
@@ -147,6 +156,7 @@ def the_hooks_work_as_argo_cd_runs_them(release):
     assert not check()
     assert "cluster decommission 2" in check(brokers={"replicas": 2})
     assert "tls.enabled=false" in check(tls=ISSUED)
+    assert "could not work together" in check(**DISKLESS)
 
 
 SHORT = [

@@ -91,6 +91,10 @@ tier:
   region: ""
   secretName: "" # a Secret with accessKey and secretKey
 
+# A cluster without volumes: the records and the metadata are in the bucket of tier.url, which is then fixed.
+diskless:
+  enabled: false # fixed
+
 http:
   services: [] # registry, catalog, api, console
   hosts: [] # further names by which clients call them

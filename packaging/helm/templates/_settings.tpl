@@ -11,11 +11,21 @@
 {{ .Values.clusterId | default (printf "%.21sA" (sha256sum (print .Release.Namespace "/" .Release.Name))) }}
 {{- end }}
 
+{{/* The number of separate controllers. `--reuse-values` can leave `diskless` out. */}}
+{{- define "strom.controllers" -}}
+{{ if (.Values.diskless).enabled }}1{{ else }}{{ .Values.controllers.replicas }}{{ end }}
+{{- end }}
+
 {{/* Nodes that differ in these values cannot work together, so a rolling update cannot change them. */}}
 {{- define "strom.fixed" -}}
 tls.enabled={{ .Values.tls.enabled }}
 auth.enabled={{ .Values.auth.enabled }}
+{{- if (.Values.diskless).enabled }}
+diskless.enabled=true
+tier.url={{ .Values.tier.url }}
+{{- else }}
 controllers.replicas{{ if .Values.controllers.replicas }}>{{ else }}={{ end }}0
+{{- end }}
 clusterId={{ include "strom.clusterId" . }}
 {{- end }}
 
@@ -53,6 +63,11 @@ super.users: User:{{ prepend $values.auth.superUsers "strom-nodes" | join ";User
 sasl.mechanism.controller.protocol: SCRAM-SHA-512
 sasl.mechanism.inter.broker.protocol: SCRAM-SHA-512
 {{- end }}
+{{- if ($values.diskless).enabled }}
+controller.quorum.voters: 1000@{{ include "strom.addresses" (list $root (print (include "strom.name" $root) "-controller") 1 9093) }}
+log.diskless.enable: true
+strom.metadata.in.tier: true
+{{- end }}
 {{- with $values.tier.url }}
 strom.tier: {{ quote . }}
 {{- end }}
@@ -78,7 +93,7 @@ strom.tier.region: {{ quote . }}
 {{- $values := (first .).Values }}
 {{- $settings := include "strom.ownSettings" . | fromYaml }}
 {{- /* Of two brokers, neither could restart if writes or votes needed both. */}}
-{{- $isPair := eq (int $values.brokers.replicas) 2 }}
+{{- $isPair := and (eq (int $values.brokers.replicas) 2) (not ($values.diskless).enabled) }}
 {{- $_ := set $settings "min.insync.replicas" (ternary 1 2 $isPair) }}
 {{- $_ = set $settings "controller.quorum.auto.join.enable" (not (and $isPair (not $values.controllers.replicas))) }}
 {{- if $values.racks.enabled }}

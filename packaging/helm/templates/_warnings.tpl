@@ -14,7 +14,7 @@ global.compatibility.openshift.adaptSecurityContext has no effect unless it is a
 {{- end }}
 {{- range $suffix, $pool := dict "" $values.brokers "-controller" $values.controllers }}
   {{- $set := print (include "strom.name" $) $suffix }}
-  {{- if and .replicas (not .storage.className) (ne (include "strom.storageClass" (list $ $set $pool)) (include "strom.globalClass" $)) }}
+  {{- if and .replicas (not ($values.diskless).enabled) (not .storage.className) (ne (include "strom.storageClass" (list $ $set $pool)) (include "strom.globalClass" $)) }}
 The global storage class has no effect on the StatefulSet {{ $set }}, which exists and keeps its class.
   {{- end }}
 {{- end }}
@@ -22,7 +22,7 @@ The global storage class has no effect on the StatefulSet {{ $set }}, which exis
 enabled=false has no effect, except as the condition of a parent chart.
 {{- end }}
 {{- with $values.controllers }}
-  {{- if and (not .replicas) (or .storage.className .nodeSelector .tolerations .affinity) }}
+  {{- if and (eq (include "strom.controllers" $) "0") (or .storage.className .nodeSelector .tolerations .affinity) }}
 The values of controllers have no effect with controllers.replicas=0.
   {{- end }}
 {{- end }}

@@ -1,5 +1,6 @@
 {{- $name := include "strom.name" . }}
 {{- $firstBrokers := min 3 .Values.brokers.replicas }}
+{{- $controllers := include "strom.controllers" . | int }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -12,10 +13,10 @@ data:
     DOMAIN={{ include "strom.domain" . }}
     PROTOCOL={{ include "strom.protocol" . }}
     BROKERS={{ .Values.brokers.replicas }}
-    CONTROLLERS={{ .Values.controllers.replicas }}
+    CONTROLLERS={{ $controllers }}
     BOOTSTRAP={{ include "strom.addresses" (list . $name $firstBrokers 9095) }}
-    {{- if .Values.controllers.replicas }}
-    QUORUM={{ include "strom.addresses" (list . (print $name "-controller") .Values.controllers.replicas 9093) }}
+    {{- if $controllers }}
+    QUORUM={{ include "strom.addresses" (list . (print $name "-controller") $controllers 9093) }}
     {{- else }}
     QUORUM={{ include "strom.addresses" (list . $name $firstBrokers 9093) }}
     {{- end }}

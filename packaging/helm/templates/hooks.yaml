@@ -14,7 +14,7 @@
   "KEPT_CLAIMS" (join " " $kept)
   "NEW_TLS_SECRET" .Values.tls.secretName
   "NEW_BROKERS" .Values.brokers.replicas
-  "NEW_CONTROLLERS" .Values.controllers.replicas
+  "NEW_CONTROLLERS" (include "strom.controllers" .)
   "NEW_FIXED" (include "strom.fixed" .)
   "ALLOW_DOWN_NODES" .Values.upgrade.allowDownNodes }}
 {{ include "strom.job" (dict "root" . "script" "check-upgrade" "hooks" "pre-upgrade,pre-rollback" "env" $env "users" list) }}

@@ -1,7 +1,17 @@
-{{- range $role, $pool := dict "broker" .Values.brokers "controller" .Values.controllers }}
+{{- $isDiskless := (.Values.diskless).enabled }}
+{{- $controllers := set (deepCopy .Values.controllers) "replicas" (include "strom.controllers" . | int) }}
+{{- range $role, $pool := dict "broker" .Values.brokers "controller" $controllers }}
 {{- if $pool.replicas }}
 {{- with $ }}
 {{- $isBroker := eq $role "broker" }}
+{{- /* No partition fails over without the only voter, and a StatefulSet would not replace the pod of a dead machine. */}}
+{{- $isDeployment := and $isDiskless (not $isBroker) }}
+{{- if $isDeployment }}
+{{- range list "not-ready" "unreachable" }}
+{{- $short := dict "key" (print "node.kubernetes.io/" .) "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 10 }}
+{{- $_ := set $pool "tolerations" (append (default list $pool.tolerations) $short) }}
+{{- end }}
+{{- end }}
 {{- $metadata := include "strom.metadata" (list . (ternary "" "-controller" $isBroker)) }}
 {{- $labels := set (include "strom.selector" . | fromYaml) "app.kubernetes.io/component" $role }}
 {{- $selector := dict "matchLabels" $labels | toJson }}
@@ -27,13 +37,18 @@ spec:
 {{- end }}
 ---
 apiVersion: apps/v1
-kind: StatefulSet
+kind: {{ if $isDeployment }}Deployment{{ else }}StatefulSet{{ end }}
 metadata:
   {{- $metadata | nindent 2 }}
 spec:
+  {{- if $isDeployment }}
+  replicas: 1
+  strategy: {type: Recreate} # a second process would end the first
+  {{- else }}
   serviceName: {{ include "strom.name" . }}-nodes
   replicas: {{ $pool.replicas }}
   podManagementPolicy: Parallel # no voter of three is ready alone
+  {{- end }}
   minReadySeconds: {{ int .Values.upgrade.minReadySeconds }}
   selector: {{ $selector }}
   template:
@@ -42,6 +57,10 @@ spec:
       annotations: {{ merge (dict "checksum/files" (sha256sum $files)) (default dict .Values.podAnnotations) | toJson }}
     spec:
       {{- include "strom.pod" (list . $pool) | nindent 6 }}
+      {{- if $isDeployment }}
+      hostname: {{ include "strom.name" . }}-controller-0 # the name that the settings and the certificate have
+      subdomain: {{ include "strom.name" . }}-nodes
+      {{- end }}
       serviceAccountName: {{ include "strom.account" . | quote }}
       terminationGracePeriodSeconds: {{ toJson .Values.terminationGracePeriodSeconds }}
       {{- if $pool.affinity }}
@@ -93,7 +112,11 @@ spec:
           command: [/chart/start, {{ $role }}]
           resources: {{ $resources }}
           env:
+            {{- if $isDeployment }}
+            - {name: POD_NAME, value: {{ include "strom.name" . }}-controller-0}
+            {{- else }}
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- end }}
             - {name: CLUSTER_ID, value: {{ include "strom.clusterId" . | quote }}}
             {{- if .Values.tls.requireClientCertificates }}
             - {name: CLIENT_CERTIFICATES, value: required}
@@ -135,7 +158,11 @@ spec:
           startupProbe:
             httpGet: {path: /healthz, port: admin, scheme: {{ include "strom.scheme" . }}}
             periodSeconds: 2
+            {{- if $isDeployment }}
+            failureThreshold: 1000000000 # it serves no HTTP until a broker calls
+            {{- else }}
             failureThreshold: 1800
+            {{- end }}
           livenessProbe:
             httpGet: {path: /healthz, port: admin, scheme: {{ include "strom.scheme" . }}}
             timeoutSeconds: 10
@@ -166,6 +193,10 @@ spec:
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}
+  {{- if $isDiskless }}
+        - name: data
+          emptyDir: {sizeLimit: {{ $pool.storage.size }}}
+  {{- else }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
@@ -178,6 +209,7 @@ spec:
         {{- end }}
         resources:
           requests: {storage: {{ $pool.storage.size }}}
+  {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

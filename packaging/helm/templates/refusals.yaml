@@ -1,4 +1,32 @@
 {{- /* Values that fit the schema, but contradict each other or would have no effect. This file makes no object. */}}
+{{- $isDiskless := (.Values.diskless).enabled | default false }}
+{{- if $isDiskless }}
+  {{- if not .Values.tier.url }}
+    {{- fail "diskless.enabled needs a bucket in tier.url, which keeps the records and the metadata" }}
+  {{- else if hasPrefix "file:" .Values.tier.url }}
+    {{- fail "diskless.enabled needs a bucket in tier.url, because a shared folder may show a new file late" }}
+  {{- else if regexMatch "^v?0[.][12]([.-]|$)" .Values.image.tag }}
+    {{- fail "diskless.enabled needs the image 0.3.0 or newer, because an older one would lose its data with the pod" }}
+  {{- else if gt (int .Values.controllers.replicas) 1 }}
+    {{- fail "diskless.enabled allows only one controller, because the bucket is that voter's disk" }}
+  {{- else if or .Values.brokers.storage.className .Values.controllers.storage.className }}
+    {{- fail "storage.className has no effect with diskless.enabled" }}
+  {{- end }}
+  {{- range .Values.topics }}
+    {{- if eq (get (default dict .config) "diskless.enable" | toString | lower) "false" }}
+      {{- fail (printf "topics: %s must be diskless, because the brokers have no volumes" .name) }}
+    {{- else if gt (int .replicas) 1 }}
+      {{- fail (printf "topics: %s is diskless, and so has one replica" .name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- /* `helm template` sees no StatefulSet, so the hook refuses this too. */}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "strom.name" .) }}
+  {{- if ne $isDiskless (empty .spec.volumeClaimTemplates) }}
+    {{- fail "diskless.enabled cannot change, because nothing moves the data between volumes and the bucket: install another release" }}
+  {{- end }}
+{{- end }}
+
 {{- with .Values.tls }}
   {{- if and .enabled (eq (empty .secretName) (empty .certManager.issuerRef)) }}
     {{- fail "tls.enabled needs either tls.secretName or tls.certManager.issuerRef" }}
@@ -78,7 +106,7 @@
   {{- $pool := get $.Values $key }}
   {{- $names := list "strom" "discover" }}
   {{- range $pool.sidecars }}
-    {{- if not $pool.replicas }}{{ fail "controllers.sidecars has no effect with controllers.replicas=0" }}{{ end }}
+    {{- if not (or $pool.replicas $isDiskless) }}{{ fail "controllers.sidecars has no effect with controllers.replicas=0" }}{{ end }}
     {{- if has .name $names }}{{ fail (printf "%s.sidecars: the pod has a container %s already" $key .name) }}{{ end }}
     {{- $names = append $names .name }}
   {{- end }}
@@ -152,7 +180,9 @@
     {{- range $pool, $prefix := dict "brokers" $claim "controllers" (print $claim "-controller") }}
       {{- if regexMatch (printf "^%s-[0-9]+$" $prefix) $name }}
         {{- $_ := set $kept $pool true }}
-        {{- if ge (splitList "-" $name | last | int) (int (get $.Values $pool).replicas) }}
+        {{- if $isDiskless }}
+          {{- fail (printf "diskless.enabled cannot continue the cluster of the kept volume %s: give the release another name" $name) }}
+        {{- else if ge (splitList "-" $name | last | int) (int (get $.Values $pool).replicas) }}
           {{- fail (printf "no pod would use the kept volume %s: raise %s.replicas, or delete the claim if its node has left the cluster" $name $pool) }}
         {{- end }}
       {{- end }}
