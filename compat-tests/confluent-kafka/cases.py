@@ -1,5 +1,6 @@
 """confluent-kafka for Python: producer, consumer with assigned partitions, AdminClient."""
 from client import *
+from conformance.lib.broker import DISKLESS
 
 
 @feature("metadata")
@@ -138,7 +139,9 @@ def admin_topics():
     eventually(lambda: _same(len(admin().list_topics(topic, timeout=10).topics[topic].partitions), 5))
     wait(admin().delete_topics([topic]))
     eventually(lambda: _same(topic in admin().list_topics(timeout=10).topics, False))
-    for bad in (NewTopic("not good!", 1, 1), NewTopic(fresh(), 1, 9), NewTopic(fresh(), 1, 1, config={"no.such.key": "1"})):
+    # A diskless topic takes any positive replication factor.
+    factor = 0 if DISKLESS else 9
+    for bad in (NewTopic("not good!", 1, 1), NewTopic(fresh(), 1, factor), NewTopic(fresh(), 1, 1, config={"no.such.key": "1"})):
         try:
             wait(admin().create_topics([bad]))
             raise AssertionError("it was made")

@@ -2,8 +2,8 @@
 
 import signal
 
-from conformance.lib.broker import connect, expect
-from conformance.lib.cluster import create_assigned
+from conformance.lib.broker import DISKLESS, connect, expect
+from conformance.lib.cluster import configure, create_assigned
 from conformance.lib.groups import new_group
 from conformance.lib.shares import ACCEPT, REJECT, RELEASE, Queue, Worker, counted, parts
 from crew import SETTINGS, Crew, Interruption
@@ -12,6 +12,7 @@ from retries import COPY, ENABLED, TOPIC, letters
 
 GROUPS, STATE = "__consumer_offsets", "__share_group_state"
 NOT_LEADER = 6
+COPIES = 1 if DISKLESS else 3
 
 
 def world():
@@ -33,8 +34,8 @@ def leader(nodes, topic):
 
 
 def await_copies(cluster, *topics):
-    until(lambda: all(len(partition(node, topic)["IsrNodes"]) == 3 for node in cluster.nodes for topic in topics),
-          "three replicas in sync", 60, pause=0.05)
+    until(lambda: all(len(partition(node, topic)["IsrNodes"]) == COPIES for node in cluster.nodes for topic in topics),
+          "all replicas in sync", 60, pause=0.05)
 
 
 def replicated(cluster):
@@ -43,6 +44,7 @@ def replicated(cluster):
         for kind, key, topic in (0, "any", GROUPS), (2, f"any:{'A' * 22}:0", STATE):
             c.call("FindCoordinator", 6, {"KeyType": kind, "CoordinatorKeys": [key]})
             await_copies(cluster, topic)
+            configure(c, "strom.pinned", "true", kind=2, resource=topic)
     keeper, home = leader(cluster.nodes, STATE), leader(cluster.nodes, GROUPS)
     first, second = cluster.others(keeper.node)
     with connect(to=home.bootstrap) as c:

@@ -76,6 +76,7 @@ def test_a_kill_after_a_rejection_loses_no_dead_letter(broker):
     worker = queue.put(50).worker().gets(counted(range(50))).acknowledge((0, 49, REJECT))
     broker.restart(signal.SIGKILL)
     queue.c = connect(to=broker.bootstrap)
+    queue.c.await_leaders(queue.topic)
     queue.put(1)
     worker.reconnect(broker.bootstrap).gets({50: 1})
     until(lambda: {int(*origin(r, "offset")) for r in letters(queue.c, topic, 50)} == set(range(50)), "each dead letter")
