@@ -16,7 +16,7 @@ HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --ht
 RELEASED = 20ceb15 af1d1d95
 
 .DEFAULT_GOAL := help
-.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build test-build-some simulate-build test-dependencies sanitize lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build test-build-some simulate-build test-dependencies sanitize lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
@@ -118,6 +118,10 @@ kernel-tls: $(PROGRAM) ## Tests encryption by the kernel; in a virtual machine, 
 
 faults: $(PROGRAM) ## Tests three brokers for MINUTES (2) while they are killed, paused and cut off, and their disks fail.
 	compat-tests/faults/run --minutes $${MINUTES:-2} $(ARGS)
+
+diskless: $(PROGRAM) ## Tests diskless topics, and then kills, pauses and wipes their nodes for MINUTES (2), with Ceph.
+	compat-tests/.venv/bin/python3 compat-tests/diskless/run
+	compat-tests/.venv/bin/python3 compat-tests/diskless/faults --minutes $${MINUTES:-2} $(ARGS)
 
 operator: $(PROGRAM) ## Follows the manual's procedures on three to five nodes under load for MINUTES (2).
 	compat-tests/operator/run --minutes $${MINUTES:-2} $(ARGS)

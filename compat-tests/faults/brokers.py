@@ -86,12 +86,12 @@ class FaultyCluster(Cluster):
 
     nodes: list[FaultyNode]
 
-    def __init__(self, count: int, settings: Sequence[str] = ()):
+    def __init__(self, count: int, settings: Sequence[str] = (), voter_count: int | None = None):
         self.links, self.scratch = Links(), tempfile.TemporaryDirectory(prefix="strom-faults-")
         library = slow_disk_library(self.scratch.name)
         ports = list(free_ports(3 * count))
         doors = ports[2 * count :]
-        voters = ",".join(f"{number}@127.0.0.1:{door}" for number, door in enumerate(doors, 1))
+        voters = ",".join(f"{number}@127.0.0.1:{door}" for number, door in enumerate(doors[:voter_count], 1))
         super().__init__([])
         for number, (clients, peers, door) in enumerate(zip(ports, ports[count:], doors), 1):
             own = [

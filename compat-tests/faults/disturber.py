@@ -28,14 +28,17 @@ class Disturber:
         self.doubts: list[tuple[float, float]] = []
         self.begun = time.monotonic()
 
+    def acts(self) -> list[Callable[[FaultyNode], Undo]]:
+        """The faults to choose from; frequent ones are named several times."""
+        return [self.kill, self.kill, self.kill, self.stop, self.stop, self.pause, self.pause, self.cut, self.cut, self.cut,
+                self.isolate, self.slow_down, self.fill, self.outage]
+
     def run(self, seconds: float) -> None:
         """Returns when all faults have ended."""
-        acts = [self.kill, self.kill, self.kill, self.stop, self.stop, self.pause, self.pause, self.cut, self.cut, self.cut,
-                self.isolate, self.slow_down, self.fill, self.outage]
         with ThreadPoolExecutor(len(self.cluster.nodes)) as pool:
             while time.monotonic() < self.begun + seconds:
                 time.sleep(self.random.choice((0, 0.5, 2, 4)))
-                act, node = self.random.choice(acts), self.random.choice(self.cluster.nodes)
+                act, node = self.random.choice(self.acts()), self.random.choice(self.cluster.nodes)
                 lasts = self.random.choice(SECONDS)
                 self.wait_for(self.cluster.nodes if act == self.outage or not self.overlaps else [node])
                 self.done[act.__name__] += 1

@@ -61,6 +61,7 @@ class SelectionTests(unittest.TestCase):
             "conformance/run --only nothing-at-all",
             "conformance/run --list --case F-7,F-999",
             "conformance/on-strom --area NOTHING",
+            "diskless/run --only nothing",
             "security/run nothing-at-all",
             "start/run nothing",
             "tier/run --only nothing",

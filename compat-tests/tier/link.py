@@ -24,6 +24,8 @@ class Link:
         self.refuses = False
         #: Seconds for which a request waits, by a word in its first line.
         self.delays: dict[bytes, float] = {}
+        #: The first line of each request that came through.
+        self.requests: list[bytes] = []
         self.connections = 0
         self.loop = asyncio.new_event_loop()
         threading.Thread(target=self.loop.run_forever, daemon=True).start()
@@ -51,9 +53,9 @@ class Link:
                 if 0 <= left < len(data):
                     other.transport.abort()
                     break
-                for word, seconds in self.delays.items():
-                    if word in data.partition(b"\r\n")[0] and b" HTTP/1.1\r\n" in data:
-                        await asyncio.sleep(seconds)
+                if (line := data.partition(b"\r\n")[0]).endswith(b" HTTP/1.1"):
+                    self.requests.append(line)
+                    await asyncio.sleep(sum(seconds for word, seconds in self.delays.items() if word in line))
                 left -= len(data) if left >= 0 else 0
                 writer.write(data)
                 await writer.drain()

@@ -181,5 +181,6 @@ class Ceph(Server):
             os.makedirs(f"{self.home}/{folder}", exist_ok=True)
         subprocess.run(words, cwd=self.home, check=True, capture_output=True, timeout=120)
 
-    def install(self) -> None:
-        subprocess.run([f"{ROOT}/scripts/install-dependencies", *self.PACKAGES], check=True)
+    @classmethod
+    def install(cls) -> None:
+        subprocess.run([f"{ROOT}/scripts/install-dependencies", *cls.PACKAGES], check=True)

@@ -1,0 +1,70 @@
+"""Diskless partitions change their leaders."""
+
+from lib.api import SERVED
+from lib.cluster import until
+from nodes import Nodes
+
+
+def elastic():
+    """New brokers get their shares, one replica is no problem, and a stopped broker hands its partitions over."""
+    with Nodes("strom.balance=off", "broker.session.timeout.ms=120000") as cluster:
+        cluster.add().start()
+        cluster.create("--replicas 3")
+        cluster.add().start()
+        cluster.await_leaders({1: 3, 2: 3})
+        third = cluster.add().start()
+        cluster.await_leaders({1: 2, 2: 2, 3: 2})
+        cluster.await_health()
+        status = cluster.json("cluster status")
+        assert "replica" not in str(status["suggestions"]), status
+        assert all(node["safeToRestart"] for node in status["nodes"] if not node["voter"]), status
+        assert third.end() == 0
+        assert set(cluster.leaders()) == {1, 2}
+        cluster.await_leaders({1: 3, 2: 3})
+
+
+def modes():
+    with Nodes() as cluster:
+        _, second = cluster.add().start(), cluster.add().start()
+        cluster.create()
+        cluster.strom("cluster maintenance 2")
+        assert (found := cluster.leaders()) == {1: 6}, found
+        cluster.strom("cluster maintenance 2 --end")
+        cluster.await_leaders({1: 3, 2: 3})
+        cluster.strom("cluster decommission 2")
+        assert second.process.wait(30) == 0
+        cluster.await_leaders({1: 6})
+
+
+def racks():
+    """The brokers of a topic's rack lead it as long as one of them can."""
+    with Nodes() as cluster:
+        _, second = cluster.add("broker.rack=a").start(), cluster.add("broker.rack=b").start()
+        cluster.create("-c strom.diskless.rack=a")
+        cluster.await_leaders({1: 6})
+        cluster.strom("config set --topic t strom.diskless.rack=b")
+        cluster.await_leaders({2: 6})
+        cluster.wipe(second)
+        cluster.await_leaders({1: 6})
+        second.start()
+        cluster.await_leaders({2: 6})
+
+
+def services():
+    """Look-ups and the table have the records from before and after a move."""
+    with Nodes(*SERVED, "log.diskless.enable=true") as cluster:
+        cluster.add().start()
+        cluster.create("-c strom.index=key -c strom.lake=iceberg", partitions=2)
+        cluster.strom("lake flush t")
+        cluster.write()
+        cluster.add().start()
+        cluster.strom("cluster maintenance 1")
+        cluster.await_leaders({2: 2})
+        keys = list(map(str, cluster.written))
+        assert until(lambda: cluster.strom("get t " + " ".join(keys)), "the index", pause=0.2).split() == keys
+        cluster.strom("lake flush t")
+        (table,) = cluster.json("lake verify t")
+        assert table["rows"] == len(keys), table
+
+
+CASES = elastic, modes, racks, services

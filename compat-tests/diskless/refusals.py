@@ -1,0 +1,86 @@
+"""Settings that cannot work are refused with the reason."""
+
+from lib.cluster import free_ports
+from nodes import WITHOUT_VOLUMES, Nodes, cluster_id, refuses
+
+
+def topic_settings():
+    with Nodes() as cluster:
+        cluster.add().start()
+        cluster.add().start()
+        cluster.create()
+        cluster.strom("topic create classic")
+        create = "topic create other -c diskless.enable=true"
+        for line, words in {
+            "config set --topic t diskless.enable=false": "cannot be changed",
+            "config delete --topic t diskless.enable": "cannot be changed",
+            "config set --topic classic diskless.enable=true": "cannot be changed",
+            "config set --topic classic strom.diskless.rack=a": "needs diskless.enable=true",
+            "config set --topic t remote.storage.enable=false": "a diskless topic cannot have",
+            "config set --topic t remote.log.copy.disable=true": "a diskless topic cannot have",
+            f"{create} -c remote.storage.enable=false": "a diskless topic cannot have",
+            f"{create} -c remote.log.copy.disable=true": "a diskless topic cannot have",
+            "topic reassign t:0 --to 1,2": "exactly one replica",
+        }.items():
+            assert words in (said := cluster.strom(line, code=1)), (line, said)
+
+
+def node_settings():
+    with Nodes() as cluster:
+        node = cluster.add()
+        usual = node.settings
+        for name, words in {"strom.tier=": "needs an object store", "node.id=": "node.id",
+                            "controller.quorum.voters=": "exactly one voter"}.items():
+            node.settings = [line for line in usual if not line.startswith(name)]
+            refuses(node, words, *WITHOUT_VOLUMES)
+        node.settings = usual
+        with cluster_id(None):
+            refuses(node, "needs CLUSTER_ID", *WITHOUT_VOLUMES)
+        two = f"controller.quorum.voters=1@{node.bootstrap},2@127.0.0.1:{next(free_ports(1))}"
+        refuses(node, "exactly one voter", *WITHOUT_VOLUMES, two)
+        for name in ("diskless.append.commit.interval.ms", "diskless.append.buffer.max.bytes"):
+            refuses(node, name, f"{name}=0")
+        node.settings = [line for line in usual if not line.startswith("strom.tier=")]
+        refuses(node, "needs an object store", "log.diskless.enable=true")
+        node.start()
+        assert "strom.tier" in cluster.strom("topic create t -c diskless.enable=true", code=1)
+        node.end()
+        refuses(node, "Only a new cluster", *usual, *WITHOUT_VOLUMES)
+
+
+def second_voter():
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        cluster.add().start()
+        cluster.add().start()
+        assert "controller.quorum.voters" in (said := cluster.strom("cluster add-voter 2", code=1)), said
+
+
+def empty_store():
+    """A voter with metadata or with strom.require.data refuses an empty store. Its directory may be empty."""
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        voter, empty = cluster.add().start(), f"strom.tier=file://{cluster.bucket}/empty"
+        cluster.create()
+        voter.end()
+        refuses(voter, "has metadata that the object store lacks", empty)
+        voter.start()
+        cluster.wipe()
+        voter.settings.append("strom.require.data=true")
+        refuses(voter, "the object store has no metadata", empty)
+        voter.start()
+        cluster.check()
+
+
+def moved_voter():
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        voter = cluster.add().start()
+        cluster.create()
+        cluster.wipe()
+        former, voter.port = voter.bootstrap, next(free_ports(1))
+        voter.settings.append(f"controller.quorum.voters=1@{voter.bootstrap}")
+        refuses(voter, f"has its controller at {former}")
+        voter.settings.append(f"strom.metadata.former.address={former}")
+        voter.start()
+        cluster.check()
+
+
+CASES = topic_settings, node_settings, second_voter, empty_store, moved_voter

@@ -1,0 +1,150 @@
+"""Nodes lose their directories."""
+
+import records
+from confluent_kafka import Producer
+from lib import clients, commands
+from lib.api import SERVED
+from lib.cluster import until
+from nodes import CLUSTER_ID, WITHOUT_VOLUMES, Nodes, cluster_id
+from restored import offline
+
+SERVICES = [*WITHOUT_VOLUMES, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users=User:ANONYMOUS"]
+
+
+def total_wipe():
+    with Nodes(*SERVICES, *SERVED) as cluster:
+        cluster.add()
+        cluster.add()
+        keeps_everything(cluster)
+
+
+def total_wipe_with_controller():
+    with Nodes(*SERVICES, "controller.listener.names=CONTROLLER") as cluster:
+        cluster.add("process.roles=controller", f"listeners=CONTROLLER://127.0.0.1:{cluster.voter_port}")
+        for _ in range(2):
+            cluster.add("process.roles=broker", *SERVED)
+        keeps_everything(cluster)
+
+
+def keeps_everything(cluster):
+    cluster.start()
+    strom = cluster.strom
+    cluster.create()
+    strom("topic create letters payments")
+    strom("produce letters", text="a\nb\nc\nd\ne\n")
+    strom("topic delete-records letters:0 --before 1")
+    assert strom("consume letters --group readers --count 2") == "b\nc\n"
+    assert strom("consume letters --share workers --from beginning --count 3") == "b\nc\nd\n"
+    strom("schema add names-value - --type avro", text='"string"')
+    strom("user add alice --password-file -", text="alice-secret\n")
+    strom("acl add --allow alice --producer --topic t")
+    producer = Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "payer", "log_level": 0,
+                         "reconnect.backoff.max.ms": 500})
+    producer.init_transactions(30)
+    for value, end in ("committed", producer.commit_transaction), ("aborted", producer.abort_transaction), ("open", None):
+        producer.begin_transaction()
+        producer.produce("payments", value)
+        assert producer.flush(30) == 0
+        if end:
+            end(30)
+    before = {line: strom(line) for line in ("consume t --json", "schema export", "user list", "acl list")}
+
+    cluster.wipe()
+    cluster.start()
+    for line, answer in before.items():
+        assert (found := strom(line)) == answer, (line, found, answer)
+    assert strom("consume letters") == "b\nc\nd\ne\n"
+    assert strom("consume letters --group readers --count 1") == "d\n"
+    assert strom("consume letters --share workers --from beginning --count 1") == "e\n"
+    payments = "consume payments --isolation-level read_committed"
+    assert strom(payments) == "committed\n"
+    clients.insist(producer.commit_transaction, 30)
+    until(lambda: strom(payments) == "committed\nopen\n", "the commit of the open transaction", pause=0.1)
+    cluster.check()
+    cluster.await_health()
+
+
+def shared_bucket():
+    """Two clusters have topics of the same name in one bucket, and each finds its own again."""
+    with Nodes(*WITHOUT_VOLUMES) as one:
+        one.add().start()
+        one.create()
+        with cluster_id("Zy5lkzvHQki_FbHuXRHwXg"), Nodes(*WITHOUT_VOLUMES, f"strom.tier=file://{one.bucket}") as other:
+            other.add().start()
+            other.create()
+            one.write()
+            other.check_after_wipe()
+        one.check_after_wipe()
+
+
+def id_as_setting():
+    """The manual's example has cluster.id in place of the variable."""
+    with cluster_id(None), Nodes(*WITHOUT_VOLUMES, f"cluster.id={CLUSTER_ID}") as cluster:
+        assert cluster.add().start().cluster == CLUSTER_ID
+
+
+def lose_object(cluster):
+    """Deletes the second object of a WAL, and wipes its writer. Returns the object's path and bytes."""
+    cluster.add().start()
+    cluster.strom("topic create t")
+    # The seal takes a gap among the last eight objects for the end of the WAL.
+    for number in range(12):
+        cluster.strom("produce t", text=f"{number}\n")
+        cluster.written.append(number)
+    cluster.wipe()
+    path = sorted(cluster.bucket.glob("*/wal/*/0*"))[1]
+    content = path.read_bytes()
+    path.unlink()
+    cluster.start()
+    cluster.await_problem(f"{path.name} is missing or damaged")
+    assert 1 not in cluster.leaders()
+    assert commands.run(cluster, "consume", "t", "--timeout", "1").stdout == ""
+    return path, content
+
+
+def object_put_back():
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        path, content = lose_object(cluster)
+        path.write_bytes(content)
+        cluster.strom("topic elect t")
+        cluster.check()
+        cluster.await_health()
+
+
+def object_given_up():
+    """The records before the lost object stay, and the next leader does not miss it again."""
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        lose_object(cluster)
+        cluster.strom("topic elect t --unclean")
+        del cluster.written[1:]
+        cluster.check()
+        cluster.check_after_wipe()
+
+
+def restore():
+    """With the metadata on disks, a restore brings back what the tier has, and the topic is still diskless."""
+    with cluster_id(None), Nodes("log.diskless.enable=true", *records.SETTINGS) as cluster:
+        node, store = cluster.add().start(), [f"strom.tier=file://{cluster.bucket}"]
+        cluster.create("-c local.retention.ms=100", partitions=1)
+        cluster.strom("group reset readers --topic t --to-offset 17 --execute")
+
+        def is_current():
+            code, told = offline(store, "cluster", "restore", "--dry-run")
+            assert code == 0, told
+            return told["groups"] and [each["restored"]["endOffset"] for each in told["partitions"] if each["topic"] == "t"] == [30]
+
+        until(is_current, "the catalog", pause=0.3)
+        cluster.wipe()
+        code, told = offline(store, "cluster", "restore", "--data-dir", node.data)
+        assert code == 0, told
+        node.settings = [*store, "log.diskless.enable=true"]
+        node.start()
+        assert cluster.json("topic describe t")[0]["configs"]["diskless.enable"] == "true"
+        assert " 17 " in cluster.strom("group describe readers")
+        cluster.check()
+        node.restart()
+        cluster.check()
+
+
+CASES = total_wipe, total_wipe_with_controller, shared_bucket, id_as_setting, object_put_back, object_given_up, restore
