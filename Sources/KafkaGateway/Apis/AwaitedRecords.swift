@@ -22,6 +22,9 @@ struct AwaitedRecords<Response: ResponseMessage>: Waiting {
     var watched: [ObjectIdentifier] { goals.map { ObjectIdentifier($0.replica) } }
     var isAwaitedAtStop: Bool { true }
 
+    /// One request for each upload would be too few for asynchronous commits, and for the transactions of a broker.
+    var allowsPipelining: Bool { goals.first?.replica.configuration.isDiskless == true }
+
     /// Answers at once where everything is committed, else waits for it, as long as
     /// `offsets.commit.timeout.ms` lets it.
     static func outcome(

@@ -67,8 +67,12 @@ extension Waiting {
 }
 
 extension ApiKey {
-    /// Whether its requests may begin while earlier ones of the connection wait for their commits.
-    package var isPipelined: Bool {
-        self == .produce || self == .writeShareGroupState || self == .readShareGroupState
+    /// Whether its requests may begin while an `earlier` one of the connection waits for its commit.
+    package func isPipelined(after earlier: ApiKey) -> Bool {
+        switch self {
+        case .produce, .offsetCommit, .addPartitionsToTxn: earlier == self
+        case .writeShareGroupState, .readShareGroupState: true
+        default: false
+        }
     }
 }

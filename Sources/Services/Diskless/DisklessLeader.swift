@@ -33,6 +33,9 @@ final class DisklessLeader: @unchecked Sendable {
     /// Whether a controller may believe that this broker fails.
     private var hasReportedFailure: Bool = false
 
+    /// When caches have broken lately, at most once for each ``retryMs``.
+    private var breakdowns: [Instant] = []
+
     private static let subject: String = "write-ahead log"
     /// A report is repeated after this time, and a broken cache is given up no more often.
     private static let retryMs: Int64 = 1000
@@ -68,7 +71,7 @@ final class DisklessLeader: @unchecked Sendable {
             describe(writer, wal, in: image, to: &report)
         }
         raiseAlerts()
-        report.isFailing = failure != nil
+        report.isFailing = failure != nil || hasBadDisk
         guard
             report.summary.contains(where: { $0 > 0 }) || hasReportedFailure
                 || wal == nil && own.isUsable
@@ -93,6 +96,9 @@ final class DisklessLeader: @unchecked Sendable {
     private func isLong(_ outage: Outage) -> Bool {
         context.runner.now.milliseconds(since: outage.since) >= context.limits.outageMs
     }
+
+    /// Whether new caches keep breaking, so that other brokers should lead until a minute has passed.
+    private var hasBadDisk: Bool { breakdowns.count >= 3 }
 
     private func replaceWriter(by wal: WalImage?) {
         if let failure {
@@ -127,16 +133,18 @@ final class DisklessLeader: @unchecked Sendable {
         let slow: [String] = replaying.filter {
             now.milliseconds(since: $0.began) >= WalSealer.maxQuietMs
         }.map { "\($0.replica.partition)" }
-        context.alerts.clear(.awaitedElection, subject: Self.subject)
-        if let first = slow.min() {
-            context.alerts.raise(
-                NodeAlert(
-                    .awaitedElection, subject: Self.subject,
-                    problem:
-                        "the write-ahead log of \(first)\(slow.count > 1 ? " and \(slow.count - 1) more" : "") is being replayed",
-                    advice: "Clients wait until the new leader has read it from the object store.",
-                    stopsWrites: true))
-        }
+        context.alerts.set(
+            .awaitedElection, subject: Self.subject,
+            problem: slow.min().map {
+                "the write-ahead log of \($0)\(slow.count > 1 ? " and \(slow.count - 1) more" : "") is being replayed"
+            },
+            advice: "Clients wait until the new leader has read it from the object store.")
+        context.alerts.set(
+            .offlineLogs, subject: Self.subject,
+            problem: hasBadDisk ? "the caches of diskless partitions keep failing" : nil,
+            advice:
+                "Other brokers take over if they can. Check the free space of log.dirs, and this node's log."
+        )
         context.report(
             failure ?? replayFailure, as: Self.subject,
             "diskless topics cannot use the object store")
@@ -147,8 +155,9 @@ final class DisklessLeader: @unchecked Sendable {
     /// Takes up the new replicas, and lets go of those whose epoch has ended.
     private func follow(_ image: MetadataImage) {
         let arrivals: [WalInbox.Arrival] = inbox.takeArrivals(upTo: image.offset)
-        guard let writer else { return }
         let now: Instant = context.runner.now
+        breakdowns.removeAll { now.milliseconds(since: $0) >= 6 * context.limits.outageMs }
+        guard let writer else { return }
         for (replica, state, _) in arrivals where state.diskless?.wal == writer.id {
             let partition = LedPartition(replica, state, at: now)
             writer.partitions.updateValue(partition, forKey: partition.key)?.resign(confirmedEnd: 0)
@@ -166,6 +175,9 @@ final class DisklessLeader: @unchecked Sendable {
             let isBroken: Bool =
                 partition.replica.hasBrokenCache
                 && now.milliseconds(since: partition.began) >= Self.retryMs
+            if isBroken, breakdowns.allSatisfy({ now.milliseconds(since: $0) >= Self.retryMs }) {
+                breakdowns.append(now)
+            }
             if isBroken || partition.lostObject != nil
                 || state.diskless?.successor != nil && partition.replica.drain()
             {

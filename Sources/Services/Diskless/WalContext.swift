@@ -113,23 +113,32 @@ final class WalContext: Sendable {
 
     /// Raises the alert for an outage, or clears it for nil; `effect` says what the outage prevents.
     func report(_ outage: Outage?, as subject: String, _ effect: String) {
-        guard let outage else {
-            if alerts.clear(.failingStore, subject: subject) {
-                log.info("the object store works again", ["for": subject])
-            }
-            return
-        }
-        let alert = NodeAlert(
-            .failingStore, subject: subject, problem: "\(effect): \(outage.reason)",
+        let hasChanged: Bool = alerts.set(
+            .failingStore, subject: subject, problem: outage.map { "\(effect): \($0.reason)" },
             advice:
-                "Clients of diskless topics wait meanwhile. Run `strom tier test` with this node's settings.",
-            stopsWrites: true)
-        if alerts.raise(alert) { log.error(effect, ["reason": outage.reason]) }
+                "Clients of diskless topics wait meanwhile. Run `strom tier test` with this node's settings."
+        )
+        guard hasChanged else { return }
+        if let outage {
+            log.error(effect, ["reason": outage.reason])
+        } else {
+            log.info("the object store works again", ["for": subject])
+        }
     }
 
     func stop() {
         runner.stop()
         for queue in [calls, replays] { queue.stop(waitingMs: 200) }
+    }
+}
+
+extension NodeAlerts {
+    /// Raises an alert that stops writes, or clears it if there is no problem; returns whether it has come or gone.
+    @discardableResult
+    func set(_ kind: NodeAlert.Kind, subject: String, problem: String?, advice: String) -> Bool {
+        guard let problem else { return clear(kind, subject: subject) }
+        return raise(
+            NodeAlert(kind, subject: subject, problem: problem, advice: advice, stopsWrites: true))
     }
 }
 

@@ -207,7 +207,7 @@ final class WalSealer: @unchecked Sendable {
             && (try? broker.controller.closeWal(wal.id, now: broker.wallTime)) != nil
         {
             context.log.warning(
-                "a broker cannot finish its uploads, so its diskless partitions fail over",
+                "a broker cannot use the store or its cache, so its diskless partitions fail over",
                 ["broker": "\(wal.broker)"])
         }
     }

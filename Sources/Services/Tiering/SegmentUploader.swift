@@ -1,9 +1,7 @@
 import ClusterBroker
-import ClusterController
 import ClusterMetadata
 import ClusterReplication
 import Configuration
-import KafkaMessages
 import KafkaProtocol
 import LogEngine
 import LogTier
@@ -19,6 +17,7 @@ final class SegmentUploader: Sendable {
     private let store: any ObjectStore
     private let jobs: TierJobs
     private let log: Log
+    private let requests: PointerRequests
     /// The partitions with a pointer that the controller has not taken yet, or took just now.
     private let pending = Lock<[ObjectIdentifier: TieredPartition]>([:])
 
@@ -29,6 +28,7 @@ final class SegmentUploader: Sendable {
         self.store = store
         self.jobs = jobs
         self.log = log
+        requests = PointerRequests(log)
     }
 
     /// Makes the next step of a partition due before the interval of uploads has passed.
@@ -102,18 +102,7 @@ final class SegmentUploader: Sendable {
         now: Timestamp
     ) {
         addPending(partition)
-        let replica = partition.replica
-        let request = AlterPartitionRequest(
-            proposal, of: replica, by: broker.nodeID, epoch: broker.epoch)
-        let take = { @Sendable [log] (response: AlterPartitionResponse?) in
-            let code = response?.topics.first?.partitions.first?.errorCode ?? 0
-            guard ErrorCode(rawValue: code) == .unsupportedVersion else { return }
-            log.warning(
-                "cannot copy segments to the object store before all nodes of the cluster support it",
-                ["partition": "\(replica.partition)"])
-        }
-        guard broker.controller.isActive else { return broker.askController(request, take) }
-        take(try? broker.controller.alterPartitions(request, now: now).value)
+        requests.send(proposal, of: partition.replica, from: broker, now: now)
     }
 
     /// Refuses a store that lacks what the cluster has put there, such as a file system that is not mounted.
@@ -150,24 +139,5 @@ extension MetadataImage {
             }
         }
         return found
-    }
-}
-
-extension AlterPartitionRequest {
-    fileprivate init(
-        _ proposal: TierCopying.Proposal, of replica: Replica, by broker: Int32, epoch: Int64
-    ) {
-        self.init()
-        brokerId = broker
-        brokerEpoch = epoch
-        var partition = Topics.Partitions()
-        partition.partitionIndex = replica.partition.partition.rawValue
-        partition.leaderEpoch = proposal.leaderEpoch.rawValue
-        partition.partitionEpoch = replica.partitionEpoch
-        partition.tierPointer = proposal.pointer?.bytes ?? []
-        var topic = Topics()
-        topic.topicId = replica.topicID
-        topic.partitions = [partition]
-        topics = [topic]
     }
 }

@@ -30,9 +30,12 @@ package final class BrokerFencing: Sendable {
                 guard core.image.brokers.keys.contains(where: { $0 != core.nodeID }) else {
                     return
                 }
+                // Heartbeats wait for the metadata log, so brokers seem silent while its store stalls.
+                let isStalled: Bool =
+                    core.quorum.uploader?.stallMs(at: round.now) ?? 0 > 2 * interval
                 // What cannot be written now is tried again in the next round.
                 let fenced = try? core.controller.fenceSilentBrokers(
-                    hasPaused: round.hasPaused, at: round.now,
+                    hasPaused: round.hasPaused || isStalled, at: round.now,
                     now: round.wallTime)
                 for id in fenced ?? [] {
                     core.brokerLog.log.warning(

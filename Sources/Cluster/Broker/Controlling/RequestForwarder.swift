@@ -125,7 +125,12 @@ package final class RequestForwarder: Sendable {
                 epoch: state.node.election.epoch, replica: nil, log: state.node.log.tip,
                 highWatermark: LogOffset(rawValue: .max), waitMs: 0)
         }
-        core.member.ask(FetchRequest(fetch, from: core.member.identity), of: core.quorum) {
+        // A deposed voter with its metadata in the store can live on behind another connection to the same address.
+        let purpose: ConnectionKey.Purpose =
+            core.configuration.diskless.isMetadataInTier ? .forwarding : .controller
+        core.member.ask(
+            FetchRequest(fetch, from: core.member.identity), of: core.quorum, for: purpose
+        ) {
             [weak self] result in
             let partition = (try? result.get())?.responses.only?.partitions.only
             if let partition, partition.errorCode == 0, partition.highWatermark > 0 {

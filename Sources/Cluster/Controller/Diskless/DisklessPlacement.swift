@@ -4,19 +4,21 @@ import Configuration
 
 /// Chooses the leaders of diskless partitions, and counts its choices.
 ///
-/// Brokers in maintenance or with a failing cache lead only if no other can. Among the rest, those in the topic's rack
+/// Brokers that leave, are in maintenance or have a full disk lead only if no other can. Among the rest, those in the topic's rack
 /// come first. Each topic is spread evenly over them, because its partitions have a similar load, and the totals decide
 /// who gets the remainders. A partition that is being handed over counts for its successor.
 struct DisklessPlacement {
     /// The usable brokers with an open WAL, by ascending id.
     private let hosts: [BrokerImage]
     private let avoided: Set<Int32>
+    private let leaving: [Int32]
     private var totals: [Int32: Int] = [:]
     private var counts: [Uuid: [Int32: Int]] = [:]
 
     init(_ image: MetadataImage, avoiding avoided: Set<Int32>) {
         hosts = image.liveBrokers.filter { $0.isUsable && image.openWal(of: $0.id) != nil }
         self.avoided = avoided
+        leaving = image.nodes(listedBy: NodeMode.leavingSetting)
         for topic in image.disklessTopics {
             for partition in topic.partitions { count(1, of: topic.id, on: partition.nextHost) }
         }
@@ -30,7 +32,8 @@ struct DisklessPlacement {
             $0.isEmpty ? nil : $0
         }
         func rank(_ broker: BrokerImage) -> Int {
-            (avoided.contains(broker.id) ? 2 : 0) + (rack == nil || broker.rack == rack ? 0 : 1)
+            (leaving.contains(broker.id) ? 4 : avoided.contains(broker.id) ? 2 : 0)
+                + (rack == nil || broker.rack == rack ? 0 : 1)
         }
         let best: Int? = hosts.map(rank).min()
         return hosts.filter { rank($0) == best }.map(\.id)

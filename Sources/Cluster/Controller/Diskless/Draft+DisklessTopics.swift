@@ -63,12 +63,12 @@ extension Draft {
             guard partition.nextHost != partition.leader else { throw .noReassignmentInProgress }
             return handOver(key, to: partition.leader)
         }
+        guard target != [partition.nextHost] else { return }
+        try checkAssignment(target, factor: nil)
         guard let broker = target.only else {
-            throw .invalidReplicaAssignment(
+            throw .invalidReplicationFactor(
                 "A partition of a diskless topic has exactly one replica.")
         }
-        guard broker != partition.nextHost else { return }
-        try checkAssignment(target, factor: 1)
         handOver(key, to: broker)
     }
 

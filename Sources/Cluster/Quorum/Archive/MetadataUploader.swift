@@ -156,6 +156,11 @@ package final class MetadataUploader: Sendable {
         if let end { try archive.prune(before: end, under: claim) }
     }
 
+    /// How long the oldest upload has been waiting for the store.
+    package func stallMs(at now: Instant) -> Int64 {
+        state.withLock { now.milliseconds(since: $0.stall?.since ?? now) }
+    }
+
     private func reportStall(at now: Instant, to alerts: NodeAlerts) {
         let end: Offset = log.syncedEnd
         let reason: String? = state.withLock { state in

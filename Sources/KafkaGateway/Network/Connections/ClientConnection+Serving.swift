@@ -14,6 +14,8 @@ extension ClientConnection {
     /// The limit of unanswered requests of one connection, which bounds its memory; Java's producer sends five by
     /// default.
     private static let maxWaits = 128
+    /// The same with diskless topics: librdkafka sends a request for each partition, many times during one upload.
+    private static let maxDisklessWaits: Int = 2048
     /// An estimate of a wait's own memory: its table entries, its timer and a small response.
     private static let waitByteCount = 512
 
@@ -67,8 +69,9 @@ extension ClientConnection {
     private func mayBegin(_ frame: RawSpan) -> Bool {
         guard !isStopping, muteTimer == nil, !isOutgoingFull else { return false }
         guard let last = waits.last else { return true }
-        guard waits.count < Self.maxWaits, replies.count < Self.maxWaits,
-            frame.apiKey.isPipelined
+        let count: Int = max(waits.count, replies.count)
+        guard count < Self.maxWaits || count < Self.maxDisklessWaits && loop.context.image.usesWals,
+            frame.apiKey.isPipelined(after: last.api)
         else { return false }
         return last.waiting.allowsPipelining
     }

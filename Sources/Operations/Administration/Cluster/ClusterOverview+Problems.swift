@@ -194,7 +194,11 @@ extension ClusterOverview {
             node.solePartitions == 0
             ? "" : ", and \(Count.of(node.solePartitions, "partition")) with it"
         let sentence = "node \(node.id) is down\(partitions)"
-        let restart = "Start it again with the options and the data directory that it had."
+        let isStateless: Bool =
+            node.isVoter == false && node.partitions == 0
+            && alerts.contains { !$0.disklessTopics.isEmpty }
+        let restart =
+            "Start it again with the options \(isStateless ? "" : "and the data directory ")that it had."
         // The count lacks the topics that the user may not describe.
         let price =
             node.awaitingPartitions == 0

@@ -1,3 +1,4 @@
+import Bytes
 import ClusterMetadata
 package import Configuration
 package import KafkaClient
@@ -35,6 +36,18 @@ extension KafkaClient {
     /// Adds nodes to one of ``NodeMode/settings``, or takes them from it.
     package func list(_ nodes: [Int32], in setting: String, _ isListed: Bool) throws(ClientError) {
         try change(.allBrokers, list: setting, adding: isListed, nodes.map { "\($0)" })
+    }
+
+    /// The diskless partitions that these brokers lead.
+    package func disklessPartitions(on brokers: [Int32]) throws -> [PartitionName] {
+        let diskless: Set<Uuid> = Set(try describedNode()?.disklessTopics ?? [])
+        guard !diskless.isEmpty else { return [] }
+        return try metadata(of: nil).topics.filter { diskless.contains($0.topicId) }.flatMap {
+            topic in
+            topic.partitions.filter { brokers.contains($0.leaderId) }.map {
+                PartitionName(topic.name ?? "", $0.partitionIndex)
+            }
+        }
     }
 
     /// The controller's response to DescribeNode; nil if it does not support that request.

@@ -36,6 +36,11 @@ struct ClusterDrain: ParsableCommand {
                 "strom.balance=on fills a drained broker again; `strom cluster decommission` keeps it empty"
             )
         }
+        if try !client.disklessPartitions(on: brokers).isEmpty {
+            Notice.print(
+                "diskless partitions stay until the broker stops; `strom cluster maintenance` moves them now"
+            )
+        }
         try plan.run(MovePlan(layout), by: client, asJSON: options.json)
     }
 }

@@ -72,12 +72,20 @@ struct ClusterMaintenance: ParsableCommand {
         let wait = client.wait()
         while true {
             let modes = try client.nodeModes()
+            let diskless: [PartitionName] = try client.disklessPartitions(on: brokers)
             let partitions = try client.metadata(of: nil).topics.flatMap { topic in
                 topic.partitions.map {
                     Partition(PartitionName(topic.name ?? "", $0.partitionIndex), $0)
                 }
             }
-            let due = partitions.filter { isDue($0.state, modes) }.map(\.name)
+            var due = partitions.filter { isDue($0.state, modes) }.map(\.name)
+            if !end,
+                try client.cluster().brokers.contains(where: {
+                    !$0.isFenced && modes[$0.brokerId] == nil
+                })
+            {
+                due += diskless
+            }
             guard let first = due.first else { return partitions.map(\.state.leaderId) }
             if end { _ = try client.electLeaders(of: due, unclean: false) }
             try wait.pause(for: "\(first) to get another leader", advice: "The mode has changed.")

@@ -152,6 +152,10 @@ struct Evacuation {
             }
             moved.formUnion(done.map { PartitionName($0.topic, $0.partition) })
         }
+        let wait = client.wait()
+        while let partition = try client.disklessPartitions(on: nodes).first {
+            try wait.pause(for: "\(partition) to be handed over", advice: Self.advice)
+        }
         try MoveThrottle(client: client).release(partitionsOf: nodes)
         return moved.count
     }

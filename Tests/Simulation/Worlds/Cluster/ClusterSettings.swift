@@ -68,6 +68,8 @@ struct ClusterSettings {
         founders = hasArchive ? 1 : 3
         environment["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
         values["controller.quorum.auto.join.enable"] = "false"
+        values["broker.session.timeout.ms"] = "2000"
+        values["broker.heartbeat.interval.ms"] = "500"
         values["log.diskless.enable"] = "true"
         values["strom.metadata.in.tier"] = "\(hasArchive)"
         values["diskless.append.commit.interval.ms"] = "50"

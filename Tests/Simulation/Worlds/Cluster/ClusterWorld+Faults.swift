@@ -47,7 +47,7 @@ extension ClusterWorld {
 
     func takeStep() throws {
         causeFaults()
-        changeMetadata()
+        if diskless == nil || random.happens(0.2) { changeMetadata() }
         try beginClients()
         try renewTopic()
         try continueTransactions()

@@ -101,7 +101,8 @@ extension ClusterWorld {
             for topic in recordTopics { checkers.records.noteEnd(of: life, topic) }
         }
         note("\(node.name) \(node.end() == .kill ? "ends" : "has lost its power")")
-        node.restartsAt = stage.now + Int64(random.pick([10, 1_000, 8_000])) * 1_000
+        node.restartsAt =
+            stage.now + Int64(random.pick([10, 1_000, diskless == nil ? 8_000 : 2_000])) * 1_000
     }
 
     // MARK: Questions

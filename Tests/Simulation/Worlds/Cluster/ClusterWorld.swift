@@ -107,7 +107,7 @@ package final class ClusterWorld: SeededWorld {
         rates = FaultRates(&random, risksVoters: plan.isEmpty && !isSmall)
         minInsyncReplicas = random.pick([1, 2])
         var workload = SeededGenerator(seed: ~seed)
-        hasTransactions = workload.happens(0.3) || hasLake || hasQueues
+        hasTransactions = workload.happens(isDiskless ? 0.6 : 0.3) || hasLake || hasQueues
         hasGroups = workload.happens(0.3)
         hasRenewedTopic = workload.happens(0.3)
         let store =

@@ -145,8 +145,9 @@ final class ServedConnection {
 
     private func mayBegin(_ request: Request) -> Bool {
         guard heldUntil == nil else { return false }
-        guard let last = owed.last(where: { $0.waiting != nil })?.waiting else { return true }
-        return request.apiKey.isPipelined && last.allowsPipelining
+        guard let last = owed.last(where: { $0.waiting != nil }) else { return true }
+        return request.apiKey.isPipelined(after: last.apiKey)
+            && last.waiting?.allowsPipelining == true
     }
 
     private func begin(_ request: Request, in gateway: SimulatedGateway) {

@@ -30,7 +30,7 @@ final class DisklessCluster {
         hasArchive = random.happens(0.5)
         rivalsLeft = hasArchive ? 2 : 0
         faultRate = random.pick([0.2, 0.5])
-        limits.maxSegmentMs = random.pick([1000, 4000])
+        limits.maxSegmentMs = random.pick([700, 2500])
         limits.maxSegmentObjects = random.pick([10, 4000])
         limits.maxOpenBytes = random.pick([2000, 1 << 30])
         limits.floorIntervalMs = 500
@@ -41,6 +41,7 @@ final class DisklessCluster {
         guard let store = world.store else { return }
         try trim(in: world)
         try checker.sweep(store)
+        if random.happens(0.15) { store.faults.isGone = false }
         // Faults before the first records would only delay them.
         guard trimmed != nil, random.happens(faultRate) else { return }
         let node = random.pick(world.nodes)
