@@ -14,7 +14,7 @@ from lib import commands
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import NotReady
 
-CLUSTER_ID = os.environ["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
+os.environ["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
 SETTINGS = ["strom.loops=1", "broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=500",
             "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3", "remote.log.manager.task.interval.ms=500",
             "share.coordinator.state.topic.num.partitions=3", "group.initial.rebalance.delay.ms=0"]

@@ -2,7 +2,7 @@
 
 import time
 
-from confluent_kafka import KafkaError, Producer
+from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from lib.cluster import until
 from link import Link
 from nodes import Nodes, through
@@ -93,8 +93,24 @@ def idle():
         assert not wal_requests(link), link.requests
 
 
+def shared_uploads():
+    """The waiting requests of one connection share their uploads: one after the other, they would take minutes."""
+    with Nodes("log.diskless.enable=true", "diskless.append.commit.interval.ms=1000") as cluster:
+        cluster.add().start()
+        cluster.create(partitions=1)
+        client = {"bootstrap.servers": cluster.bootstrap, "log_level": 0}
+        producer, consumer = Producer(client | {"batch.num.messages": 1}), Consumer(client | {"group.id": "g"})
+        for offset in range(201):
+            consumer.commit(offsets=[TopicPartition("t", 0, offset)], asynchronous=offset % 200 > 0)
+        consumer.close()
+        for _ in range(4000):
+            producer.produce("t", "a")
+        assert producer.flush(60) == 0
+        assert (count := len(list(cluster.bucket.glob("*/wal/*/0*")))) < 25, count
+
+
 def wal_requests(link):
     return [line for line in link.requests if b"/wal/" in line.replace(b"%2F", b"/")]
 
 
-CASES = store_away, broker_cut_off, wrong_store, idle
+CASES = store_away, broker_cut_off, wrong_store, idle, shared_uploads

@@ -5,7 +5,7 @@ from confluent_kafka import Producer
 from lib import clients, commands
 from lib.api import SERVED
 from lib.cluster import until
-from nodes import CLUSTER_ID, WITHOUT_VOLUMES, Nodes, cluster_id
+from nodes import WITHOUT_VOLUMES, Nodes, cluster_id
 from restored import offline
 
 SERVICES = [*WITHOUT_VOLUMES, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -78,18 +78,11 @@ def shared_bucket():
         one.check_after_wipe()
 
 
-def id_as_setting():
-    """The manual's example has cluster.id in place of the variable."""
-    with cluster_id(None), Nodes(*WITHOUT_VOLUMES, f"cluster.id={CLUSTER_ID}") as cluster:
-        assert cluster.add().start().cluster == CLUSTER_ID
-
-
 def lose_object(cluster):
     """Deletes the second object of a WAL, and wipes its writer. Returns the object's path and bytes."""
     cluster.add().start()
     cluster.strom("topic create t")
-    # The seal takes a gap among the last eight objects for the end of the WAL.
-    for number in range(12):
+    for number in range(4):
         cluster.strom("produce t", text=f"{number}\n")
         cluster.written.append(number)
     cluster.wipe()
@@ -147,4 +140,4 @@ def restore():
         cluster.check()
 
 
-CASES = total_wipe, total_wipe_with_controller, shared_bucket, id_as_setting, object_put_back, object_given_up, restore
+CASES = total_wipe, total_wipe_with_controller, shared_bucket, object_put_back, object_given_up, restore

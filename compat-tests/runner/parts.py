@@ -77,6 +77,7 @@ PROCESSES = [
     Part("faults", f"compat-tests/faults/run {SEED}"),
     Part("diskless-faults", f"{PYTHON} compat-tests/diskless/faults {SEED}"),
     Part("diskless", f"{PYTHON} compat-tests/diskless/run"),
+    Part("diskless-compatible", f"{PYTHON} compat-tests/diskless/compatible 'conformance --case A-11,F-24,T-2' 'queues a_kill'"),
     Part("security", f"compat-tests/security/run --without {STALLED}"),
     Part("kerberos", f"{PYTHON} compat-tests/kerberos/run"),
     Part("telemetry", f"{PYTHON} compat-tests/telemetry/run"),
@@ -143,6 +144,7 @@ ONLY_LONG = [
         "long-bank": f"compat-tests/transactions/bank --seconds 120 --brokers 3 {SEED}",
         "long-wake-ups": f"{UNDER} compat-tests/cluster/run && {UNDER} compat-tests/faults/run {SEED}",
         "long-balance": f"{PYTHON} compat-tests/balance/run --long && {PYTHON} compat-tests/balance/figures",
+        "long-diskless-compatible": f"{PYTHON} compat-tests/diskless/compatible",
         "long-diskless": f"{PYTHON} compat-tests/diskless/faults --minutes 30 {SEED}",
         "long-million": "compat-tests/million/run",
         "long-lake": f"scripts/install-dependencies openjdk-17-jre-headless && {PYTHON} compat-tests/lake/spark"

@@ -3,6 +3,7 @@ import ClusterController
 import ClusterMetadata
 import ClusterPeers
 import ClusterRaft
+import Configuration
 import KafkaMessages
 package import KafkaProtocol
 import Raft

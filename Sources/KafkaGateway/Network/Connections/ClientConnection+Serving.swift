@@ -1,4 +1,5 @@
 internal import Bytes
+import ClusterMetadata
 internal import EventLoop
 internal import KafkaGateway
 internal import KafkaProtocol
