@@ -270,7 +270,7 @@ extension Broker {
             environment.services = Services.all(
                 store: store,
                 lake: try startup.open(configuration.lake.store, of: "strom.lake.store"))
-            guard let takeover = MetadataTakeover(startup, directories, store) else { return }
+            guard let takeover = try MetadataTakeover(startup, directories, store) else { return }
             watch.wait(for: "the object store to give the metadata")
             environment.archive = try takeover.run {
                 watch.wait(for: "a broker to call, before this controller takes over")

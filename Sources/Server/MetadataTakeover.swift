@@ -18,17 +18,44 @@ package struct MetadataTakeover {
     private let address: String
 
     private static let maxAttempts: Int = 5
+    /// An empty file that says that the directory's metadata log is only a copy of the archive.
+    private static let mark: String = "metadata.in.tier"
 
     /// Returns nil unless this node keeps the metadata in the store.
-    package init?(_ startup: Startup, _ directories: DataDirectories, _ store: (any ObjectStore)?) {
+    package init?(_ startup: Startup, _ directories: DataDirectories, _ store: (any ObjectStore)?)
+        throws(Failure)
+    {
         let configuration: BrokerConfiguration = startup.configuration
         guard configuration.archivesMetadata, let store,
             let own = configuration.quorum.voters[configuration.nodeID]
-        else { return nil }
+        else {
+            try Self.checkHasNoArchive(startup, directories, store)
+            return nil
+        }
         archive = MetadataArchive(of: directories.properties.clusterID, in: store)
         self.startup = startup
         directory = directories.first
         address = "\(own)"
+    }
+
+    /// Refuses to change metadata that has an archive without it, because the next takeover would undo the changes.
+    package static func checkHasNoArchive(
+        _ startup: Startup, _ directories: DataDirectories, _ store: (any ObjectStore)?
+    ) throws(Failure) {
+        let configuration: BrokerConfiguration = startup.configuration
+        var hasArchive: Bool = startup.host.exists("\(directories.first.path)/\(mark)")
+        if let store, let id = configuration.clusterID, directories.first.log.isNew,
+            configuration.diskless.isDefault,
+            configuration.quorum.voters[configuration.nodeID] != nil
+        {
+            hasArchive = (try? MetadataArchive(of: id, in: store).lastAddress()) != nil
+        }
+        guard hasArchive else { return }
+        throw Failure(
+            "this cluster keeps its metadata in the object store",
+            advice:
+                "Start its voter with \(DisklessConfiguration.metadataSetting)=true, and make changes while it runs."
+        )
     }
 
     /// Takes the archive over.
@@ -70,6 +97,9 @@ package struct MetadataTakeover {
         let image: MetadataImage =
             found ?? MetadataImage(clusterID: directory.log.properties.clusterID)
         guard try archive.add(snapshot: image, under: claim) else { return nil }
+        var files: Replacements = Replacements(on: directory.disk)
+        try files.add(Self.mark, [])
+        try files.place()
         startup.logs.log("broker").info(
             found == nil
                 ? "founded a cluster in the object store"

@@ -73,6 +73,7 @@ struct StoppedBroker {
         let directories = try DataDirectories(startup, startup.logs.log("broker"))
         try directories.requireAll()
         let directory = directories.first
+        try MetadataTakeover.checkHasNoArchive(startup, directories, nil)
         try directories.begin()
         var environment = directories.environment(endpoints: endpoints)
         environment.services = Services.all(store: store)

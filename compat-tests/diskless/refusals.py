@@ -10,6 +10,7 @@ def topic_settings():
         cluster.add().start()
         cluster.create()
         cluster.strom("topic create classic")
+        assert "exactly one replica" in cluster.strom("topic reassign t --replicas 2", code=1)
         create = "topic create other -c diskless.enable=true"
         for line, words in {
             "config set --topic t diskless.enable=false": "cannot be changed",
@@ -70,6 +71,18 @@ def empty_store():
         cluster.check()
 
 
+def forgotten_archive():
+    """A voter does not start without the setting, because the next start with it would undo all changes."""
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        voter = cluster.add().start()
+        cluster.create()
+        for stop in (voter.end, cluster.wipe):
+            stop()
+            refuses(voter, "keeps its metadata in the object store", "strom.metadata.in.tier=false")
+            voter.start()
+        cluster.check()
+
+
 def moved_voter():
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         voter = cluster.add().start()
@@ -83,4 +96,4 @@ def moved_voter():
         cluster.check()
 
 
-CASES = topic_settings, node_settings, second_voter, empty_store, moved_voter
+CASES = topic_settings, node_settings, second_voter, empty_store, forgotten_archive, moved_voter

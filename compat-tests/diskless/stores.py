@@ -1,5 +1,7 @@
 """The store is away, is the wrong one, or is not needed."""
 
+import os
+import subprocess
 import time
 
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
@@ -109,8 +111,29 @@ def shared_uploads():
         assert (count := len(list(cluster.bucket.glob("*/wal/*/0*")))) < 25, count
 
 
+def small_cache():
+    """A disk that is smaller than one segment takes three times its size."""
+    with Nodes(*WITHOUT_VOLUMES) as cluster:
+        node = cluster.add()
+        os.makedirs(node.data)
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=60m", "strom-test", node.data], check=False).returncode:
+            print("skipped: needs root, to give the node a small disk")
+            return
+        try:
+            node.start()
+            cluster.create()
+            producer = Producer({"bootstrap.servers": cluster.bootstrap, "enable.idempotence": True, "log_level": 0})
+            for _ in range(1800):
+                producer.produce("large", bytes(100_000))
+            assert producer.flush(120) == 0
+            assert " 1800 " in cluster.strom("tier status large")
+            cluster.check()
+        finally:
+            subprocess.run(["umount", "--lazy", node.data], check=True)
+
+
 def wal_requests(link):
     return [line for line in link.requests if b"/wal/" in line.replace(b"%2F", b"/")]
 
 
-CASES = store_away, broker_cut_off, wrong_store, idle, shared_uploads
+CASES = store_away, broker_cut_off, wrong_store, idle, shared_uploads, small_cache

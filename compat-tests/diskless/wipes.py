@@ -115,6 +115,49 @@ def object_given_up():
         cluster.check_after_wipe()
 
 
+def await_tier(cluster):
+    """Restarts the only node, which closes all segments, and waits until the tier has them."""
+    cluster.nodes[0].restart()
+    until(lambda: cluster.strom("tier status t __consumer_offsets").count(" 0\n") == 2, "the tier", pause=0.3)
+
+
+def lag_in_tier():
+    """A group that lacks only a marker is caught up, also when only the tier has that marker."""
+    with Nodes(*WITHOUT_VOLUMES, "offsets.topic.num.partitions=1") as cluster:
+        cluster.add().start()
+        producer = Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "a", "log_level": 0})
+        producer.init_transactions()
+        producer.begin_transaction()
+        producer.produce("t", "a")
+        producer.commit_transaction()
+        cluster.strom("group reset readers --topic t --to-offset 1 --execute")
+        await_tier(cluster)
+        cluster.nodes[0].restart()
+        until(lambda: "caught up" in cluster.strom("group describe readers"), "the group's state", pause=0.3)
+
+
+def tier_given_up():
+    """A topic gives a lost manifest up by deleting its records, and a coordinator by an unclean election."""
+    with Nodes(*WITHOUT_VOLUMES, "offsets.topic.num.partitions=1") as cluster:
+        cluster.add().start()
+        cluster.create(partitions=1)
+        cluster.strom("consume t -g readers")
+        await_tier(cluster)
+        cluster.wipe()
+        for path in cluster.bucket.glob("*/*/0/manifest-*"):
+            path.unlink()
+        cluster.start()
+        cluster.await_problem("__consumer_offsets:0 has no leader")
+        cluster.strom("topic elect __consumer_offsets --unclean")
+        cluster.strom("topic delete-records t --before 30")
+        cluster.written.clear()
+        cluster.write()
+        assert len(cluster.strom("consume t -g readers").split()) == 30
+        await_tier(cluster)
+        cluster.check_after_wipe()
+        assert " 60 " in cluster.strom("group describe readers")
+
+
 def restore():
     """With the metadata on disks, a restore brings back what the tier has, and the topic is still diskless."""
     with cluster_id(None), Nodes("log.diskless.enable=true", *records.SETTINGS) as cluster:
@@ -140,4 +183,4 @@ def restore():
         cluster.check()
 
 
-CASES = total_wipe, total_wipe_with_controller, shared_bucket, object_put_back, object_given_up, restore
+CASES = total_wipe, total_wipe_with_controller, shared_bucket, object_put_back, object_given_up, lag_in_tier, tier_given_up, restore

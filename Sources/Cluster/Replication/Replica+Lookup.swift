@@ -1,3 +1,4 @@
+import Configuration
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls
@@ -78,11 +79,43 @@ extension Replica {
         }
     }
 
-    /// See ``LogEngine/LogView/census(of:stopsAtRecord:)``; nil if the range begins in the tier, or cannot be read.
+    /// See ``LogEngine/LogView/census(of:stopsAtRecord:)``; nil if the range cannot be read, or not yet.
+    ///
+    /// Only a diskless partition looks in the tier, which soon has all its records, and only up to the first record.
     package func census(of range: Range<Offset>, stopsAtRecord: Bool) -> RecordCensus? {
         let (view, start) = state.withLock { ($0.log?.view(), $0.startOfOwnRecords) }
-        guard let view, range.lowerBound >= start ?? view.startOffset else { return nil }
-        return try? view.census(of: range, stopsAtRecord: stopsAtRecord)
+        guard let view else { return nil }
+        var next: Offset = range.lowerBound
+        var timeMs: Int64?
+        while timeMs == nil, next < min(start ?? view.startOffset, range.upperBound) {
+            guard configuration.isDiskless, next < range.lowerBound.advanced(by: 16),
+                let header = header(at: next)
+            else { return nil }
+            if header.isControl || header.recordCount == 0 {
+                next = min(header.nextOffset, range.upperBound)
+            } else {
+                timeMs =
+                    header.baseOffset >= next ? header.timestamp(ofDelta: 0) : header.maxTimestamp
+            }
+        }
+        let local: Range<Offset> = next..<(timeMs == nil ? range.upperBound : next)
+        guard var census = try? view.census(of: local, stopsAtRecord: stopsAtRecord) else {
+            return nil
+        }
+        census.vacant += next.rawValue - range.lowerBound.rawValue
+        if timeMs != nil { (census.firstTimeMs, census.isComplete) = (timeMs, false) }
+        return census
+    }
+
+    /// The header of the batch at or after `offset`; nil if there is none, or the tier is loading it.
+    package func header(at offset: Offset) -> RecordBatchHeader? {
+        var request: ReadRequest = ReadRequest()
+        request.maxBytes = 1
+        guard let slice = read(at: offset, request).slice,
+            let bytes = try? slice.file.bytes(
+                in: slice.offset..<slice.offset + min(slice.count, RecordBatchHeader.byteCount))
+        else { return nil }
+        return unsafe RecordBatchHeader(bytes.span.bytes, at: 0)
     }
 
     /// Where an epoch ended: the end offset of the largest epoch that is not newer (F-22).

@@ -68,8 +68,7 @@ package struct TierCatalog: Sendable {
     ) throws(ObjectStoreError) -> String {
         var writer = ChecksummedFrame.writer(.catalog, capacity: contents.byteCount)
         writer.write(contents)
-        let numbers = version.map { String(max($0, 0)) }
-            .map { String(repeating: "0", count: 20 - $0.count) + $0 + "-" }
+        let numbers = version.map { ObjectKey.digits(max($0, 0)) + "-" }
         let key = "\(prefix)\(page)/\(numbers.joined())\(id)"
         try store.putAndCheck(key, ChecksummedFrame.seal(writer))
         return key

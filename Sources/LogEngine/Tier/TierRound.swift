@@ -110,8 +110,14 @@ package struct TierRound: Sendable {
         now: Timestamp, inPages: Bool = true, producerExpirationMs: Int64 = .max,
         throttle: @escaping @Sendable (Int) -> Bool = { _ in true }
     ) throws(TierFailure) -> TierPointer? {
-        let before = try pointer.map { pointer throws(TierFailure) in
-            try TierFailure.ofStore { () throws(ObjectStoreError) in try log.manifest(pointer) }
+        let before: TierManifest? = try pointer.flatMap { pointer throws(TierFailure) in
+            try self.manifest(of: pointer)
+        }
+        if let pointer, before == nil {
+            guard pointer.startOffset == pointer.endOffset else {
+                return pointer.moved(to: startOffset)
+            }
+            guard hasUpload(after: pointer.endOffset) else { return nil }
         }
         var manifest = before ?? TierManifest()
         try leaveOutDiverged(of: &manifest, now: now, throttle)
@@ -134,8 +140,8 @@ package struct TierRound: Sendable {
                 }
             }
         }
-        if let pointer, manifest != before || hasUpload(after: manifest.endOffset) {
-            try checkStore(has: pointer, orElse: before?.segments.last)
+        if let pointer, let before, manifest != before || hasUpload(after: manifest.endOffset) {
+            try checkStore(has: pointer, orElse: before.segments.last)
         }
         do throws(TierFailure) {
             try upload(to: &manifest, now: now, producerExpirationMs, throttle)
@@ -153,6 +159,20 @@ package struct TierRound: Sendable {
         }
         return try TierFailure.ofStore { () throws(ObjectStoreError) in
             try log.store(manifest, from: startOffset, inPages: inPages)
+        }
+    }
+
+    /// Reads a manifest; nil if it is lost, and a diskless partition, which cannot leave the tier, has deleted its records.
+    private func manifest(of pointer: TierPointer) throws(TierFailure) -> TierManifest? {
+        try TierFailure.ofStore { () throws(ObjectStoreError) in
+            do throws(ObjectStoreError) {
+                return try log.manifest(pointer)
+            } catch {
+                guard error.isLoss, configuration.isDiskless, startOffset >= pointer.endOffset,
+                    try log.tier.store.has(WalFolder(of: log.folder.cluster).home)
+                else { throw error }
+                return nil
+            }
         }
     }
 

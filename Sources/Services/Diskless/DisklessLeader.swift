@@ -134,7 +134,7 @@ final class DisklessLeader: @unchecked Sendable {
             now.milliseconds(since: $0.began) >= WalSealer.maxQuietMs
         }.map { "\($0.replica.partition)" }
         context.alerts.set(
-            .awaitedElection, subject: Self.subject,
+            .offlineLogs, subject: "replays",
             problem: slow.min().map {
                 "the write-ahead log of \($0)\(slow.count > 1 ? " and \(slow.count - 1) more" : "") is being replayed"
             },

@@ -30,6 +30,7 @@ package final class DisklessService: Service {
     private let context: ServiceContext
     private let inbox: WalInbox = WalInbox()
     private let parts: Lock<Parts?> = Lock(nil)
+    private let nextTrim: Lock<Instant?> = Lock(nil)
 
     /// The service of a node with this store; a broker without one reports that it cannot lead.
     package static func factory(_ store: (any ObjectStore)?, limits: WalLimits = WalLimits())
@@ -56,13 +57,7 @@ package final class DisklessService: Service {
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
             PeriodicTask { [self] _ in proceed(on: broker) },
-            // Consumers that keep up thus find a segment in the cache for ten seconds after the tier has got it.
-            PeriodicTask(everyMs: 10_000) { round in
-                guard broker.image.usesWals else { return }
-                for replica in broker.replicas.inUse where !broker.isStopping {
-                    replica.trimCache(now: round.trustedTime)
-                }
-            },
+            PeriodicTask(everyMs: 1000) { [self] round in trimCache(on: broker, round) },
         ]
     }
 
@@ -81,6 +76,24 @@ package final class DisklessService: Service {
     }
 
     package func stop() { parts.withLock { $0 }?.context.stop() }
+
+    /// Consumers that keep up find a segment in the cache for ten seconds after the tier has got it, unless room is short.
+    private func trimCache(on broker: BrokerCore, _ round: SchedulerRound) {
+        guard broker.image.usesWals else { return }
+        let free: Int? = broker.partitionSpaces.map { Int($0.available) }.min()
+        inbox.freeBytes.withLock { $0 = free }
+        let isDue: Bool = nextTrim.withLock { next in
+            guard next ?? round.now <= round.now || free ?? .max < 4 * limits.maxOpenBytes else {
+                return false
+            }
+            next = round.now.advanced(byMilliseconds: 10_000)
+            return true
+        }
+        guard isDue else { return }
+        for replica in broker.replicas.inUse where !broker.isStopping {
+            replica.trimCache(now: round.trustedTime)
+        }
+    }
 
     private func proceed(on broker: BrokerCore) {
         let image: MetadataImage = broker.image

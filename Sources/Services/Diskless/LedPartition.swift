@@ -33,6 +33,8 @@ final class LedPartition: @unchecked Sendable {
     let began: Instant
     /// What the tier had when the epoch began; only a leader can change that.
     let tier: TierPointer?
+    /// Whether an unclean election has begun the epoch.
+    let acceptsLoss: Bool
     var stage: Stage
     /// The spans that are still to be replayed.
     var spans: [WalSpan]
@@ -55,6 +57,7 @@ final class LedPartition: @unchecked Sendable {
         epoch = partition.leaderEpoch
         began = now
         tier = partition.tier
+        acceptsLoss = partition.leaderRecoveryState == PartitionImage.isRecovering
         spans = partition.diskless?.spans ?? []
         stage = replica.awaitsReplay ? .waiting : .leading
     }

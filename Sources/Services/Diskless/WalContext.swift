@@ -1,6 +1,7 @@
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import KafkaProtocol
 import LogEngine
 import LogTier
 import ObjectStorage
@@ -88,11 +89,18 @@ final class WalContext: Sendable {
         }
     }
 
+    func tierFolder(of key: PartitionKey) -> TierFolder {
+        TierFolder(
+            cluster: cluster, topicID: key.topic, partition: PartitionIndex(rawValue: key.partition)
+        )
+    }
+
     /// Throws unless the store is the one in which the controller has left the cluster's mark.
     func checkHome(in store: any ObjectStore) throws(ObjectStoreError) {
         guard try !store.has(folder.home) else { return }
         throw .refused(
-            "it lacks \(folder.home), so strom.tier does not name the store of this cluster")
+            "it lacks \(folder.home), so strom.tier names another store, or that object was deleted"
+        )
     }
 
     /// Finds out whether this node has the cluster's store, and can write to it.

@@ -95,9 +95,7 @@ struct WalReplay {
         let outcomes = try await context.map(new.map(\.partition)) { [context] partition, store in
             let replica: Replica = partition.replica
             let objects = TierObjects(
-                in: TierFolder(
-                    cluster: context.cluster, topicID: replica.topicID,
-                    partition: replica.partition.partition), of: store)
+                in: context.tierFolder(of: partition.key), of: store)
             let producers: ProducerStates?
             do throws(ObjectStoreError) {
                 producers = try partition.tier.flatMap { pointer throws(ObjectStoreError) in
@@ -282,6 +280,7 @@ struct WalReplay {
         } catch {
             guard case .tier(let reason) = error else { return false }
             member.error = .unavailable("the tier does not give \(replica.partition): \(reason)")
+            checkTier(of: partition)
             return true
         }
         replica.change {
@@ -291,6 +290,23 @@ struct WalReplay {
             partition.stage = .leading
         }
         return true
+    }
+
+    /// Leaves a lost object of the tier to the operator, whose unclean election gives up all tiered records.
+    private func checkTier(of partition: LedPartition) {
+        let path: String = context.tierFolder(of: partition.key).path
+        guard let end = partition.tier?.endOffset,
+            context.alerts.all(of: .lostObjects).contains(where: { $0.subject.hasPrefix(path) })
+        else { return }
+        guard partition.acceptsLoss else {
+            return partition.lostObject = .init(
+                DisklessImage.LostObject.inTier, in: partition.epoch)
+        }
+        let replica: Replica = partition.replica
+        _ = replica.takePreloaded()
+        replica.change {
+            try replica.replay([], logStart: end, now: context.runner.broker.wallTime)
+        }
     }
 }
 

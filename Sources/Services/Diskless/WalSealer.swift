@@ -157,7 +157,11 @@ final class WalSealer: @unchecked Sendable {
                 if let object = state.lostObject,
                     let span = state.spans.first(where: { $0.epoch == object.epoch })
                 {
-                    lost[context.folder.key(object.number, of: span.wal), default: []].append(
+                    let name: String =
+                        object.number == DisklessImage.LostObject.inTier
+                        ? "of the tier in \(context.tierFolder(of: key).path)"
+                        : context.folder.key(object.number, of: span.wal)
+                    lost[name, default: []].append(
                         "\(topic.name):\(index)")
                 }
             }
@@ -173,7 +177,7 @@ final class WalSealer: @unchecked Sendable {
                     + (names.count > 1 ? " and \(names.count - 1) more have" : " has")
                     + " no leader",
                 advice:
-                    "Put it back, and run `strom topic elect TOPIC`. With --unclean that gives up its records and all later ones.",
+                    "Put it back, and run `strom topic elect TOPIC`. With --unclean that gives up its records and others, as the manual explains.",
                 stopsWrites: true)
             if context.alerts.raise(alert) { context.log.error(alert.problem) }
         }

@@ -169,7 +169,7 @@ final class WalWriter: @unchecked Sendable {
 
     // MARK: Staying short
 
-    /// Closes the segments that would make a replay long.
+    /// Closes the segments that would make a replay long, or fill the disk.
     func rollSegments() {
         let now: Instant = context.runner.now
         let limits: WalLimits = context.limits
@@ -188,7 +188,9 @@ final class WalWriter: @unchecked Sendable {
             }
         }
         context.metrics.floorAgeMs.set(Int(floorAgeMs))
-        var excess: Int = open.reduce(-limits.maxOpenBytes) { $0 + $1.byteCount }
+        // The disk must keep room for closed segments, and for the replay of another broker's share.
+        let room: Int = max((inbox.freeBytes.withLock { $0 } ?? .max) / 4, 1 << 20)
+        var excess: Int = open.reduce(-min(limits.maxOpenBytes, room)) { $0 + $1.byteCount }
         guard excess > 0 else { return }
         for (partition, byteCount) in open.sorted(by: { $0.byteCount > $1.byteCount })
         where excess > 0 {

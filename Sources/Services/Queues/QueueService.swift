@@ -64,6 +64,8 @@ package final class QueueService: Service {
             context.memory.mayKeep(
                 SharePartition.byteCount(of: key), in: .shares, isNew: false)
         else { throw .noMemory }
+        // The new partition notes the log's end, which is too low during a replay.
+        guard !replica.awaitsReplay else { throw ShareFailure(.notLeaderOrFollower) }
         let new = SharePartition(
             key, of: replica, rules, on: broker, context)
         guard replica.obstacle(inEpoch: new.leaderEpoch) == nil else {

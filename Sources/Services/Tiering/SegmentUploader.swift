@@ -85,7 +85,9 @@ final class SegmentUploader: Sendable {
         _ result: Result<TierPointer?, TierFailure>, of partition: TieredPartition,
         in epoch: LeaderEpoch, on broker: BrokerCore, now: Timestamp
     ) {
-        if case .failure(let failure) = result, !broker.isStopping {
+        if case .failure(let failure) = result, !broker.isStopping,
+            partition.replica.status.isOnline
+        {
             log.warning(
                 "cannot copy segments to the object store; trying again later",
                 ["partition": "\(partition.replica.partition)", "reason": failure.reason])

@@ -1,8 +1,9 @@
-import ClusterShares
 import Bytes
 import ClusterGroups
 import ClusterMetadata
 import ClusterReplication
+import ClusterShares
+import Configuration
 import KafkaProtocol
 package import LogEngine
 package import Syscalls
@@ -13,7 +14,7 @@ package struct GroupLag: Sendable {
     package let partition: TopicPartition
     /// Records that it could read and has not committed.
     package let records: Int64
-    /// How old the first of them is; 0 where there are none, and nil where only another broker can tell.
+    /// How old the first of them is; 0 where there are none, and nil where only another broker or the tier can tell.
     package let milliseconds: Int64?
 }
 
@@ -79,9 +80,11 @@ package final class GroupLagMeter: Sendable {
             let next = max(Offset(rawValue: position.committed.offset), status.startOffset)
             let records = max(0, status.highWatermark.rawValue - next.rawValue)
             let time = records > 0 ? times.time(at: next, of: replica, knowing: known) : nil
+            let awaitsTier: Bool = records > 0 && replica.configuration.isDiskless
             return GroupLag(
                 group: position.group, partition: position.partition, records: records,
-                milliseconds: time.map { max(0, now.rawValue - $0.rawValue) } ?? 0)
+                milliseconds: time.map { max(0, now.rawValue - $0.rawValue) }
+                    ?? (awaitsTier ? nil : 0))
         }
         guard !ofShares.isEmpty else { return ofOthers }
         return ofOthers + ofShares.sorted { ($0.group, $0.partition) < ($1.group, $1.partition) }
@@ -135,13 +138,7 @@ extension Replica {
     ///
     /// - Returns: nil where there is no batch, or it has no time.
     fileprivate func timestamp(at offset: Offset) -> Timestamp? {
-        var request = ReadRequest()
-        request.maxBytes = 1
-        guard let slice = read(at: offset, request).slice,
-            let bytes = try? slice.file.bytes(
-                in: slice.offset..<slice.offset + min(slice.count, RecordBatchHeader.byteCount)),
-            let header = unsafe RecordBatchHeader(bytes.span.bytes, at: 0)
-        else { return nil }
+        guard let header = header(at: offset) else { return nil }
         let time = header.baseOffset == offset ? header.baseTimestamp : header.maxTimestamp
         return time < 0 ? nil : Timestamp(rawValue: time)
     }

@@ -85,7 +85,7 @@ extension Draft {
         }
         if kind == .unclean, let index = spans.firstIndex(where: { $0.epoch == lost.epoch }) {
             spans.removeSubrange((index + 1)...)
-            spans[index].end = lost.number
+            spans[index].end = max(lost.number, 0)
             partition.leaderRecoveryState = PartitionImage.isRecovering
             partition = election.afterLoss(partition)
         }

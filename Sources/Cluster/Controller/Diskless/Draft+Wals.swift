@@ -17,6 +17,8 @@ extension Draft {
         guard image.usesWals else { return false }
         arrangeWals(without: absent)
         var placement: DisklessPlacement = disklessPlacement
+        // Partitions that move together wait for each other's replay.
+        var movesLeft: Int = spreads ? 200 : 0
         for topic in image.disklessTopics {
             let candidates: [Int32] = placement.candidates(
                 for: image.overrides(of: .topic(topic.name)))
@@ -35,10 +37,12 @@ extension Draft {
                             ? host : placement.place(in: topic.id, from: host, among: candidates))
                     continue
                 }
-                let mayMove: Bool = spreads && !(isPinned && candidates.contains(host))
+                let mayMove: Bool = movesLeft > 0 && !(isPinned && candidates.contains(host))
                 guard state.successor == nil, mayMove || !placement.canLead(host) else { continue }
                 let next: Int32 = placement.place(in: topic.id, from: host, among: candidates) ?? -1
-                if next != host { handOver(key, to: next) }
+                guard next != host else { continue }
+                handOver(key, to: next)
+                movesLeft -= 1
             }
         }
         forgetUnusedWals()

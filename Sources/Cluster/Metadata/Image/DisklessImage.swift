@@ -26,6 +26,9 @@ package final class DisklessImage: Sendable, Equatable {
         package let epoch: LeaderEpoch
         package let number: Int64
 
+        /// The number that stands for any object of the tier, all of which a coordinator needs.
+        package static let inTier: Int64 = -1
+
         package init(_ number: Int64, in epoch: LeaderEpoch) {
             self.number = number
             self.epoch = epoch

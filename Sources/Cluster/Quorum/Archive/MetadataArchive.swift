@@ -44,7 +44,13 @@ package struct MetadataArchive: Sendable {
 
     /// Stores the next claim, and returns its number, which is the controller's epoch; nil if a rival was as fast.
     package func claim(as id: Uuid, at address: String) throws(ObjectStoreError) -> LeaderEpoch? {
-        let number: Int64 = (try allClaims().last?.number ?? 0) + 1
+        // The folders count too, because somebody may have deleted the claims.
+        let used: [Int64] = try store.listAll(path).compactMap {
+            $0.key.dropFirst(path.count).split(separator: "/").dropFirst().first.flatMap {
+                Int64($0.prefix(20))
+            }
+        }
+        let number: Int64 = (used.max() ?? 0) + 1
         let key: String = "\(claims)\(ObjectKey.digits(number))-\(id)"
         try store.putAndCheck(key, Array(address.utf8))
         let newest: [String] = try allClaims().filter { $0.number >= number }.map(\.object.key)
@@ -54,6 +60,25 @@ package struct MetadataArchive: Sendable {
     /// Whether no controller has started since this claim, so that all later ones will read what is stored by now.
     package func isNewest(_ claim: LeaderEpoch) throws(ObjectStoreError) -> Bool {
         try allClaims().last?.number == Int64(claim.rawValue)
+    }
+
+    /// Whether the claim is the newest, and no object before `end` is missing; it takes one request.
+    package func isWhole(before end: Offset, under claim: LeaderEpoch) throws(ObjectStoreError)
+        -> Bool
+    {
+        let keys: [String] = try store.listAll(path).map(\.key)
+        let folder: String = folder(of: claim)
+        var reached: Int64 = -1
+        for key in keys where key.hasPrefix(folder) {
+            let name: String = String(key.dropFirst(folder.count))
+            if MetadataSnapshot.Name(name) != nil
+                || Int64(name.dropFirst(21).prefix(20)) ?? .max <= reached
+            {
+                reached = Int64(name.prefix(20)) ?? reached
+            }
+        }
+        let own: String = claims + ObjectKey.digits(Int64(claim.rawValue))
+        return reached >= end.rawValue && keys.last { $0.hasPrefix(claims) }?.hasPrefix(own) == true
     }
 
     // MARK: Writing

@@ -142,15 +142,17 @@ package final class MetadataUploader: Sendable {
         }
     }
 
-    private func keepUp(with image: MetadataImage) throws(ObjectStoreError) {
+    private func keepUp(with image: MetadataImage) throws {
         let count: Int = state.withLock { $0.objectsSinceSnapshot }
-        let isLong: Bool = count >= Self.maxObjects
-        guard isLong ? try archive.add(snapshot: image, under: claim) : try archive.isNewest(claim)
+        // A snapshot also replaces objects that somebody has deleted.
+        let isDue: Bool =
+            try count >= Self.maxObjects || !archive.isWhole(before: storedEnd, under: claim)
+        guard try !isDue || archive.isNewest(claim) && archive.add(snapshot: image, under: claim)
         else { return depose() }
         let end: Offset? = state.withLock { state in
-            if isLong { state.objectsSinceSnapshot -= count }
+            if isDue { state.objectsSinceSnapshot -= count }
             let first: Offset? = state.prunableEnd.take()
-            return isLong ? image.offset.advanced(by: 1) : first
+            return isDue ? image.offset.advanced(by: 1) : first
         }
         // The next snapshot deletes what stays after an error.
         if let end { try archive.prune(before: end, under: claim) }

@@ -78,6 +78,9 @@ extension RequestContext {
         // A replica learns of a new leader before the loops get the image.
         let successor = broker.replica(of: topic.id, partition)?.successor
         if let successor, successor.epoch > image.leaderEpoch { return successor }
+        // During a replay, a hint at this very broker would make clients retry without a pause.
+        guard image.diskless == nil || image.leader != broker.nodeID || error == .fencedLeaderEpoch
+        else { return nil }
         return (image.leader, image.leaderEpoch)
     }
 }

@@ -3,7 +3,9 @@ internal import ArgumentParser
 import ClusterMetadata
 internal import Encoding
 import KafkaClient
+import KafkaMessages
 import KafkaProtocol
+import Syscalls
 
 /// `strom topic reassign`.
 struct TopicReassign: ParsableCommand {
@@ -108,6 +110,11 @@ struct TopicReassign: ParsableCommand {
     private func targets(by client: KafkaClient) throws -> [PartitionName: [Int32]?] {
         let named = try partitions.flatMap { try $0.places(by: client) }
         if let count = self.replicas {
+            let diskless: [PartitionName] = try client.disklessPartitions(
+                on: client.cluster().brokers.map(\.brokerId))
+            if count > 1, let topic = Set(diskless).intersection(named).min()?.topic {
+                throw Failure("topic \(topic) is diskless, so it has exactly one replica")
+            }
             return try ClusterLayout.present(by: client).replicated(named, times: count)
         }
         var replicas: [PartitionName: [Int32]?] = [:]

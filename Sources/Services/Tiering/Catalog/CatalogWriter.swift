@@ -156,7 +156,7 @@ private struct WrittenPages: Sendable {
 
     private mutating func writeOffsets(_ target: Target) throws(ObjectStoreError) {
         let replicas = target.broker.replicas.inUse.filter {
-            !TopicName.isInternal($0.partition.topic)
+            !TopicName.isInternal($0.partition.topic) && !$0.awaitsReplay
         }
         let rows = replicas.sorted { $0.partition < $1.partition }.map { replica in
             let status = replica.status

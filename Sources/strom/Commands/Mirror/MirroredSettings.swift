@@ -50,6 +50,7 @@ struct MirroredSettings {
         TopicSettings.all.map(\.name).filter { name in
             !name.hasPrefix("remote.") && !name.hasPrefix("local.") && !name.hasPrefix("strom.")
                 && !name.hasPrefix("confluent.") && !name.hasSuffix(".replicas")
+                && name != TopicSettings.disklessName
                 || name == "min.insync.replicas"
         })
 }

@@ -57,6 +57,16 @@ import Testing
         #expect(try archive.load()?.topics.count == 3)
     }
 
+    @Test(arguments: 0..<4) func `a controller notices each deleted object`(number: Int) throws {
+        let claim = try start()
+        try add(0..<1, under: claim)
+        try add(1..<2, under: claim)
+        #expect(try archive.isWhole(before: Offset(rawValue: 2), under: claim))
+        store.objects[store.objects.keys.sorted()[number]] = nil
+        #expect(try !archive.isWhole(before: Offset(rawValue: 2), under: claim))
+        #expect(try archive.claim(as: .zero, at: "a:1")?.rawValue == 2)
+    }
+
     @Test(arguments: [0, 1], [nil, [], [1, 2, 3]] as [[UInt8]?])
     func `a missing or damaged object stops the load`(number: Int, bytes: [UInt8]?) throws {
         let claim = try start()
