@@ -7,7 +7,7 @@ import time
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from lib.cluster import until
 from link import Link
-from nodes import Nodes, through
+from nodes import WITHOUT_VOLUMES, Nodes, through
 from servers import Moto
 
 UNUSABLE = "diskless topics cannot use the object store"
