@@ -185,7 +185,7 @@ package enum Metrics {
     static let groupUnreadSeconds = Metric(
         "strom_group_unread_seconds", .gauge, by: "group", "topic", "partition",
         help:
-            "Age of the first unread record, unless only the object store has it; 0 if there is none."
+            "Age of the first unread record, unless a classic topic has it only in the object store; 0 if there is none."
     )
     static let groupUnmeasured = Metric(
         "strom_group_unmeasured_partitions", .gauge,

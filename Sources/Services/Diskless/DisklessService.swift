@@ -72,7 +72,7 @@ package final class DisklessService: Service {
     package func imageChanged(on broker: BrokerCore) { proceed(on: broker) }
 
     package func writeMetrics(of broker: BrokerCore, to page: inout MetricsPage) {
-        parts.withLock { $0 }?.context.metrics.write(to: &page)
+        (parts.withLock { $0 }?.context.metrics ?? WalMetrics()).write(to: &page)
     }
 
     package func stop() { parts.withLock { $0 }?.context.stop() }

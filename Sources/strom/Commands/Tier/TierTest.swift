@@ -12,8 +12,8 @@ struct TierTest: ParsableCommand {
         commandName: "test",
         abstract: "Test whether an object store can be used for tiered storage.",
         discussion: """
-            The command writes three objects, reads, lists and deletes them, and says how fast
-            that was. It uses the same settings and variables as a broker.
+            The command writes three objects, reads, lists and deletes them, and says how
+            fast that was. It uses the same settings and variables as a broker.
 
             EXAMPLES
               strom tier test s3://my-bucket/strom
