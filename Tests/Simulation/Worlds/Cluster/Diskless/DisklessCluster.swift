@@ -145,7 +145,11 @@ final class DisklessCluster {
         ) {
             try checker.image.wals.count == nodeCount
                 && world.partitions.allSatisfy { $0.state.diskless?.spans == [] }
-                && checker.sweep(store).isEmpty && ends(in: world).allSatisfy { $0[1] == $0[2] }
+                && checker.sweep(store).isEmpty
+                && world.nodes.compactMap(\.broker).flatMap(\.replicas.all).allSatisfy {
+                    $0.isStartDurable(at: $0.status.startOffset)
+                        && $0.status.highWatermark == $0.status.endOffset
+                }
         }
         if let trimmed {
             let end = checker.committed[PartitionKey(topic: trimmed.topic.id, partition: 0)]?
