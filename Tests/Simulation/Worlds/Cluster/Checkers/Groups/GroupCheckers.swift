@@ -1,4 +1,5 @@
 internal import ClusterBroker
+import ClusterGroups
 internal import ClusterMetadata
 internal import KafkaProtocol
 internal import SimulationCore
@@ -97,6 +98,12 @@ final class GroupCheckers: Sendable {
         by life: SimulatedProcess
     ) {
         let epoch = life.coordinatorEpoch
+        // As in Kafka, a coordinator that is loading accepts every heartbeat without knowing the member.
+        if case (.done, .heartbeat) = (answer, call),
+            (try? life.broker.groups.partition(at: 0)?.list()) == nil
+        {
+            return
+        }
         check { state throws(Breach) in
             guard answer.confirmsMember(after: call) else {
                 guard case .refused(.unknownMemberId) = answer else { return }
