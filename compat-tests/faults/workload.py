@@ -183,7 +183,13 @@ class Tail(Client):
         self.until = time.monotonic() + self.random.choice((3, 10, 30))
 
     def step(self) -> None:
-        self.reader.read(0.2)
+        try:
+            clients.within(30, self.reader.read, 0.2)
+        except TimeoutError:
+            # No broker can delay this call. librdkafka 2.16 deadlocks if a connection fails during a check of the leader's epoch.
+            self.met.append((time.monotonic(), "a deadlock of a consumer"))
+            self.views.append(view(f"{self.name}.{len(self.views) + 1}", self.reader))
+            self.begin(0)
         if time.monotonic() > self.until:
             reached = min(records[-1][0] if records else 0 for records in self.reader.records.values())
             self.finish()
