@@ -36,14 +36,7 @@ package final class DisklessService: Service {
     package static func factory(_ store: (any ObjectStore)?, limits: WalLimits = WalLimits())
         -> ServiceFactory
     {
-        ServiceFactory(metrics: WalMetrics.all) { context in
-            // A command that opens a stopped broker's files has no threads, and serves no records.
-            if case .inline = context.execution {
-                nil
-            } else {
-                DisklessService(store, limits, context)
-            }
-        }
+        ServiceFactory(metrics: WalMetrics.all) { DisklessService(store, limits, $0) }
     }
 
     private init(_ store: (any ObjectStore)?, _ limits: WalLimits, _ context: ServiceContext) {
@@ -53,6 +46,9 @@ package final class DisklessService: Service {
     }
 
     deinit { parts.withLock { $0 }?.context.runner.cancelTasks() }
+
+    /// A command that opens a stopped broker's files has no threads, and serves no records.
+    private var isServing: Bool { if case .inline = context.execution { false } else { true } }
 
     package func tasks(of broker: BrokerCore) -> [PeriodicTask] {
         [
@@ -65,7 +61,7 @@ package final class DisklessService: Service {
         _ replica: Replica, _ partition: PartitionImage, _ configuration: TopicConfiguration,
         in image: MetadataImage
     ) {
-        guard partition.diskless != nil, replica.attachWal(inbox) else { return }
+        guard partition.diskless != nil, isServing, replica.attachWal(inbox) else { return }
         inbox.add(replica, of: partition, at: image.offset)
     }
 
@@ -97,7 +93,7 @@ package final class DisklessService: Service {
 
     private func proceed(on broker: BrokerCore) {
         let image: MetadataImage = broker.image
-        guard image.usesWals, let name = image.tierName else { return }
+        guard image.usesWals, isServing, let name = image.tierName else { return }
         let parts: Parts = parts.withLock { parts in
             if let parts { return parts }
             let shared = WalContext(store, of: name, limits, on: broker, context)
