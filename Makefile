@@ -12,8 +12,8 @@ TEST_BUILD = $(SWIFT) build --scratch-path .build-test -debug-info-format none -
 PROGRAM = $(if $(STROM),,release)
 # `make run` serves HTTP if the system has the library for it.
 HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --http auto)
-# The commits whose clusters this build must upgrade: versions 0.1.0 and 0.2.0.
-RELEASED = 20ceb15 af1d1d95
+# The commits whose clusters this build must upgrade: versions 0.1.0, 0.2.0 and 0.3.0.
+RELEASED = 20ceb15 af1d1d95 a78bd698
 
 .DEFAULT_GOAL := help
 .PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build test-build-some simulate-build test-dependencies sanitize lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean

@@ -1,4 +1,4 @@
-# A tag such as v0.3.0 builds the packages and the image for x86_64 and aarch64, and drafts a release with them.
+# A tag such as v0.4.0 builds the packages and the image for x86_64 and aarch64, and drafts a release with them.
 # actionlint has checked this file, but it has not run yet. docs/internals/releases.md has the steps of a release.
 name: release
 
