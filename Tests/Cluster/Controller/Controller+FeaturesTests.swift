@@ -95,7 +95,7 @@ import Testing
         #expect(
             world.broker.image.features == [
                 "metadata.version": 29, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1, "strom.cluster.version": 2,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 3,
                 "share.version": 1, "streams.version": 1,
             ])
     }
@@ -107,7 +107,7 @@ import Testing
         #expect(
             try finalizedByStart(in: older(brokers: [1])) == [
                 "group.version": 1, "transaction.version": 2,
-                "eligible.leader.replicas.version": 1, "strom.cluster.version": 2,
+                "eligible.leader.replicas.version": 1, "strom.cluster.version": 3,
                 "share.version": 1, "streams.version": 1,
             ])
         #expect(try finalizedByStart(in: older(brokers: [1, 2])) == [:])
@@ -116,7 +116,7 @@ import Testing
     @Test func `a broker alone goes on from level 1 of its last incarnation`() throws {
         var image = older(brokers: [1])
         image.apply(.featureLevel(FeatureLevelRecord(name: "strom.cluster.version", level: 1)))
-        #expect(try finalizedByStart(in: image)["strom.cluster.version"] == 2)
+        #expect(try finalizedByStart(in: image)["strom.cluster.version"] == 3)
     }
 
     @Test(arguments: [1, 2] as [Int16])

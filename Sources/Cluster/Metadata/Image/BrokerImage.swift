@@ -104,10 +104,11 @@ package struct SupportedFeature: Sendable, Hashable {
 
     /// At level 1 nodes use records and requests of Strom's own, which keep records safe from an operator's mistakes.
     ///
-    /// At level 2 the metadata counts the losses of each partition.
+    /// At level 2 the metadata counts the losses of each partition. At level 3 nodes use the records and requests that
+    /// version 0.4.0 has added.
     package static let clusterVersion = "strom.cluster.version"
     /// The highest level of ``clusterVersion`` that this build knows.
-    package static let newestClusterVersion: Int16 = 2
+    package static let newestClusterVersion: Int16 = 3
 
     /// At level 1 every leader validates the schemas of records; an older one would ignore the settings.
     ///
