@@ -101,8 +101,12 @@ package struct OpenIDClient: Sendable {
         rules.skewMs = listener.skewMs
         rules.audiences = [id]
         _ = try rules.check(claims, at: time.rawValue)
-        guard claims["azp"]?.string ?? id == id else {
-            throw TokenError("it is for another client")
+        // The access token may have the same address, and not say whether it is verified.
+        try listener.checkVerification(claims)
+        if let party = claims["azp"], party != .null {
+            guard party.string == id else { throw TokenError("it is for another client") }
+        } else if claims["aud"]?.items?.contains(where: { $0.string != id }) == true {
+            throw TokenError("it has a further audience, and names no client in the claim azp")
         }
         guard claims["nonce"]?.string == attempt["nonce"] else {
             throw TokenError("it has the nonce of another login")

@@ -33,7 +33,19 @@ package struct TokenRules: Equatable, Sendable {
         guard !user.isEmpty else {
             throw TokenError("the token has no user in the claim \(userClaim)")
         }
+        try checkVerification(claims)
         return Login(user: user, endMs: endMs)
+    }
+
+    /// Refuses a user's name that the provider has not verified, since its users may enter anybody's address or number.
+    ///
+    /// Claims that say nothing about it pass (OpenID Connect Core, section 5.1). Some providers write the answer as text.
+    package func checkVerification(_ claims: JSON) throws(TokenError) {
+        guard ["email", "phone_number"].contains(userClaim),
+            let answer = claims["\(userClaim)_verified"], answer != .null,
+            answer.boolean != true, answer.string?.lowercased() != "true"
+        else { return }
+        throw TokenError("the provider has not verified the claim \(userClaim) of the token")
     }
 
     /// Returns when the token ends.

@@ -36,6 +36,21 @@ struct TokenRulesTests {
                 == login)
     }
 
+    @Test(arguments: ["email", "phone_number"])
+    func `a name that the provider has not verified is refused`(claim: String) throws {
+        func user(_ answer: JSON, by userClaim: String) -> String? {
+            try? check([claim: "ann", "\(claim)_verified": answer]) { $0.userClaim = userClaim }
+                .user
+        }
+        for answer in [.null, .bool(true), "true"] as [JSON] {
+            #expect(user(answer, by: claim) == "ann")
+        }
+        for answer in [.bool(false), "false", .int(0)] as [JSON] {
+            #expect(user(answer, by: claim) == nil)
+            #expect(user(answer, by: "sub") == "alice")
+        }
+    }
+
     @Test func `the provider's clock may differ by the allowed skew`() throws {
         #expect(try check(["exp": .int(now / 1000 - 29)]).endMs == now - 29_000)
         #expect(throws: TokenError.self) { try check(["exp": .int(now / 1000 - 30)]) }
