@@ -136,7 +136,8 @@ struct AdminListener {
             }
             // The settings were checked when the certificates were read.
             let identity = (try? startup.configuration.tls(of: address.endpoint)).flatMap {
-                certificate?.identity(TLSPriorities($0), asksForCertificate: asksForCertificate)
+                certificate?.identity(
+                    Self.priorities(of: $0, logins), asksForCertificate: asksForCertificate)
             }
             servers.append(try Self.server(on: address, table, as: identity))
         }
@@ -145,6 +146,26 @@ struct AdminListener {
             ListenerEndpoint(
                 name: $0.name, security: $0.security, host: $0.host, port: $1.address.port)
         }
+    }
+
+    /// Warns if the listener cannot keep to the list of cipher suites.
+    private static func priorities(of tls: TLSConfiguration, _ logins: KafkaLogins) -> TLSPriorities
+    {
+        let priorities: TLSPriorities = TLSPriorities(tls)
+        guard !priorities.unlistedSuites.isEmpty else { return priorities }
+        let alert: NodeAlert = NodeAlert(
+            .unlistedSuites, subject: "HTTPS",
+            problem:
+                "the admin listener also accepts cipher suites that \(tls.cipherSetting) does not list: "
+                + priorities.unlistedSuites.joined(separator: ", "),
+            advice:
+                "It combines each listed cipher with each listed key exchange and version. Set "
+                + "listener.name.https.ssl.cipher.suites to a list whose combinations you all accept."
+        )
+        if logins.broker.alerts.raise(alert) {
+            logins.log.warning("\(alert.problem). \(alert.advice)")
+        }
+        return priorities
     }
 
     private static func server(

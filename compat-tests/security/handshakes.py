@@ -11,6 +11,7 @@ from pathlib import Path
 from lib.certificates import Certificates
 from lib.cluster import until
 from lib.strom import Broker
+from risks import suggested
 
 VERSIONS = [ssl.TLSVersion.TLSv1, ssl.TLSVersion.TLSv1_1, ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3]
 
@@ -48,6 +49,19 @@ def the_admin_listener_keeps_to_the_versions_and_ciphers_of_the_settings() -> No
                 port = int(broker.admin.rpartition(":")[2])
                 assert [version for version in VERSIONS if shakes_hands(port, client(certificates.authority, version))] == allowed, more
                 assert shakes_hands(port, client(certificates.authority, VERSIONS[2], f"ALL:!{suite}")) == (not more), more
+
+
+def the_admin_listener_names_the_suites_that_it_accepts_beyond_the_list() -> None:
+    listed = ["ECDHE-ECDSA-AES256-GCM-SHA384", "TLS_AES_128_GCM_SHA256"]
+    with tempfile.TemporaryDirectory() as home:
+        certificates = Certificates(home)
+        with Broker(certificates.listener(certificates.broker(), "strom.admin.listener=HTTPS://localhost:0",
+                                          f"ssl.cipher.suites={','.join(listed)}")) as broker:
+            port = int(broker.admin.rpartition(":")[2])
+            assert shakes_hands(port, client(certificates.authority, VERSIONS[2], "ECDHE-ECDSA-AES128-GCM-SHA256"))
+            assert not shakes_hands(port, client(certificates.authority, VERSIONS[2], "ALL:!AESGCM"))
+            assert broker.says("does not list: TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384.")
+            assert suggested(broker, certificates.properties()) == ["unlistedSuites"]
 
 
 def issue(home: str, name: str, issuer: str, end: float, is_authority: bool = False) -> str:
@@ -103,4 +117,5 @@ def a_session_is_not_resumed_after_a_certificate_has_expired() -> None:
             assert [served(broker.port, context, session)[0] for context, session, _ in clients] == [None] * 4
 
 
-CASES = [the_admin_listener_keeps_to_the_versions_and_ciphers_of_the_settings, a_session_is_not_resumed_after_a_certificate_has_expired]
+CASES = [the_admin_listener_keeps_to_the_versions_and_ciphers_of_the_settings, the_admin_listener_names_the_suites_that_it_accepts_beyond_the_list,
+         a_session_is_not_resumed_after_a_certificate_has_expired]

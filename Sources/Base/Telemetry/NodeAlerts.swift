@@ -36,6 +36,10 @@ package struct NodeAlert: Sendable, Equatable {
         case maskedTables
         /// A trust store has certificates that Java would not trust.
         case looseTrust
+        /// The admin listener accepts cipher suites that the settings do not list.
+        case unlistedSuites
+        /// An ACL matches no client, or not on every broker.
+        case ineffectiveAcl
         /// A data directory is another one than at earlier starts, as when its disk is not mounted.
         case replacedDirectory
         /// Calls to the object store keep failing, or this node has none or another one than the cluster.
@@ -84,7 +88,10 @@ package struct NodeAlert: Sendable, Equatable {
 extension NodeAlert.Kind {
     /// Whether the node works as it is, so that the alert is a suggestion and fails no check of health.
     package var isSuggestion: Bool {
-        [.openControllers, .maskedTables, .looseTrust, .replacedDirectory].contains(self)
+        [
+            .openControllers, .maskedTables, .looseTrust, .unlistedSuites, .ineffectiveAcl,
+            .replacedDirectory,
+        ].contains(self)
     }
 }
 

@@ -21,6 +21,24 @@ struct TLSPrioritiesTests {
                 == "NORMAL:-VERS-ALL:+VERS-TLS1.3:-CIPHER-ALL:+AES-256-GCM")
     }
 
+    @Test func `combinations that the settings do not list are named`() {
+        func unlisted(_ suites: String...) -> [String] {
+            var configuration = TLSConfiguration()
+            configuration.cipherSuites = suites
+            return TLSPriorities(configuration).unlistedSuites
+        }
+        #expect(unlisted().isEmpty)
+        #expect(unlisted("TLS_AES_256_GCM_SHA384", "ECDHE-RSA-AES256-GCM-SHA384").isEmpty)
+        #expect(unlisted("ECDHE-RSA-AES128-SHA", "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA").isEmpty)
+        #expect(
+            unlisted("TLS_AES_128_GCM_SHA256", "ECDHE-RSA-AES256-GCM-SHA384")
+                == ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"])
+        #expect(
+            unlisted("ECDHE-RSA-CHACHA20-POLY1305", "AES128-GCM-SHA256")
+                == ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"])
+        #expect(unlisted("ECDHE-RSA-AES128-SHA256") == ["TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA"])
+    }
+
     @Test(arguments: [
         ("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "+AES-128-GCM:-KX-ALL:+ECDHE-RSA"),
         ("ECDHE-ECDSA-CHACHA20-POLY1305", "+CHACHA20-POLY1305:-KX-ALL:+ECDHE-ECDSA"),
