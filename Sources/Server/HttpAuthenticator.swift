@@ -123,7 +123,8 @@ final class HttpAuthenticator: Sendable {
     private func authorization(of request: RouteRequest, _ route: HttpRoute) -> String {
         if let header = request.header("authorization") { return header }
         guard route.service != .catalog else { return "" }
-        return request.cookie(in: broker.image.clusterID).map { "Bearer \($0)" } ?? ""
+        let cookie: SessionCookie = SessionCookie(of: request, in: broker.image.clusterID)
+        return cookie.token.map { "Bearer \($0)" } ?? ""
     }
 
     /// Takes the name and password of OAuth's client credentials, from the form or by HTTP Basic.

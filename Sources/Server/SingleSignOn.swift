@@ -13,6 +13,7 @@ import Telemetry
 ///
 /// GET tells whether it is offered, POST `begin` returns the provider's page, and POST `finish` returns a token. The
 /// console logs in with that token as with one that a user has pasted, so single sign-on grants nothing by itself.
+/// POST `forget` removes the cookie of an earlier login, beside which a long token would not fit into a request.
 final class SingleSignOn: Sendable {
     private typealias Listener = (name: String, bearer: BearerConfiguration)
 
@@ -75,6 +76,12 @@ final class SingleSignOn: Sendable {
         }
         if request.method == "GET", request.segments.isEmpty {
             return reply.send(Self.json([("offered", .bool(client != nil && listener != nil))]))
+        }
+        if request.method == "POST", request.segments == ["forget"] {
+            var answer: HttpAnswer = Self.json([])
+            answer.headers += SessionCookie(of: request, in: logins.broker.clusterID).headers(
+                keeping: "", seconds: 0)
+            return reply.send(answer)
         }
         guard let client, let listener, request.method == "POST",
             [["begin"], ["finish"]].contains(request.segments)

@@ -110,18 +110,6 @@ package struct RouteRequest: Sendable {
     /// The first value of a header, whose name is written in small letters.
     package func header(_ name: String) -> String? { headers.first { $0.name == name }?.value }
 
-    /// The name of the cookie with a browser's login; cookies know no ports, so each cluster has its own.
-    package static func cookieName(in cluster: String) -> String {
-        "strom-\(cluster.percentEncoded)"
-    }
-
-    /// The token in that cookie.
-    package func cookie(in cluster: String) -> String? {
-        let start = Self.cookieName(in: cluster) + "="
-        let all = (header("cookie") ?? "").split { $0 == ";" || $0 == " " }
-        return all.first { $0.hasPrefix(start) }.map { String($0.dropFirst(start.count)) }
-    }
-
     /// The first value of a field, if the body is a form (`application/x-www-form-urlencoded`).
     package func formField(_ name: String) -> String? {
         let start = Array("\(name)=".utf8)

@@ -8,9 +8,6 @@ import Security
 
 /// The endpoints that describe the caller's session, and set or clear the console's login cookie.
 enum SessionCalls {
-    /// Browsers drop a cookie of more than 4,096 bytes; this limit leaves room for its name.
-    private static let maxTokenBytes: Int = 4000
-
     static func endpoints(version: String, revoke: @escaping ApiRouter.Revoke) -> [Endpoint] {
         [
             Endpoint("GET", "/session") { .json(session($0, version)) },
@@ -26,7 +23,7 @@ enum SessionCalls {
             ("user", principal == .anonymous ? .null : .string("\(principal)")),
             ("cluster", .string(cluster)), ("node", JSON(call.broker.nodeID)),
             ("version", .string(version)), ("readOnly", .bool(call.settings.isReadOnly)),
-            ("canLogOut", .bool(call.request.cookie(in: cluster) != nil)),
+            ("canLogOut", .bool(cookie(of: call).token != nil)),
             ("services", JSON(names: call.settings.services.map(\.rawValue))),
             ("bootstrap", .string(bootstrap(call))),
         ])
@@ -50,32 +47,28 @@ enum SessionCalls {
         guard let token = call.request.token else {
             throw ApiError(409, "this address takes no passwords or tokens")
         }
-        guard token.text.utf8.count <= maxTokenBytes else {
+        guard token.text.utf8.count <= SessionCookie.maxTokenBytes else {
             throw ApiError(
-                400, "the token is too long for a cookie",
-                advice: "Use one of at most \(maxTokenBytes) bytes, or a password.")
+                400, "the token has more than \(SessionCookie.maxTokenBytes) bytes",
+                advice:
+                    "Have the identity provider leave groups and roles out of its tokens, or log in with a password."
+            )
         }
-        return cookie(token.text, seconds: token.seconds, call)
+        var answer: HttpAnswer = .json(.object([]))
+        answer.headers = cookie(of: call).headers(keeping: token.text, seconds: token.seconds)
+        return answer
     }
 
     /// Removes the cookie from the browser even if the cluster cannot end its copies.
     private static func logOut(_ call: ApiCall, _ revoke: ApiRouter.Revoke) -> HttpAnswer {
-        let token = call.request.cookie(in: call.broker.image.clusterID)
-        let isRevoked = token.map { revoke($0, call.request.principal) } ?? false
-        return cookie("", seconds: 0, call, members: [("revoked", .bool(isRevoked))])
+        let cookie: SessionCookie = cookie(of: call)
+        let isRevoked: Bool = cookie.token.map { revoke($0, call.request.principal) } ?? false
+        var answer: HttpAnswer = .json(.object([("revoked", .bool(isRevoked))]))
+        answer.headers = cookie.headers(keeping: "", seconds: 0)
+        return answer
     }
 
-    private static func cookie(
-        _ text: String, seconds: Int64, _ call: ApiCall, members: [(String, JSON)] = []
-    ) -> HttpAnswer {
-        let name = RouteRequest.cookieName(in: call.broker.image.clusterID)
-        // A proxy may have terminated TLS.
-        let isSecure =
-            call.request.usesTLS || call.request.header("origin")?.hasPrefix("https:") == true
-        let rules =
-            "Max-Age=\(seconds); Path=/; HttpOnly; SameSite=Strict" + (isSecure ? "; Secure" : "")
-        var answer = HttpAnswer.json(.object(members))
-        answer.headers = [("Set-Cookie", "\(name)=\(text); \(rules)")]
-        return answer
+    private static func cookie(of call: ApiCall) -> SessionCookie {
+        SessionCookie(of: call.request, in: call.broker.image.clusterID)
     }
 }

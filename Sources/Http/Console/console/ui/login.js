@@ -16,6 +16,13 @@ let earlier = null;
 /** Where the identity provider sends the browser back to. */
 const redirect = new URL(".", location.href).href;
 
+/** Trades a password or a token for the cookie. @param {string} Authorization */
+async function trade(Authorization) {
+    // A long token does not fit into one request with the cookie of an earlier one.
+    if (Authorization.length > 2000) await call("POST", "/console/sso/forget").catch(() => {});
+    await call("POST", "login", { headers: { Authorization } });
+}
+
 /** Goes to the identity provider. Only this tab has the seed with which the login can be finished. */
 async function beginSignOn() {
     const { url, seed } = await call("POST", "/console/sso/begin", { body: { redirect } });
@@ -33,7 +40,7 @@ export async function finishSignOn() {
         if (!seed) throw new Error("This tab has not begun the login, or the browser forbids it to store data");
         if (error) throw new Error(`The identity provider refused the login: ${error_description ?? error}`);
         const { token } = await call("POST", "/console/sso/finish", { body: { redirect, seed, code, state } });
-        await call("POST", "login", { headers: { Authorization: `Bearer ${token}` } });
+        await trade(`Bearer ${token}`);
     } catch (failed) {
         earlier = failed;
     }
@@ -85,7 +92,7 @@ function show(succeed, hasSignOn) {
         const { user, password, token } = valuesOf(form);
         const Authorization = usesToken ? `Bearer ${token.trim()}` : `Basic ${toBase64(`${user}:${password}`)}`;
         const refused = new Failure(401, "The login was refused", "Check what you typed, and try again.");
-        call("POST", "login", { headers: { Authorization } }).then(() => {
+        trade(Authorization).then(() => {
             dialog.onclose = () => dialog.remove();
             dialog.close();
             succeed();
