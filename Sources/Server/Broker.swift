@@ -67,8 +67,9 @@ package struct Broker {
             broker, listeners, admin: adminAddresses.map(\.listener), tokens,
             startup.logs.log("network"))
         let diagnostics = Diagnostics(lines: startup.logs.recent)
+        let quotas = QuotaLedger(startup.configuration)
         let gateway = try Self.gateway(
-            broker, startup, listeners, tokens, changes.hooks, diagnostics,
+            broker, startup, listeners, tokens, quotas, changes.hooks, diagnostics,
             lostVoters: LostVoters.load(from: directories.first.path))
         descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }
@@ -81,6 +82,8 @@ package struct Broker {
             listeners.first { $0.name == broker.configuration.brokerListenerName } ?? listeners[0]
         let access = ApiTransport(peers) { principal, address throws(Errno) in
             try gateway.connect(principal, at: address, to: between)
+        } charge: { amount, quota in
+            quotas.charge(amount, to: quota, now: .now())
         }
         admin = try AdminListener(on: adminAddresses, pages, access, logins, startup)
         watch.wait(for: "this node to answer at its advertised address")
@@ -346,14 +349,14 @@ extension Broker {
 
     private static func gateway(
         _ broker: LocalBroker, _ startup: Startup, _ listeners: [BoundListener],
-        _ tokens: TokenVerifiers, _ security: SecurityHooks, _ diagnostics: Diagnostics,
+        _ tokens: TokenVerifiers, _ quotas: QuotaLedger, _ security: SecurityHooks,
+        _ diagnostics: Diagnostics,
         lostVoters: [Int32: Int64]
     ) throws(Failure) -> Gateway {
         let configuration = startup.configuration
         let logs = startup.logs
         let sessions = FetchSessions(
             configuration, memory: broker.memory, random: SystemRandomNumberGenerator())
-        let quotas = QuotaLedger(configuration)
         let log = logs.log("network")
         let warnings = ClientWarnings(log)
         let principal = NodePrincipal.find(configuration, listeners, log)

@@ -102,7 +102,7 @@ package final class ApiRouter: Sendable {
     ) throws(ApiError) -> HttpAnswer? {
         let lease = client(of: Caller(principal: request.principal, address: request.address))
         defer { clients.takeBack(lease) }
-        let call = ApiCall(request, parameters, lease.client, broker, memory, workers, log)
+        let call = ApiCall(request, parameters, lease.client, broker, access, memory, workers, log)
         call.mayWait = false
         let result = Result { try endpoint.run(call) }
         guard !call.needsThread else { return nil }
@@ -117,11 +117,13 @@ package final class ApiRouter: Sendable {
         let delayMs = try pauses.delayMs(of: caller.principal, at: endpoint.name, now: .now())
         if delayMs > 0 { Thread.sleep(milliseconds: delayMs) }
         guard !workers.isStopping else { throw ApiError.stopping }
-        guard !request.hasLeft() else { throw ApiError(400, "the client has closed its side") }
+        guard !request.hasLeft() else { throw ApiError.abandoned }
         let lease = client(of: caller)
-        let call = ApiCall(request, parameters, lease.client, broker, memory, workers, log)
+        let call = ApiCall(request, parameters, lease.client, broker, access, memory, workers, log)
+        // A change that has begun is finished.
+        if !endpoint.changes { lease.client.isAbandoned = request.hasLeft }
         defer {
-            let pauseMs = lease.client.quotaRemainingMs
+            let pauseMs = max(lease.client.quotaRemainingMs, call.pauseMs)
             if pauseMs > 0 {
                 pauses.begin(pauseMs, of: caller.principal, at: endpoint.name, now: .now())
             } else if !call.isStream {

@@ -12,7 +12,13 @@ extension KafkaClient {
     }
 
     /// Begins a wait for something that takes the cluster some time, such as a move; see ``maxWaitMs``.
-    package func wait() -> Wait { Wait(limitMs: maxWaitMs, tell: whileWaiting) }
+    package func wait() -> Wait { wait(atMostMs: maxWaitMs) }
+
+    private func wait(atMostMs limitMs: Int64?) -> Wait {
+        let wait: Wait = Wait(limitMs: limitMs, tell: whileWaiting)
+        wait.isAbandoned = isAbandoned
+        return wait
+    }
 
     /// Repeats `body` while it fails with retriable errors, until the client's timeout.
     ///
@@ -23,7 +29,10 @@ extension KafkaClient {
         atMostMs limitMs: Int64 = .max, _ body: () throws(ClientError) -> Result
     ) throws(ClientError) -> Result {
         guard operation == nil else { return try body() }
-        let wait = Wait(limitMs: min(Int64(timeoutMs), limitMs), tell: whileWaiting)
+        guard !isAbandoned() else {
+            throw .connectionLost(address: "the caller", reason: "it has left")
+        }
+        let wait: Wait = wait(atMostMs: min(Int64(timeoutMs), limitMs))
         operation = Operation(wait: wait)
         defer { operation = nil }
         let backoff = Backoff(firstMs: 20, maxMs: 500)
@@ -43,7 +52,7 @@ extension KafkaClient {
 
     /// Runs requests with a time limit of `limitMs`, and without retries.
     func once(forMs limitMs: Int64, _ body: () throws -> Void) rethrows {
-        operation = Operation(wait: Wait(limitMs: limitMs, tell: whileWaiting))
+        operation = Operation(wait: wait(atMostMs: limitMs))
         defer { operation = nil }
         try body()
     }

@@ -32,6 +32,8 @@ package final class KafkaClient {
     var operation: Operation?
     /// Receives a description of what an operation waits for, if that takes a while.
     package var whileWaiting: (String) -> Void = { _ in }
+    /// Whether nobody needs the results any more; operations then fail instead of beginning, repeating or waiting.
+    package var isAbandoned: () -> Bool = { false }
     /// The limit of each ``wait()``; nil for none.
     package var maxWaitMs: Int64?
     /// Called once if a quota of the cluster makes this client wait for long; it is given the milliseconds.

@@ -7,6 +7,8 @@ package final class Wait {
     private let firstLimitMs: Int64
     private var nextNoticeMs = Wait.timeoutMs
     private let tell: (String) -> Void
+    /// Whether nobody needs the result any more, which ends the wait early.
+    var isAbandoned: () -> Bool = { false }
 
     /// How long an operation waits before its first report to the user.
     static let timeoutMs: Int64 = 2000
@@ -22,7 +24,7 @@ package final class Wait {
     private var elapsedMs: Int64 { Instant.now().milliseconds(since: begin) }
 
     /// How many milliseconds are left.
-    package var remainingMs: Int64 { max(0, limitMs - elapsedMs) }
+    package var remainingMs: Int64 { isAbandoned() ? 0 : max(0, limitMs - elapsedMs) }
 
     /// How much of the limit is used.
     var spentMs: Int64 { firstLimitMs - remainingMs }

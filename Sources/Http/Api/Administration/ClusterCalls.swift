@@ -108,8 +108,11 @@ enum ClusterCalls {
     /// The partitions with a replica on a broker, from the metadata alone, so that the broker may be down.
     private static func partitions(_ call: ApiCall) throws -> JSON {
         let id = try broker(call).brokerId
+        let topics: [MetadataResponse.Topics] = try call.client.metadata(of: nil).topics
+        try call.hold(
+            rows: topics.reduce(0) { $0 + $1.partitions.count { $0.replicaNodes.contains(id) } })
         var rows: [JSON] = []
-        for topic in try call.client.metadata(of: nil).topics {
+        for topic in topics {
             for partition in topic.partitions where partition.replicaNodes.contains(id) {
                 rows.append(
                     PartitionName(topic.name ?? "", partition.partitionIndex).json.with([
@@ -119,7 +122,6 @@ enum ClusterCalls {
                     ]))
             }
         }
-        try call.hold(rows: rows.count)
         return .array(rows)
     }
 

@@ -1,4 +1,5 @@
 import ClusterBroker
+import ClusterMetadata
 import Configuration
 import Encoding
 import KafkaClient
@@ -20,6 +21,7 @@ final class ApiCall {
     let client: KafkaClient
     let broker: BrokerCore
     let log: Log
+    private let access: ApiTransport
     private let memory: ApiMemory
     let workers: ApiWorkers
     private var heldBytes: Int = 0
@@ -32,6 +34,9 @@ final class ApiCall {
     /// Whether the call must be made again on a thread that may wait, whatever it has returned.
     private(set) var needsThread: Bool = false
 
+    /// How long its caller must pause for what ``charge(read:)`` has counted.
+    private(set) var pauseMs: Int64 = 0
+
     /// The producer of a stream's pieces.
     ///
     /// It is safe to send, because the listener asks for a piece only after it has got the previous one.
@@ -42,12 +47,14 @@ final class ApiCall {
 
     init(
         _ request: RouteRequest, _ parameters: [String], _ client: KafkaClient,
-        _ broker: BrokerCore, _ memory: ApiMemory, _ workers: ApiWorkers, _ log: Log
+        _ broker: BrokerCore, _ access: ApiTransport, _ memory: ApiMemory, _ workers: ApiWorkers,
+        _ log: Log
     ) {
         self.request = request
         self.parameters = parameters
         self.client = client
         self.broker = broker
+        self.access = access
         self.memory = memory
         self.workers = workers
         self.log = log
@@ -68,6 +75,20 @@ final class ApiCall {
         nextCheck = now.advanced(byMilliseconds: 10)
         wasAbandoned = workers.isStopping || request.hasLeft()
         return wasAbandoned
+    }
+
+    /// Throws if the call is abandoned.
+    func proceed() throws {
+        guard isAbandoned else { return }
+        throw workers.isStopping ? ApiError.stopping : ApiError.abandoned
+    }
+
+    /// Counts bytes that no Kafka request has carried against the caller's quota for fetches.
+    func charge(read byteCount: Int) {
+        let caller: QuotaClient = QuotaClient(
+            user: request.principal.name, id: CallerDialer.clientID)
+        guard let quota = broker.image.quotas.quota(.consumerByteRate, of: caller) else { return }
+        pauseMs = Int64(access.charge(Double(byteCount), quota))
     }
 
     /// Returns whether the call may block; if not, it must return, and the router repeats it on a worker thread.

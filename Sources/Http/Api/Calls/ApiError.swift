@@ -53,6 +53,8 @@ struct ApiError: Error {
     static let stopping: ApiError = ApiError(
         503, "the broker is stopping", advice: "Ask another one.")
 
+    static let abandoned: ApiError = ApiError(400, "the client has closed its side")
+
     /// Ends a call that would block on the listener's thread; it is never sent (see ``ApiCall/needsThread``).
     static let mustWait: ApiError = ApiError(503, "the call must wait")
 

@@ -12,6 +12,8 @@ final class ApiWorkers: Sendable {
         /// How many calls of each lane run or wait.
         var calls: [Int] = Endpoint.Lane.allCases.map { _ in 0 }
         var scans: ScanTurns<@Sendable () -> Void> = ScanTurns()
+        /// The user of each call for rows that runs or waits.
+        var readers: [String] = []
         var polls: Int = 0
         var isStopping: Bool = false
     }
@@ -46,15 +48,17 @@ final class ApiWorkers: Sendable {
 
     var isStopping: Bool { state.withLock { $0.isStopping } }
 
-    /// Starts a call, or lets it wait; one user's scans leave a quarter of their lane to the others.
+    /// Starts a call, or lets it wait; one user's scans or pages of rows leave a quarter of their lane to the others.
     func start(in lane: Endpoint.Lane, for user: String, _ work: @escaping @Sendable () -> Void)
         throws(ApiError)
     {
         let hasSlot = state.withLock { state in
             guard state.calls[lane.rawValue] < maxInLane, !state.isStopping,
-                lane != .scans || state.scans.count(of: user) < maxInLane * 3 / 4
+                lane != .scans || state.scans.count(of: user) < maxInLane * 3 / 4,
+                lane != .rows || state.readers.count(where: { $0 == user }) < maxInLane * 3 / 4
             else { return false }
             state.calls[lane.rawValue] += 1
+            if lane == .rows { state.readers.append(user) }
             return true
         }
         guard hasSlot else {
@@ -66,6 +70,9 @@ final class ApiWorkers: Sendable {
             state.withLock {
                 $0.calls[lane.rawValue] -= 1
                 if lane == .scans { $0.scans.end(of: user) }
+                if lane == .rows, let index = $0.readers.firstIndex(of: user) {
+                    $0.readers.remove(at: index)
+                }
             }
             state.wakeAll()
             if lane == .scans { startScan() }

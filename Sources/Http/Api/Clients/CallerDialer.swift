@@ -25,6 +25,8 @@ struct CallerDialer: BrokerDialer {
     let access: ApiTransport
     let version: String
 
+    /// The client id of all calls, which quotas can name.
+    static let clientID: String = "strom-api"
     /// How long a call retries an operation, which bounds how long it occupies a thread.
     private static let timeoutMs: Int32 = 15_000
     /// If a quota demands a longer wait, the call fails with 429 and frees its thread.
@@ -40,7 +42,7 @@ struct CallerDialer: BrokerDialer {
     }
 
     private func identity(_ login: ClientLogin?) -> ClientIdentity {
-        ClientIdentity(id: "strom-api", software: "strom", version: version, login: login)
+        ClientIdentity(id: Self.clientID, software: "strom", version: version, login: login)
     }
 
     /// Returns the id of the broker at an address; only the local broker can be registered without a host.

@@ -1,4 +1,5 @@
 import Security
+import Syscalls
 import Testing
 
 @testable import HttpApi
@@ -14,6 +15,21 @@ import Testing
         #expect(["ann", "ann", "ann", "bob"].map(begin) == [200, 200, 429, 200])
         workers.endStream(of: Principal(name: "ann"))
         #expect(["ann", "eve", "joe"].map(begin) == [200, 200, 429])
+    }
+
+    @Test func `one user's pages of rows leave room for those of another`() {
+        let workers = ApiWorkers(slots: 8)
+        let gate = Monitor(false)
+        func start(_ user: String) -> Bool {
+            let wait: @Sendable () -> Void = {
+                let _: Void? = gate.wait(milliseconds: 60_000) { $0 ? () : nil }
+            }
+            return (try? workers.start(in: .rows, for: user, wait)) != nil
+        }
+        #expect(["ann", "ann", "ann", "ann", "bob"].map(start) == [true, true, true, false, true])
+        gate.withLock { $0 = true }
+        gate.wakeAll()
+        workers.stop()
     }
 
     @Test func `no call starts after the stop`() {

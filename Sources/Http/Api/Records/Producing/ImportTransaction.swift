@@ -15,6 +15,8 @@ struct ImportTransaction {
     private var sequences: [Int32: Int32] = [:]
 
     private static let prefix: String = "strom-import-"
+    /// The memory that each word of ``text`` takes while it is read.
+    private static let wordBytes: Int = 96
     /// An abandoned import holds up the readers of committed records for this long.
     private static let timeoutMs: Int32 = 300_000
 
@@ -31,8 +33,9 @@ struct ImportTransaction {
         epoch = response.producerEpoch
     }
 
-    /// Reads ``text``.
-    init(_ text: String) throws {
+    /// Reads ``text``, which can be as long as a body.
+    init(_ text: String, for call: ApiCall) throws {
+        try call.hold(Self.wordBytes * text.utf8.count { $0 == UInt8(ascii: ".") })
         let words = text.split(separator: ".")
         let numbers = words.dropFirst(3).compactMap { Int32($0) }
         guard text.hasPrefix(Self.prefix), words.count == 3 + numbers.count,

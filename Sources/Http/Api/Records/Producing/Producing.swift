@@ -35,7 +35,7 @@ enum Producing {
             }
         }
         if body["records"] != nil, let text = try body.field("transaction", "text", \.string) {
-            try ImportTransaction(text).send(delivery, to: leaders)
+            try ImportTransaction(text, for: call).send(delivery, to: leaders)
         } else {
             delivery.send()
         }
@@ -58,7 +58,8 @@ enum Producing {
     static func endImport(_ call: ApiCall) throws -> HttpAnswer {
         let body = try call.object("transaction", "commit")
         let commits = try body["commit"].flag()
-        try ImportTransaction(body["transaction"].text()).end(commits: commits, by: call.client)
+        try ImportTransaction(body["transaction"].text(), for: call).end(
+            commits: commits, by: call.client)
         return .json(.object([("committed", .bool(commits))]))
     }
 
