@@ -24,7 +24,7 @@ package indirect enum ColumnFilter {
     }
 
     /// Parses a filter; `find` returns the column of a name, whose errors pass through.
-    package init(_ text: String, find: @escaping (String) throws -> PlacedField) throws {
+    package init(_ text: String, find: @escaping (ColumnName) throws -> PlacedField) throws {
         var parser = ColumnFilterParser(reader: try FilterReader(text), find: find)
         self = try parser.filter()
     }
@@ -39,8 +39,9 @@ package indirect enum ColumnFilter {
         }
     }
 
-    /// Returns for each row whether the condition is true.
-    func results(in rows: borrowing RowGroup) -> [Bool] {
+    /// Returns for each row whether the condition is true; `proceed` is called before each comparison, and may throw.
+    func results(in rows: borrowing RowGroup, proceed: () throws -> Void) throws -> [Bool] {
+        try proceed()
         var results: [Bool] = []
         results.reserveCapacity(rows.rowCount)
         switch self {
@@ -48,7 +49,8 @@ package indirect enum ColumnFilter {
             let neutral: Bool = if case .all = self { true } else { false }
             results += repeatElement(neutral, count: rows.rowCount)
             for part in parts {
-                for (row, result) in part.results(in: rows).enumerated() where result != neutral {
+                for (row, result) in try part.results(in: rows, proceed: proceed).enumerated()
+                where result != neutral {
                     results[row] = result
                 }
             }

@@ -6,7 +6,7 @@ import Parquet
 /// Makes a ``ColumnFilter`` of a condition in SQL, by recursive descent.
 struct ColumnFilterParser {
     var reader: FilterReader
-    let find: (String) throws -> PlacedField
+    let find: (ColumnName) throws -> PlacedField
 
     private static let signs: [(text: String, orders: ClosedRange<Int>, wanted: Bool)] = [
         ("<>", 0...0, false), ("!=", 0...0, false), ("==", 0...0, true), ("=", 0...0, true),
@@ -34,7 +34,7 @@ struct ColumnFilterParser {
         guard depth <= FilterReader.maxDepth else {
             throw reader.error("a filter has at most \(FilterReader.maxDepth) levels")
         }
-        if reader.take("not") { return try factor(depth: depth + 1).negated }
+        if takesNegation() { return try factor(depth: depth + 1).negated }
         if reader.take("(") {
             let inner: ColumnFilter = try alternatives(depth: depth + 1)
             try reader.require(")")
@@ -44,7 +44,19 @@ struct ColumnFilterParser {
         repeat {
             names.append(String(decoding: try reader.name(), as: UTF8.self))
         } while reader.take(".")
-        return try comparison(of: find(names.joined(separator: ".")))
+        return try comparison(of: find(ColumnName(steps: names)))
+    }
+
+    /// Takes a `not`, unless it is the name of a column that is compared.
+    private mutating func takesNegation() -> Bool {
+        var after: FilterReader = reader
+        guard after.take("not") else { return false }
+        var next: FilterReader = after
+        guard !next.take("."), !Self.signs.contains(where: { next.take($0.text) }) else {
+            return false
+        }
+        reader = after
+        return true
     }
 
     private mutating func comparison(of column: PlacedField) throws -> ColumnFilter {

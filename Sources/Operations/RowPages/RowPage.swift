@@ -34,10 +34,12 @@ package final class RowPage {
     private var rows: RowGroup
     private var writer: RowWriter
     private let firstOwnLeaf: Int
+    /// What a row takes in Arrow at least, where a null has the size of a value.
+    private let minArrowBytes: Int
     private let reserve: (Int) throws -> Void
     private var reservedBytes: Int = 0
 
-    /// `reserve` is told each time that the rows may grow to another size.
+    /// `reserve` is told how much memory the page needs, before it grows and between longer steps; it may throw.
     package init(
         _ table: TableColumns, modes: ColumnModes, _ supplier: (RecordPart) -> any TableSupplier,
         reserve: @escaping (Int) throws -> Void
@@ -48,10 +50,13 @@ package final class RowPage {
         columns = PlacedField.all(of: fields)
         firstOwnLeaf = columns[fields.count - Self.ownFields.count].leaf
         rows = RowGroup(fields: fields)
+        minArrowBytes = rows.leaves.reduce(0) { $0 + $1.type.slotBytes }
         writer = RowWriter(table, modes: modes, supplier)
     }
 
-    package var isFull: Bool { rows.byteCount >= Self.usualBytes }
+    package var isFull: Bool {
+        rows.byteCount >= Self.usualBytes || rows.rowCount * minArrowBytes >= 2 * Self.usualBytes
+    }
 
     /// Whether a record removes the row of its key; it throws like ``add(_:at:as:causedBy:)``.
     package func deletes(_ record: borrowing Record, at place: RowPlace) throws -> Bool {
@@ -89,7 +94,8 @@ package final class RowPage {
     private func fill(_ change: Change, offset: Int64, microseconds: Int64?) throws {
         if rows.byteCount > reservedBytes {
             reservedBytes = rows.byteCount + rows.byteCount / 4 + 16384
-            try reserve(reservedBytes)
+            // The rows, Arrow's buffers and the answer exist at the same time.
+            try reserve(3 * reservedBytes)
         }
         let sign = change.rawValue.utf8
         unsafe rows.append(sign.span.bytes, to: firstOwnLeaf)
@@ -120,19 +126,19 @@ package final class RowPage {
     }
 
     /// The rows that lack a value in the columns with these ids, as when a record is damaged or names no schema of the table.
-    package func badRows(in used: Set<Int>) -> [BadRow] {
+    package func badRows(in used: Set<Int>) throws -> [BadRow] {
         let parts: [RecordPart] = RecordPart.allCases.filter {
             table[$0].contains { used.contains($0.id) }
         }
         var reasons: [Int: String] = table.unwraps ? unavailableValues(in: used) : [:]
         for part in parts {
             let raw: ColumnFilter = .isNull(column(part == .key ? .key : .value), false)
-            guard raw.results(in: rows).contains(true) else { continue }
+            guard try results(of: raw).contains(true) else { continue }
             let ids: Set<Int> = Set(
                 table[part].map(\.id) + (part == .key ? [] : [RecordColumn.schemaID.id]))
             let isBare: ColumnFilter = .all(
                 [raw] + columns.filter { ids.contains($0.field.id) }.map { .isNull($0, true) })
-            for (row, result) in isBare.results(in: rows).enumerated() where result {
+            for (row, result) in try results(of: isBare).enumerated() where result {
                 reasons[row] = "\(part.rawValue): it names no schema of the topic"
             }
         }
@@ -167,9 +173,43 @@ package final class RowPage {
     /// Returns an Arrow stream with some columns of the rows that meet a filter.
     package func stream(
         of chosen: [PlacedField], where filter: ColumnFilter, without skipped: [BadRow]
-    ) -> [UInt8] {
-        var isChosen: [Bool] = filter.results(in: rows)
+    ) throws -> [UInt8] {
+        var isChosen: [Bool] = try results(of: filter)
         for row in skipped { isChosen[row.index] = false }
+        // A struct can be chosen together with its fields, so the stream may be many times the rows.
+        try reserve(rows.byteCount + 2 * arrowBytes(of: chosen))
         return ArrowWriter.stream(of: chosen, in: rows, where: isChosen)
+    }
+
+    private func results(of filter: ColumnFilter) throws -> [Bool] {
+        try filter.results(in: rows) { try reserve(3 * reservedBytes) }
+    }
+
+    /// About what these columns of all rows take in Arrow.
+    private func arrowBytes(of chosen: [PlacedField]) -> Int {
+        var total: Int = 0
+        for column in chosen {
+            let children: [PlacedField] = column.children
+            let slotBytes: Int = column.field.type.slotBytes
+            total += arrowBytes(of: children)
+            rows.withEntries(of: column.leaf) { levels, values in
+                let count: Int = levels.byteCount / 2
+                total += count * slotBytes + count / 8
+                if children.isEmpty, values.width == 0 { total += values.bytes.byteCount }
+            }
+        }
+        return total
+    }
+}
+
+extension ColumnType {
+    /// What each of its slots takes in Arrow, without the bytes of a text.
+    fileprivate var slotBytes: Int {
+        switch self {
+        case .struct, .boolean: 0
+        case .int, .date, .float, .string, .binary, .variant, .list, .map: 4
+        case .long, .double, .timestamp, .timestamptz: 8
+        case .decimal: 16
+        }
     }
 }

@@ -25,7 +25,7 @@ package struct Column: Equatable, Sendable {
 
     package let id: Int
     /// Empty for the parts of a list or a map.
-    package let name: String
+    package internal(set) var name: String
     package var kind: Kind
     var digits: Digits = Digits()
     /// The names and Protobuf numbers of the schema fields that have used this column, the oldest first.

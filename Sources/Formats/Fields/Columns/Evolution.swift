@@ -134,6 +134,16 @@ package struct Evolution {
         return found
     }
 
+    /// Gives a suffix to each column that has one of the `taken` names; `others` are the names of the columns beside them.
+    package static func rename(
+        _ columns: inout [Column], from taken: [String], beside others: Set<String>
+    ) {
+        for index in columns.indices where taken.contains(columns[index].name) {
+            var names: Set<String> = others.union(columns.map { $0.name.lowercased() })
+            columns[index].name = name(for: columns[index].name, beside: &names)
+        }
+    }
+
     /// A name that every table format takes, and that differs from the others in more than case.
     private static func name(for source: String, beside names: inout Set<String>) -> String {
         var base = ""

@@ -2,6 +2,7 @@ import Bytes
 import ClusterBroker
 import ClusterMetadata
 import Configuration
+import Fields
 import KafkaClient
 import KafkaProtocol
 import LakeColumns
@@ -20,6 +21,7 @@ import SchemaService
 /// subjects, and of any other schema that a record turns out to have. READ on the topic suffices, as for the lake.
 final class OpenTable {
     let call: ApiCall
+    let query: RowQuery
     let topic: TopicImage
     let overrides: [String: String]
     let modes: ColumnModes
@@ -36,12 +38,15 @@ final class OpenTable {
     private let keys: SubjectSupplier = SubjectSupplier()
     private let values: SubjectSupplier = SubjectSupplier()
 
-    /// Arrow's offsets have 32 bits, and a client holds an answer whole.
-    private static let maxRowBytes: Int = 128 << 20
+    /// Arrow's offsets have 32 bits, and a client holds an answer whole; a page takes about three times its answer.
+    private static let maxPageBytes: Int = 384 << 20
+    /// About what a column takes in a call: its description, its plan, its empty buffers and its part of the answer.
+    private static let columnBytes: Int = 2048
 
     init(_ call: ApiCall, _ cache: ColumnsCache) throws {
         let name: String = call.parameters[0]
         try call.requireRead(of: name)
+        query = try RowQuery(call.query)
         let image: MetadataImage = call.broker.image
         guard let topic = image.topics[name] else { throw ClientError.noSuchTopic(name) }
         overrides = image.overrides(of: .topic(name))
@@ -80,6 +85,10 @@ final class OpenTable {
         if loadedSnapshot == nil, let lakeTable {
             loadedSnapshot = try call.broker.service(LakeService.self)?.snapshot(
                 of: lakeTable, on: call.broker)
+            loadedSnapshot?.reserve = { [call, memory] byteCount in
+                try call.proceed()
+                try memory.need(byteCount, for: .expanded)
+            }
         }
         return loadedSnapshot
     }
@@ -112,7 +121,8 @@ final class OpenTable {
             supplier(of: part).use(
                 registry, for: part, of: topic, mapping: columns.mapping, on: call.broker)
         }
-        guard known == nil else { return }
+        guard known == nil else { return try reserveColumns() }
+        columns.free(takenNames)
         // No file may have a column with the id of one that only readers know.
         columns.skipIDs(upTo: 1 << 28)
         columns.evolve(for: modes)
@@ -122,6 +132,12 @@ final class OpenTable {
                 forVersionsOf: part, by: supplier(of: part), taken: takenNames, widens: widens)
         }
         cache.keep(columns, of: topic.id, from: origin)
+        try reserveColumns()
+    }
+
+    private func reserveColumns() throws {
+        let leafCount: Int = columns[.value].leafCount + columns[.key].leafCount
+        try memory.need(Self.columnBytes * leafCount, for: .value)
     }
 
     private var takenNames: [String] { RowPage.ownFields.map(\.name) }
@@ -131,14 +147,15 @@ final class OpenTable {
     /// Lets `fill` add records to a page; it begins again with a new page after a record that needed more columns.
     func page(_ fill: (RowPage) throws -> Void) throws -> RowPage {
         while true {
-            let page: RowPage = RowPage(columns, modes: modes, supplier) { [memory] byteCount in
-                guard byteCount <= Self.maxRowBytes else {
+            let page: RowPage = RowPage(columns, modes: modes, supplier) {
+                [call, memory] byteCount in
+                try call.proceed()
+                guard byteCount <= Self.maxPageBytes else {
                     throw ApiError(
                         413, "the rows are too large for one answer",
                         advice: "Ask for fewer at a time.")
                 }
-                // The rows, Arrow's buffers and the answer exist at the same time.
-                try memory.need(3 * byteCount, for: .page)
+                try memory.need(byteCount, for: .page)
             }
             do {
                 try fill(page)
@@ -153,6 +170,7 @@ final class OpenTable {
                         503, "a schema of topic \(topic.name) is changing", advice: "Try again.")
                 }
                 cache.keep(columns, of: topic.id, from: origin)
+                try reserveColumns()
             }
         }
     }

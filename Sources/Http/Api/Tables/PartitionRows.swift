@@ -146,6 +146,7 @@ final class PartitionRows {
             var rows: RowGroup = RowGroup(fields: table.columns.fields)
             let found = try snapshot.read(
                 range.clamped(to: stored), of: partition, maxBytes: RowPage.usualBytes, into: &rows)
+            call.charge(read: rows.byteCount)
             if snapshot.hasLostOffsets, Set(found.offsets).count < found.next - range.lowerBound {
                 throw gone(
                     "may lack records before offset \(found.next), because some were deleted before its table had them"
@@ -176,8 +177,7 @@ final class PartitionRows {
         if let from, response.nextChange == from.rawValue, try hasRecords(at: from) {
             response = try ask(request)
         }
-        try table.memory.need(
-            response.hits.reduce(0) { $0 + 256 + 2 * $1.body.count }, for: .record)
+        try table.memory.need(response.memoryByteCount, for: .record)
         try table.loadColumns()
         return try RowSelection.answer(
             of: table, extra: ["__change", "__change_offset", "__change_timestamp"]
@@ -252,6 +252,14 @@ extension OpenTable {
             let stored = try snapshot()?.offsets(of: partition)
         else { return log.lowerBound }
         return min(log.lowerBound, Offset(rawValue: stored.lowerBound))
+    }
+}
+
+extension LookUpKeysResponse {
+    /// About what it takes in memory, with the frame that it was read from.
+    var memoryByteCount: Int {
+        let listed: Int = keys.reduce(0) { $0 + 64 + 2 * $1.key.count }
+        return hits.reduce(listed) { $0 + 256 + 2 * ($1.body.count + ($1.key?.count ?? 0)) }
     }
 }
 

@@ -20,42 +20,58 @@ import Syscalls
 final class RowLookup {
     private let table: OpenTable
     private let reader: KeyReader
-    private let names: [String]
+    private let given: [ColumnName]
     /// The lists of values with their positions in the request; those with a null find nothing, and are left out.
     private let wanted: [(index: Int, values: [JSON])]
     private var found: [(index: Int, key: [UInt8], hit: LookUpKeysResponse.Hits)] = []
     private var foundBytes: Int = 0
 
+    /// No table has more columns, or longer names.
+    private static let maxColumns: Int = 2000
+    private static let maxNameBytes: Int = 1 << 20
+
     init(_ table: OpenTable) throws {
         let body: JSON = try table.call.body()
-        let names: [String] = try BodyValue(body).object(["by", "values"])["by"].items().map {
-            try $0.text()
+        let by: [BodyValue] = try BodyValue(body).object(["by", "values"])["by"].items()
+        guard by.count <= Self.maxColumns else {
+            throw ApiError(400, "by must name at most \(Self.maxColumns) columns")
         }
+        let texts: [String] = try by.map { try $0.text() }
+        guard texts.reduce(0, { $0 + $1.utf8.count }) <= Self.maxNameBytes else {
+            throw ApiError(400, "the names of by must have at most \(Self.maxNameBytes) bytes")
+        }
+        given = texts.map { ColumnName($0) }
         let most: Int = LookUpKeysRequest.maxKeys
         guard let lists = body["values"]?.items, lists.count <= most,
-            lists.allSatisfy({ $0.items?.count == names.count })
+            lists.allSatisfy({ $0.items?.count == by.count })
         else {
             throw ApiError(
                 400,
                 "values must be at most \(most) lists, each with a value for each column of `by`")
         }
         self.table = table
-        self.names = names
         wanted = lists.enumerated().map { ($0, $1.items ?? []) }.filter { !$0.1.contains(.null) }
-        reader = KeyReader(of: table.topic.name) { [call = table.call] in
-            try KeyCalls.ask($0, for: call)
+        reader = KeyReader(of: table.topic.name) {
+            [call = table.call, memory = table.memory] request in
+            try call.proceed()
+            let answers: [LookUpKeysResponse] = try KeyCalls.ask(request, for: call)
+            try memory.need(answers.reduce(0) { $0 + $1.memoryByteCount }, for: .fetched)
+            return answers
         }
     }
 
     func answer() throws -> HttpAnswer {
         try table.loadColumns()
-        try RowSelection.learningColumns(of: table) {
-            _ = try (names + ["__key"]).map(RowSelection(of: table).column)
+        let names: [String] = try RowSelection.learningColumns(of: table) {
+            let selection: RowSelection = try RowSelection(of: table)
+            // A look-up would reveal whether a masked key exists.
+            _ = try selection.ownName(of: ColumnName("__key"))
+            return try given.map(selection.ownName)
         }
         if names == ["__key"] {
             try find(wanted.map { ($0.index, $0.values[0].plainText) }, as: .base64)
         } else if names.sorted() == table.keyNames.sorted() {
-            try findTypedKeys()
+            try findTypedKeys(names)
         } else if let indexed = table.indexedColumns.first(where: { [$0.name] == names }) {
             try reader.find(
                 wanted.map { $0.values[0].spelled(as: indexed.kind).plainText },
@@ -88,15 +104,17 @@ final class RowLookup {
         found.append((index, hit.key ?? result.key, hit))
     }
 
-    private func findTypedKeys() throws {
-        let columns: [Column] = names.flatMap { name in
-            table.keyColumns.filter { $0.name == name }.map(\.column)
-        }
+    private func findTypedKeys(_ names: [String]) throws {
+        let byName: [String: Column] = Dictionary(table.keyColumns) { first, _ in first }
+        let columns: [Column] = names.compactMap { byName[$0] }
         let members: [String] = columns.map { $0.sourceNames.last ?? $0.name }
         let isStruct: Bool = table.columns[.key][0].kind == .record
         let hasSubject: Bool =
             try table.modes.key.usesSchemas
             && !table.supplier(of: .key).schemas.get().versions().isEmpty
+        // Each key repeats the names of its fields, as text and in each of its spellings.
+        try table.memory.need(
+            4 * wanted.count * members.reduce(0) { $0 + $1.utf8.count }, for: .key)
         let keys: [(Int, String)] = wanted.map { index, values in
             let key: JSON = isStruct ? .object(Array(zip(members, values))) : values[0]
             return (index, hasSubject ? key.text : key.plainText)

@@ -1,7 +1,6 @@
 import Arrow
 import ClusterBroker
 import ClusterMetadata
-import Configuration
 import Fields
 import Filtering
 import KafkaClient
@@ -16,15 +15,35 @@ final class RowSelection {
         let name: String
     }
 
+    /// The columns of the table or the fields of a struct, by their names and by those that schemas have given them.
+    private struct Level {
+        private(set) var members: [String: (placed: PlacedField, parts: [Column])] = [:]
+
+        init(_ fields: [PlacedField], _ known: [Column]) {
+            let byID: [Int: Column] = known.byID
+            for placed in fields.reversed() {
+                guard let column = byID[placed.field.id] else { continue }
+                for name in column.sourceNames { members[name] = (placed, column.parts) }
+            }
+            for placed in fields {
+                members[placed.field.name] = (placed, byID[placed.field.id]?.parts ?? [])
+            }
+        }
+    }
+
     private let table: OpenTable
-    private let all: [PlacedField]
-    let masked: MaskedColumns
+    private let top: Level
+    /// By the id of a struct, its fields.
+    private var inner: [Int: Level] = [:]
+    private let masked: MaskedColumns
     /// The ids of the columns that were asked for.
     private var used: Set<Int> = []
 
     init(of table: OpenTable) throws {
         self.table = table
-        all = PlacedField.all(of: table.columns.fields + RowPage.ownFields)
+        top = Level(
+            PlacedField.all(of: table.columns.fields + RowPage.ownFields),
+            table.columns[.value] + table.columns[.key])
         masked = try MaskedColumns(of: table)
     }
 
@@ -52,53 +71,70 @@ final class RowSelection {
         }
     }
 
-    /// Finds a column, or a field of a struct by a name with dots, unless it is masked.
-    func column(_ name: String) throws -> PlacedField {
-        var choices: [PlacedField] = all
-        var known: [Column] = table.columns[.value] + table.columns[.key]
-        var path: [PlacedField] = []
-        for step in name.split(separator: ".", omittingEmptySubsequences: false) {
-            // A renamed field is also found by its later names.
-            let renamed: Int? = known.first { $0.sourceNames.contains(String(step)) }?.id
-            guard
-                let found = choices.last(where: { $0.field.name == step })
-                    ?? choices.first(where: { $0.field.id == renamed })
-            else { throw UnknownColumn(name: name) }
-            path.append(found)
-            choices = if case .struct = found.field.type { found.children } else { [] }
-            known = known.first { $0.id == found.field.id }?.parts ?? []
+    /// Returns the name that the table's description has for a column, unless it is masked.
+    func ownName(of name: ColumnName) throws -> String {
+        try path(to: name).map(\.field.name).joined(separator: ".")
+    }
+
+    /// Finds a column or a field of a struct, unless it is masked, and gives it the name by which it was asked for.
+    private func column(_ name: ColumnName) throws -> PlacedField {
+        let path: [PlacedField] = try path(to: name)
+        var found: PlacedField = path[path.count - 1]
+        found.field.name = name.description
+        return found
+    }
+
+    private func path(to name: ColumnName) throws -> [PlacedField] {
+        guard let path = name.readings.lazy.compactMap(path(along:)).first else {
+            throw UnknownColumn(name: name.description)
         }
-        let id: Int = path[0].field.id
-        guard !masked.ids.contains(id) else {
+        guard !masked.ids.contains(path[0].field.id) else {
             throw ApiError(
                 403, "strom.api.masked.fields applies to the column \(path[0].field.name)")
         }
-        used.insert(id)
-        path[path.count - 1].field.name = name
-        return path[path.count - 1]
+        used.insert(path[0].field.id)
+        return path
+    }
+
+    private func path(along steps: [String]) -> [PlacedField]? {
+        guard var found = top.members[steps[0]] else { return nil }
+        var path: [PlacedField] = [found.placed]
+        for step in steps.dropFirst() {
+            guard case .struct = found.placed.field.type else { return nil }
+            let level: Level =
+                inner[found.placed.field.id] ?? Level(found.placed.children, found.parts)
+            inner[found.placed.field.id] = level
+            guard let next = level.members[step] else { return nil }
+            found = next
+            path.append(next.placed)
+        }
+        return path
+    }
+
+    private func chosen(extra: [String]) throws -> [PlacedField] {
+        let names: [ColumnName] =
+            table.query.columns
+            ?? (table.columns.fields.filter { !masked.ids.contains($0.id) }.map(\.name) + extra)
+            .map { ColumnName(steps: [$0]) }
+        let chosen: [PlacedField] = try names.flatMap { name in
+            name.isStar ? table.columns[.value].map { ColumnName(steps: [$0.name]) } : [name]
+        }.map(column)
+        guard Set(chosen.map(\.field.id)).count == chosen.count else { throw RowQuery.repetition }
+        return chosen
     }
 
     private func answer(_ page: RowPage, extra: [String]) throws -> HttpAnswer {
-        let query: QueryParameters = table.call.query
-        let usual: [String] =
-            table.columns.fields.filter { !masked.ids.contains($0.id) }.map(\.name) + extra
-        let names: [String] = (query.text("columns").map(listItems) ?? usual).flatMap {
-            $0 == "*" ? table.columns[.value].map(\.name) : [$0]
-        }
-        let chosen: [PlacedField] = try names.map(column)
-        guard Set(chosen.map(\.field.id)).count == names.count else {
-            throw ApiError(400, "a column is named twice")
-        }
+        let chosen: [PlacedField] = try chosen(extra: extra)
         let filter: ColumnFilter
-        do { filter = try ColumnFilter(query.text("filter") ?? "", find: column) } catch let error
+        do { filter = try ColumnFilter(table.query.filter, find: column) } catch let error
             as FilterError
         {
-            throw ApiError(400, "the filter has a mistake \(error)", position: error.position)
+            throw ApiError(inFilter: error)
         }
         let policy: String =
-            try query.choice("badRecords", of: ["fail", "skip", "keep"]) { $0 }
-            ?? (names.contains("__error") ? "keep" : "fail")
-        let bad: [RowPage.BadRow] = policy == "keep" ? [] : page.badRows(in: used)
+            table.query.badRecords
+            ?? (chosen.contains { $0.field.id == RecordColumn.error.id } ? "keep" : "fail")
+        let bad: [RowPage.BadRow] = policy == "keep" ? [] : try page.badRows(in: used)
         if let first = bad.first, policy == "fail" {
             throw ApiError(
                 422,
@@ -108,8 +144,12 @@ final class RowSelection {
         }
         var answer = HttpAnswer(
             200, type: "application/vnd.apache.arrow.stream",
-            page.stream(of: chosen, where: filter, without: bad))
+            try page.stream(of: chosen, where: filter, without: bad))
         answer.headers = [("Strom-Skipped-Rows", "\(bad.count)")]
         return answer
     }
+}
+
+extension [Column] {
+    var byID: [Int: Column] { Dictionary(map { ($0.id, $0) }) { first, _ in first } }
 }

@@ -16,6 +16,7 @@ import SchemaFormats
 /// All that an engine needs for planning a query on a topic: its columns, its key, its offsets and its size.
 struct TableDescription {
     private let table: OpenTable
+    private let time: Int64?
     private let leaders: TopicLeaders
     private let logs: [Range<Offset>]
     private let sample: TableSample
@@ -25,8 +26,10 @@ struct TableDescription {
 
     init(_ table: OpenTable) throws {
         self.table = table
+        time = try table.call.query.integer("time", in: 0...Int64.max)
         leaders = try TopicLeaders(of: table.topic.name, by: table.call.client)
         try table.require(id: leaders.id)
+        try table.call.hold(rows: leaders.partitions.count)
         logs = try leaders.stableRanges()
         sample = try TableSample(of: table, logs)
         var request: DescribeTableRequest = DescribeTableRequest()
@@ -45,13 +48,13 @@ struct TableDescription {
 
     func json() throws -> JSON {
         let masked: Set<Int> = try MaskedColumns(of: table).ids
-        let known: [Column] = table.columns[.value] + table.columns[.key]
+        let values: [Int: Column] = table.columns[.value].byID
+        let keys: [Int: Column] = table.columns[.key].byID
         let columns: [JSON] = (table.columns.fields + RowPage.ownFields).map { field in
-            let part: String? = RecordPart.allCases.first {
-                table.columns[$0].contains { $0.id == field.id }
-            }?.rawValue
-            return Self.json(of: field, among: known).with([
-                ("part", JSON(part)), ("masked", .bool(masked.contains(field.id))),
+            let part: RecordPart? =
+                values[field.id] != nil ? .value : keys[field.id] != nil ? .key : nil
+            return Self.json(of: field, values[field.id] ?? keys[field.id]).with([
+                ("part", JSON(part?.rawValue)), ("masked", .bool(masked.contains(field.id))),
             ])
         }
         let key: JSON = .array(table.keyNames.map(JSON.string))
@@ -100,11 +103,9 @@ struct TableDescription {
     }
 
     private func partitions() throws -> [JSON] {
-        let time: Int64? = try table.call.query.integer("time", in: 0...Int64.max)
         let timed = time.map {
             leaders.offsets(.atOrAfter($0), of: Array(leaders.partitions), .readCommitted)
         }
-        try table.call.hold(rows: logs.count)
         return try zip(leaders.partitions, logs).map { partition, log in
             let start: Offset = try table.start(of: partition, log: log)
             var atTime: Offset? = try timed.map {
@@ -150,15 +151,15 @@ struct TableDescription {
     }
 
     /// A field with its type; `kind` tells more where several meanings share a type.
-    private static func json(of field: Field, among known: [Column]) -> JSON {
-        let column: Column? = known.first { $0.id == field.id }
+    private static func json(of field: Field, _ column: Column?) -> JSON {
+        let parts: [Int: Column] = column?.parts.byID ?? [:]
         var members: [(String, JSON)] = [
             ("name", .string(field.name)), ("type", .string(field.type.name)),
             ("kind", JSON(column?.kind.rawValue)),
             ("sourceNames", .array((column?.sourceNames ?? []).map(JSON.string))),
             (
                 "fields",
-                .array(field.type.children.map { json(of: $0, among: column?.parts ?? []) })
+                .array(field.type.children.map { json(of: $0, parts[$0.id]) })
             ),
         ]
         if case .decimal(let precision, let scale) = field.type {

@@ -14,6 +14,10 @@ import Syscalls
 package final class TableSnapshot {
     /// Nil before the first commit.
     package let columns: TableColumns?
+    /// Is told before each file and each row group how much memory the list of files and the places of rows take.
+    ///
+    /// What it throws ends the reading.
+    package var reserve: (Int) throws -> Void = { _ in }
     private let pointer: LakeTable.Pointer
     private let folder: TableFolder
     private var metadata: TableMetadata
@@ -29,6 +33,9 @@ package final class TableSnapshot {
         let byteCount: Int
     }
 
+    /// About what a listed file takes in memory, and the place of a row while its group is searched.
+    private static let fileBytes: Int = 1024
+    private static let placeBytes: Int = 96
     private static let placeFields: [Field] = TableColumns().fields.filter {
         [RecordColumn.partition.id, RecordColumn.offset.id].contains($0.id)
     }
@@ -85,6 +92,7 @@ package final class TableSnapshot {
         for (index, ofFile) in Dictionary(grouping: chosen, by: \.file) {
             let stored: StoredFile = try table.open(files[index]).stored
             for (group, ofGroup) in Dictionary(grouping: ofFile, by: \.group) {
+                try reserve(files.count * Self.fileBytes)
                 try stored.read(rowGroup: group, only: ofGroup.map(\.number).sorted(), into: &rows)
             }
         }
@@ -121,17 +129,25 @@ package final class TableSnapshot {
     }
 
     /// The data files by their lowest offset, with only the statistics of place and time.
-    private func listing() throws(LakeError) -> (files: [DataFile], rows: TableRows) {
-        if let listed { return listed }
+    private func listing() throws -> (files: [DataFile], rows: TableRows) {
+        if let listed {
+            try reserve(listed.files.count * Self.fileBytes)
+            return listed
+        }
         var files: [(first: Int64, file: DataFile)] = []
+        var refusal: (any Error)?
         do throws(TableError) {
-            try folder.forEachFile(of: metadata) { file in
+            try folder.forEachFile(of: metadata) { file throws(TableError) in
+                do { try reserve((files.count + 1) * Self.fileBytes) } catch {
+                    refusal = error
+                    throw .unreadable("its reader has stopped")
+                }
                 var small: DataFile = file
                 small.columns = file.columns.filter { $0.id <= RecordColumn.timestamp.id }
                 files.append((small.integers(in: RecordColumn.offset.id)?.lowerBound ?? 0, small))
             }
         } catch {
-            throw LakeError(error)
+            throw refusal ?? LakeError(error)
         }
         let found = (
             files.sorted { $0.first < $1.first }.map(\.file),
@@ -165,8 +181,11 @@ package final class TableSnapshot {
     private func forEachGroup(
         of file: DataFile, _ body: (LiveRows, _ partitions: [Int64], _ offsets: [Int64]) -> Void
     ) throws {
-        var live: LiveRows = try listing().rows.open(file)
+        let (files, table) = try listing()
+        var live: LiveRows = try table.open(file)
         while !live.isAtEnd {
+            let rowCount: Int = live.stored.rowGroups[live.rowGroup].rowCount
+            try reserve(files.count * Self.fileBytes + rowCount * Self.placeBytes)
             var places: RowGroup = RowGroup(fields: Self.placeFields)
             try live.readAll(into: &places)
             body(live, places.integers(of: 0), places.integers(of: 1))

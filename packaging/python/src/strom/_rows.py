@@ -41,6 +41,11 @@ def read(url: str, topic: str, *, columns: Optional[Sequence[str]] = None, filte
     return reader.arrow.RecordBatchReader.from_batches(first.schema, (batch for batch in batches if batch.num_rows))
 
 
+def _spelled(name: str) -> str:
+    """Puts a name into quotes if a list of columns would otherwise split or trim it."""
+    return '"' + name.replace('"', '""') + '"' if re.search(r'[,"]|^[\0- ]|[\0- ]$|^$', name) else name
+
+
 def _fitting(page: Any, schema: Any) -> Any:
     if page.schema != schema:
         raise ApiError(409, "the type of a column has changed while the topic was read. Read it again.")
@@ -89,7 +94,7 @@ class _Reader:
         """If the names would not fit into a URL, it asks for all columns of the value."""
         of_value = {each["name"] for each in self.table["columns"] if each["part"] == "value"}
         is_long = len(urllib.parse.quote(",".join(names))) > 6000
-        return ",".join(dict.fromkeys("*" if is_long and name in of_value else name for name in names))
+        return ",".join(dict.fromkeys("*" if is_long and name in of_value else _spelled(name) for name in names))
 
     def _current_offsets(self, partition: Mapping[str, int]) -> frozenset[int]:
         """Reads all keys of a partition whose broker does not know which records are replaced."""

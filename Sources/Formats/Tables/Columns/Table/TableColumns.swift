@@ -88,6 +88,11 @@ package struct TableColumns: Equatable, Sendable {
     /// Makes new field ids start above `id`, because files may still have columns that another writer has dropped.
     package mutating func skipIDs(upTo id: Int) { lastFieldID = max(lastFieldID, id) }
 
+    /// Frees names that a reader needs for columns of its own; files know their columns by id.
+    package mutating func free(_ taken: [String]) {
+        Evolution.rename(&value, from: taken, beside: names(of: key))
+    }
+
     /// Adds the columns of the modes that need no schema, if they are missing.
     package mutating func evolve(for modes: ColumnModes) {
         for (part, mode) in [(RecordPart.value, modes.value), (.key, modes.key)] {

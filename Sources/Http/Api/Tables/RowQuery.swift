@@ -1,0 +1,27 @@
+import Filtering
+import RowPages
+
+/// The parameters that choose columns and rows, checked as far as that needs no table, so before anything is read.
+struct RowQuery {
+    /// Nil for the usual columns.
+    let columns: [ColumnName]?
+    let filter: String
+    /// `fail`, `skip` or `keep`; nil if the call does not say.
+    let badRecords: String?
+
+    static let repetition: ApiError = ApiError(400, "a column is named twice")
+
+    init(_ query: QueryParameters) throws {
+        columns = query.text("columns").map(ColumnName.list)
+        guard Set(columns ?? []).count == columns?.count ?? 0 else { throw Self.repetition }
+        filter = query.text("filter") ?? ""
+        badRecords = try query.choice("badRecords", of: ["fail", "skip", "keep"]) { $0 }
+        do { _ = try FilterReader(filter) } catch { throw ApiError(inFilter: error) }
+    }
+}
+
+extension ApiError {
+    init(inFilter mistake: FilterError) {
+        self.init(400, "the filter has a mistake \(mistake)", position: mistake.position)
+    }
+}
