@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The commands of docs/manual/getting-started.md, from nothing to records in and out. STROM names the binary.
+# The commands of docs/tutorials/first-broker.md, from nothing to records in and out. STROM names the binary.
 set -euo pipefail
 strom=${STROM:-strom}
 home=$(mktemp -d)

@@ -4,7 +4,7 @@ import Security
 extension ApiTable {
     /// The gateway's own APIs in the order of their keys, and the rights that they require.
     ///
-    /// `ServiceApis` adds those of the services. Dispatch, ApiVersions, authorization and docs/manual/protocol.md all come
+    /// `ServiceApis` adds those of the services. Dispatch, ApiVersions, authorization and docs/reference/protocol.md all come
     /// from the combined table. If a row has several rights on one type of resource, the API requires the first of each
     /// resource; its ``Api/authorize(_:_:)`` says what the others are for.
     package static let answered = ApiTable([
@@ -132,7 +132,7 @@ extension ApiTable {
         .actForClient, .reportLoad, .describeDiagnostics, .alterWal,
     ]
 
-    /// docs/manual/protocol.md: the rows as a page.
+    /// docs/reference/protocol.md: the rows as a page.
     package var documentation: String {
         """
         # Protocol
@@ -144,10 +144,10 @@ extension ApiTable {
 
         Produce is advertised from version 0, because librdkafka before 2.11.1 would otherwise send
         its data uncompressed. The broker accepts it from version 3.
-        The two APIs for [clients' metrics](opentelemetry.md) exist only if the broker has a collector.
+        The two APIs for [clients' metrics](../how-to/opentelemetry.md) exist only if the broker has a collector.
         APIs with "–" are advertised only to brokers and controllers. Keys from 10000 on are Strom's own,
         and are advertised only to its nodes and commands. If the broker has an authorizer, a
-        request needs the [rights](security.md) in the last column, or those of them that apply to it.
+        request needs the [rights](../how-to/security.md) in the last column, or those of them that apply to it.
 
         | Key | API | Accepted | Advertised | Rights |
         | --: | --- | --- | --- | --- |

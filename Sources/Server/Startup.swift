@@ -74,7 +74,7 @@ package struct Startup {
         } catch {
             throw Failure(
                 given.explained(error),
-                advice: error.advice ?? "docs/manual/configuration.md describes every setting.")
+                advice: error.advice ?? "docs/reference/configuration.md describes every setting.")
         }
         logs = Self.logs(given, on: host)
         requiresData = Self.value("strom.require.data", given).lowercased() == "true"

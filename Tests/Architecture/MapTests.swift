@@ -68,9 +68,9 @@ import Testing
         render.waitUntilExit()
         try #require(render.terminationStatus == 0)
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
-            let place = Repository.root.appending(path: "docs/manual/strom.1")
+            let place = Repository.root.appending(path: "docs/reference/strom.1")
             try page.write(to: place, atomically: true, encoding: .utf8)
         }
-        #expect(try Repository.text("docs/manual/strom.1") == page, "`make docs` renders it")
+        #expect(try Repository.text("docs/reference/strom.1") == page, "`make docs` renders it")
     }
 }

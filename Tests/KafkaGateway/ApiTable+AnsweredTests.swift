@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test func `docs-protocol is what the table says`() throws {
-        let page = URL(filePath: "docs/manual/protocol.md")
+        let page = URL(filePath: "docs/reference/protocol.md")
         let rendered = ApiTable.withServices.documentation
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
             try rendered.write(to: page, atomically: true, encoding: .utf8)

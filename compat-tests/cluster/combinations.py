@@ -148,7 +148,7 @@ def combined(rounds: int) -> None:
 
 def extreme(rounds: int) -> None:
     """No number crashes a broker: each setting gets the largest value of its type, and with more rounds 0 and -1."""
-    with open(f"{ROOT}/docs/manual/configuration.md", encoding="utf-8") as page:
+    with open(f"{ROOT}/docs/reference/configuration.md", encoding="utf-8") as page:
         tables = page.read().split("\n## Broker")[1]
     rows = re.findall(r"^\| `([\w.]+)` \| (short|int|long) \|(?!.*No effect)", tables, re.M)
     largest = {"short": 2**15 - 1, "int": LARGEST, "long": 2**63 - 1}

@@ -47,7 +47,7 @@ class SelectionTests(unittest.TestCase):
             "Tests/LogTests/SegmentTests.swift": "Architecture Log",
             "Package.swift": "Admin Architecture Broker Log Tier",
             "Tests/Golden/1/meta.properties": "Admin Architecture Broker Log Tier",
-            "docs/manual/metrics.md": "Admin Architecture",
+            "docs/reference/metrics.md": "Admin Architecture",
             "": "Architecture",
         }.items():
             with self.subTest(file):

@@ -1,4 +1,4 @@
--- The database of docs/manual/debezium.md: a table, and a user who may read its changes.
+-- The database of docs/tutorials/debezium-to-flink.md: a table, and a user who may read its changes.
 CREATE DATABASE shop;
 \connect shop
 

@@ -1,4 +1,4 @@
-# docs/manual/helm.md explains these values. Those marked "fixed" cannot change in an upgrade.
+# docs/how-to/helm.md explains these values. Those marked "fixed" cannot change in an upgrade.
 
 # Build examples/Containerfile, and push it to your registry.
 image:

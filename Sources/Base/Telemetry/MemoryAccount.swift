@@ -1,6 +1,6 @@
 /// What the memory of a broker goes to: the table of the accounts of its ``MemoryLedger``.
 ///
-/// The metrics page and docs/manual/metrics.md come from it.
+/// The metrics page and docs/reference/metrics.md come from it.
 package enum MemoryAccount: Int, CaseIterable, Sendable {
     case requests, waits, fetches, replies
     case work, decompression

@@ -67,7 +67,7 @@ package enum KafkaMetrics {
         topics, allPartitions, activeBrokers, fencedBrokers, logSize, logStart, logEnd,
     ]
 
-    /// The rows as lines of docs/manual/metrics.md.
+    /// The rows as lines of docs/reference/metrics.md.
     static var rows: String {
         all.map { metric in
             let labels = metric.labels.map { "`\($0)`" }.joined(separator: ", ")

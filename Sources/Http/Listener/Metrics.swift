@@ -2,7 +2,7 @@ package import Telemetry
 
 /// The metrics of a broker: the one table of them, to which each service adds its rows.
 ///
-/// The page that Prometheus reads and docs/manual/metrics.md come from it.
+/// The page that Prometheus reads and docs/reference/metrics.md come from it.
 package enum Metrics {
     static let info = Metric(
         "strom_info", .gauge, by: "version", "node", "cluster",
@@ -215,7 +215,7 @@ package enum Metrics {
         ]
     }
 
-    /// docs/manual/metrics.md: the rows as a page.
+    /// docs/reference/metrics.md: the rows as a page.
     package static func documentation(with services: [Metric]) -> String {
         """
         # Metrics and health
@@ -235,7 +235,7 @@ package enum Metrics {
         | `/caughtupz` | like `/insyncz`, but one faulty broker does not make it fail on the others; use it as the [readiness probe](http.md#probes) for Kubernetes |
 
         The listener needs the library libmicrohttpd (Debian: `libmicrohttpd12`). `HTTPS://` encrypts it, and
-        `strom.admin.users` requires a [login](security.md#metrics) for the metrics. It can also serve [the registry](http.md).
+        `strom.admin.users` requires a [login](../how-to/security.md#metrics) for the metrics. It can also serve [the registry](http.md).
 
         The broker counts requests only if this listener is set. Histograms have two buckets for each power of two, from
         a microsecond to half a minute. Clients can send any names, so the labels that come from them are limited.

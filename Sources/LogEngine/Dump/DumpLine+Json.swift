@@ -3,7 +3,7 @@ internal import KafkaProtocol
 import LogEngine
 internal import Syscalls
 
-/// A line as JSON, one object (docs/manual/log-dump.md).
+/// A line as JSON, one object (docs/reference/log-dump.md).
 extension DumpLine {
     package var json: String { JSON.object(members).text(escaping: .minimal) }
 

@@ -2,7 +2,7 @@ internal import KafkaProtocol
 package import LogEngine
 internal import Syscalls
 
-/// Describes the files of a data directory, one line for each item (docs/manual/log-dump.md).
+/// Describes the files of a data directory, one line for each item (docs/reference/log-dump.md).
 ///
 /// It changes nothing, and reads past damage as far as it can. `compat-tests/dump/read_log.py` is an independent
 /// implementation, whose output must be equal byte for byte.

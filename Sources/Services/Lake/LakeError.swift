@@ -36,7 +36,7 @@ extension LakeError {
     static func otherHistory(_ sign: String) -> LakeError {
         .permanent(
             "\(sign): the cluster or a copy of it runs from a backup; "
-                + "see \"Backups and copies\" in the manual's page on tables")
+                + "see \"Backups and copies\" in docs/how-to/lake-failures.md")
     }
 
     /// Creates the error for a file of another writer that may be sound, but that Strom cannot read.

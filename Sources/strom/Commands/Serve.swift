@@ -21,7 +21,7 @@ struct Serve: ParsableCommand {
             with exit code 0. A second signal ends it at once. SIGHUP reads the log level
             again.
 
-            Settings have Kafka's names (docs/manual/configuration.md). Flags take
+            Settings have Kafka's names (docs/reference/configuration.md). Flags take
             precedence over environment variables, and those over the file.
             KAFKA_LOG_RETENTION_HOURS and STROM_LOG_RETENTION_HOURS set log.retention.hours.
             CLUSTER_ID sets the id of a new cluster. The broker does not start with the data

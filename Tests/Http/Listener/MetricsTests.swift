@@ -7,7 +7,7 @@ import Testing
 
 struct MetricsTests {
     @Test func `docs-metrics is what the table says`() throws {
-        let page = URL(filePath: "docs/manual/metrics.md")
+        let page = URL(filePath: "docs/reference/metrics.md")
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
             try Metrics.documentation(with: .ofServices).write(
                 to: page, atomically: true, encoding: .utf8)

@@ -1,4 +1,4 @@
-"""Random filters on random records, against a model of docs/manual/filters.md."""
+"""Random filters on random records, against a model of docs/reference/filters.md."""
 
 import json
 import operator

@@ -1,4 +1,4 @@
-/// Renders docs/manual/configuration.md from the tables of settings.
+/// Renders docs/reference/configuration.md from the tables of settings.
 package enum Reference {
     /// The whole document.
     package static func render() -> String {
@@ -49,13 +49,13 @@ package enum Reference {
         - `KAFKA_ADVERTISED_LISTENERS` also sets `listeners` if nothing else does: the broker listens on the
           advertised ports of all interfaces. With one advertised listener it also listens on port 9092 if
           that is free.
-        - `STROM_PUBLISHED_PORT` is for containers: see [containers](containers.md#clients).
+        - `STROM_PUBLISHED_PORT` is for containers: see [containers](../how-to/containers.md#clients).
 
         The broker warns about unknown names and ignores them. It does not start with a value that is not
         allowed; the error names the file and line, the variable or the flag. If a meaning begins with "No
         effect", Strom accepts the setting so that Kafka's files work, and ignores the value. "No effect yet"
         means that Strom does not have the feature yet. A setting that should protect something and would
-        have no effect [stops the start](tls.md#settings-that-would-have-no-effect).
+        have no effect [stops the start](../how-to/tls.md#settings-that-would-have-no-effect).
 
         """
 

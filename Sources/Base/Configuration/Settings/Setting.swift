@@ -1,7 +1,7 @@
 /// One setting: its Kafka name, meaning, type, default and what it may be.
 ///
 /// Rows of this type are the only place where a setting is declared. Validation, DescribeConfigs
-/// and docs/manual/configuration.md are all derived from them.
+/// and docs/reference/configuration.md are all derived from them.
 package struct Setting: Sendable {
     /// The name, spelled as Kafka spells it.
     package let name: String

@@ -143,6 +143,6 @@ extension MigrationFindings {
         guard row.summary.hasPrefix("No effect"), value != row.fallback else { return }
         add(
             .note, "settings", "some settings have no effect in Strom", of: row.name,
-            advice: "They can stay. docs/manual/configuration.md describes each.")
+            advice: "They can stay. docs/reference/configuration.md describes each.")
     }
 }

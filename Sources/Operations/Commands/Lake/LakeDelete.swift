@@ -74,7 +74,7 @@ struct LakeDelete: ParsableCommand {
             try Output.print(lines(reports))
         }
         guard let problem = reports.flatMap(\.problems).first else { return }
-        throw Failure("table \(table): \(problem)", advice: "See \"Erasing data\" in the manual.")
+        throw Failure("table \(table): \(problem)", advice: "See docs/how-to/erasing.md.")
     }
 
     private func lines(_ reports: [AskLakeResponse.Deletions]) -> [String] {

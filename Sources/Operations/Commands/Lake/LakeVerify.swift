@@ -67,7 +67,7 @@ struct LakeVerify: ParsableCommand {
         throw Failure(
             "the check has found \(Count.of(problems.count, "problem"))",
             advice: "Put lost files back from a backup. Rows without a record may be the only copy "
-                + "of what the log has lost. See \"Troubleshooting tables\" in the manual.")
+                + "of what the log has lost. See docs/how-to/lake-failures.md.")
     }
 
     private func json(of name: String, _ found: AskLakeResponse.Findings) -> JSON {

@@ -1,7 +1,7 @@
 import Encoding
 import Security
 
-/// Selects records by a condition and a search text, as docs/manual/filters.md describes.
+/// Selects records by a condition and a search text, as docs/reference/filters.md describes.
 ///
 /// ``FilterParser`` compiles the condition into a tree once, and the tree is evaluated on each record's bytes in place.
 /// Filters come from users and run inside brokers, so each record has a budget of steps; one that exceeds it fails with

@@ -86,7 +86,7 @@ extension TableMetadata {
         let since = ownSnapshots.last.map { " since Strom's snapshot \($0)" } ?? ""
         let advice =
             beforeCompaction == nil
-            ? "see \"Upsert tables\" in the manual's page on the catalog"
+            ? "see \"Upsert tables\" in docs/how-to/lake-catalog.md"
             : "it has only rewritten files; turn that off, and undo it with `strom lake settle \(topic)`"
         throw .permanent("another writer has committed to the upsert table\(since): \(advice)")
     }

@@ -46,7 +46,7 @@ struct LogCheckCommand: ParsableCommand {
         guard trial.problems.isEmpty else {
             throw Failure(
                 "\(Count.of(trial.problems.count, "partition")) cannot be used",
-                advice: "docs/manual/data-directories.md, A damaged partition, says what to do.")
+                advice: "docs/how-to/data-directories.md, A damaged partition, says what to do.")
         }
     }
 }

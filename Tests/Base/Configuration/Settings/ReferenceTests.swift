@@ -4,7 +4,7 @@ import Testing
 
 struct ReferenceTests {
     @Test func `docs-configuration is what the tables say`() throws {
-        let page = URL(filePath: "docs/manual/configuration.md")
+        let page = URL(filePath: "docs/reference/configuration.md")
         if ProcessInfo.processInfo.environment["RENDER_DOCS"] == "1" {
             try Reference.render().write(to: page, atomically: true, encoding: .utf8)
         }
