@@ -72,8 +72,8 @@ sanitize: test-dependencies ## Runs unit tests with a sanitizer (SANITIZER=addre
 	SWIFT=$(SWIFT) scripts/sanitize $(or $(SANITIZER),address)
 
 LINTED = $(if $(CHANGED),$(sort Package.swift $(wildcard $(filter $(SOURCES:=/%.swift),$(shell scripts/changed-files)))),$(SOURCES))
-lint: ## Checks the format of Swift, C, Java and JavaScript, and lints C, JavaScript, shell, Python and links (CHANGED=yes: only changed Swift files).
-	@status=0; $(SWIFT) format lint --strict --recursive --parallel $(LINTED) || status=1; scripts/lint || status=1; scripts/check-links || status=1; exit $$status
+lint: ## Checks the format of Swift, C, Java and JavaScript, and lints C, JavaScript, shell, Python, links and generated pages (CHANGED=yes: only changed Swift files).
+	@status=0; $(SWIFT) format lint --strict --recursive --parallel $(LINTED) || status=1; scripts/lint || status=1; scripts/check-links || status=1; scripts/reference-pages --check || status=1; exit $$status
 
 format: ## Formats Swift, C, Java and JavaScript files.
 	$(SWIFT) format --in-place --recursive --parallel $(SOURCES)
@@ -84,6 +84,7 @@ generate: ## Generates Sources/Protocol/KafkaMessages/Messages from the schema.
 
 docs: test-build ## Generates the pages that come from tables.
 	RENDER_DOCS=1 scripts/swift-tests 'ArchitectureTests|ReferenceTests|AnsweredApisTests|HttpListenerTests.MetricsTests'
+	scripts/reference-pages
 
 simulate: simulate-build ## Runs seeds of the simulations (SEEDS=10000 FIRST_SEED=0; ONLY="lake keyed" runs some scenarios).
 	scripts/simulate $(ONLY)
