@@ -16,7 +16,7 @@ HTTP = $(shell scripts/install-dependencies --check libmicrohttpd12 && echo --ht
 RELEASED = 20ceb15 af1d1d95 a78bd698
 
 .DEFAULT_GOAL := help
-.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build test-build-some simulate-build test-dependencies sanitize lint format generate docs simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
+.PHONY: help run run-dependencies suite-dependencies build release check test test-long microbench unit test-build test-build-some simulate-build test-dependencies sanitize lint format generate docs site simulate compat containers conformance fuzz million churn bank tier kernel-tls faults diskless operator upgrade upgrade-from bench bench-full bench-build bench-test connectors package package-test install dependencies clean
 
 help: ## Lists the targets.
 	@grep -E '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  %-18s %s\n", $$1, $$2}'
@@ -85,6 +85,14 @@ generate: ## Generates Sources/Protocol/KafkaMessages/Messages from the schema.
 docs: test-build ## Generates the pages that come from tables.
 	RENDER_DOCS=1 scripts/swift-tests 'ArchitectureTests|ReferenceTests|AnsweredApisTests|HttpListenerTests.MetricsTests'
 	scripts/reference-pages
+
+site: .build-site/venv ## Builds the manual as a site with a search in .build-site/html, and fails at a broken link (SERVE=yes shows it on port 8000).
+	.build-site/venv/bin/mkdocs $(if $(SERVE),serve,build) --config-file scripts/site/mkdocs.yml
+
+.build-site/venv: scripts/site/requirements.txt
+	scripts/install-dependencies python3-venv
+	python3 -m venv --clear $@ && $@/bin/pip install --quiet --disable-pip-version-check -r $< || { rm -rf $@; exit 1; }
+	touch $@
 
 simulate: simulate-build ## Runs seeds of the simulations (SEEDS=10000 FIRST_SEED=0; ONLY="lake keyed" runs some scenarios).
 	scripts/simulate $(ONLY)
@@ -191,4 +199,4 @@ dependencies: ## Installs what the build needs with apt or dnf, or lists it.
 	scripts/install-dependencies
 
 clean: ## Deletes all build products.
-	rm -rf .build .build-test .build-address .build-thread $(RELEASED:%=.build-%) dist compat-tests/out
+	rm -rf .build .build-test .build-address .build-thread .build-site $(RELEASED:%=.build-%) dist compat-tests/out
