@@ -14,6 +14,8 @@ package struct MetaProperties: Equatable, Sendable {
     package private(set) var isOfKafka = false
     /// Whether the directory may have a ``Journal``, which versions that know only format 1 would not replay.
     package var hasJournal = false
+    /// The length of a journal's file while it takes entries; 0 if its writer has promised none.
+    var journalFileBytes: Int = 0
 
     package init(
         nodeID: Int32, clusterID: String, directoryID: Uuid, formerIDs: [Uuid] = []
@@ -32,16 +34,19 @@ package struct MetaProperties: Equatable, Sendable {
     private static let (format, formatWithJournal) = (1, 2)
 
     private static let formerKey = "strom.former.directory.ids"
+    private static let journalKey: String = "strom.journal.file.bytes"
 
     /// The text of the file.
     package var text: String {
         let former = formerIDs.map(\.description).joined(separator: ",")
+        let journal: String =
+            journalFileBytes > 0 ? "\(Self.journalKey)=\(journalFileBytes)\n" : ""
         return """
             cluster.id=\(clusterID)
             directory.id=\(directoryID)
             node.id=\(nodeID)
             strom.format=\(hasJournal ? Self.formatWithJournal : Self.format)
-            \(former.isEmpty ? "" : "\(Self.formerKey)=\(former)\n")version=\(Self.version)
+            \(former.isEmpty ? "" : "\(Self.formerKey)=\(former)\n")\(journal)version=\(Self.version)
 
             """
     }
@@ -61,6 +66,7 @@ package struct MetaProperties: Equatable, Sendable {
         let format = values["strom.format"].map { Int($0) ?? .max } ?? 0
         guard format <= Self.formatWithJournal else { throw .newerFormat(format) }
         hasJournal = format == Self.formatWithJournal
+        journalFileBytes = values[Self.journalKey[...]].flatMap { Int($0) } ?? 0
         // Kafka before 3.7 gave directories no id.
         let directory = values["directory.id"].map { Uuid(String($0)) } ?? (isOfKafka ? .zero : nil)
         guard values["version"].map({ Int($0) == Self.version }) == true,
@@ -85,15 +91,18 @@ extension MetaProperties {
         return properties
     }
 
-    /// Raises the format of a directory before its journal begins, or lowers it when that is gone.
-    static func note(hasJournal: Bool, on disk: any Disk) throws(Errno) {
+    /// Raises the format of a directory before its journal begins, or lowers it when that is gone (`nil`).
+    static func note(journalFileBytes: Int?, on disk: any Disk) throws(Errno) {
+        let hasJournal: Bool = journalFileBytes != nil
         guard var properties = try load(from: disk), hasJournal || properties.hasJournal else {
             return
         }
         // A killed process may have left its last change to this file or to the journal's files unsynced.
         try disk.syncDirectory("")
-        guard properties.hasJournal != hasJournal else { return }
+        let before: MetaProperties = properties
         properties.hasJournal = hasJournal
+        properties.journalFileBytes = journalFileBytes ?? 0
+        guard properties != before else { return }
         try CheckpointFile.replace(fileName, with: Array(properties.text.utf8), on: disk)
     }
 }

@@ -204,7 +204,7 @@ package final class Journal: Sendable {
                 for name in JournalFile.names { try disk.remove(name) }
                 try disk.syncDirectory("")
             }
-            try MetaProperties.note(hasJournal: false, on: disk)
+            try MetaProperties.note(journalFileBytes: nil, on: disk)
             return true
         } catch {
             return false
@@ -307,13 +307,14 @@ package final class Journal: Sendable {
     private func nextFile(_ writer: inout Writer) throws(Errno) -> JournalFile? {
         if !writer.hasRaisedFormat {
             try checkSpace()
-            try MetaProperties.note(hasJournal: true, on: disk)
+            try MetaProperties.note(journalFileBytes: limits.fileBytes, on: disk)
             writer.hasRaisedFormat = true
         }
         var file = state.withLock { $0.free.takeCleared() }
         if file == nil, let name = writer.names.first {
             state.withLock { $0.hasFiles = true }
-            file = try JournalFile(creating: name, on: disk)
+            file = try JournalFile(
+                creating: name, lap: state.withLock { $0.random.next() }, on: disk)
             writer.names.removeFirst()
         }
         file?.begin(lap: state.withLock { $0.random.next() })
@@ -339,6 +340,10 @@ package final class Journal: Sendable {
         guard count > 0 else { return 0 }
         if file.grows(with: writer.buffer.count) { try checkSpace() }
         let start = file.position
+        if start == 0 {
+            try file.extend(to: limits.fileBytes)
+            try sync(file)
+        }
         try file.write(&writer.buffer, limit: limits.fileBytes)
         try sync(file)
         let byteCount = file.position - start

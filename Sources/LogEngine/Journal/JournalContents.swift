@@ -4,7 +4,7 @@ import Syscalls
 /// The entries that a start finds in a journal file, and whether missing ones are a torn write or damage (ST9).
 ///
 /// Only the last write can be torn. An end mark shows where that write began. So do two entries of one segment, because
-/// they never share a write.
+/// they never share a write. No write leaves a file that ends early.
 struct JournalContents {
     /// Nil if nothing in the file tells it.
     private(set) var lap: UInt64?
@@ -31,8 +31,12 @@ struct JournalContents {
 
     /// Reads a journal file and passes each valid entry to `take`, including those that follow a damaged part.
     ///
+    /// `length` is that of a file during a lap, if it is known.
+    ///
     /// - Throws: `.notSupported` for a file of a later version.
-    init(of file: any DiskFile, take: (JournalScan.Found) -> Void) throws(Errno) {
+    init(
+        of file: any DiskFile, length: Int = 0, take: (JournalScan.Found) -> Void
+    ) throws(Errno) {
         self.file = file
         let size = try file.size()
         let front = try file.bytes(in: 0..<JournalFile.headerBytes + JournalEntry.headerBytes)
@@ -45,15 +49,16 @@ struct JournalContents {
                 durableTo = size
                 gaps = [end..<size]
             }
+            if size < length { noteMissingEnd(from: end, to: length) }
             return
         }
-        let hasEndMark = try read(lap, size: size, take)
+        let hasEndMark = try read(lap, size: size, length: length, take)
         guard lap != stated, !ends.isEmpty else { return }
         if front.prefix(JournalFile.headerBytes).contains(where: { $0 != 0 }) {
             hasDamagedHeader = true
         } else if hasEndMark {
             hasDamagedHeader = durableTo > 0
-        } else {
+        } else if size >= length {
             // Version 0.2 erases the header of a file that no segment needs, and then may have torn the rest.
             durableTo = 0
         }
@@ -75,7 +80,7 @@ struct JournalContents {
 
     /// - Returns: whether there is an end mark.
     private mutating func read(
-        _ lap: UInt64, size: Int, _ take: (JournalScan.Found) -> Void
+        _ lap: UInt64, size: Int, length: Int, _ take: (JournalScan.Found) -> Void
     ) throws(Errno) -> Bool {
         var scan = JournalScan(file, size: size)
         var expected = end
@@ -98,8 +103,20 @@ struct JournalContents {
                 take(found)
             }
         }
-        if !isAtMark { gaps.append(expected..<max(expected, size)) }
+        guard !isAtMark else { return true }
+        if size < length {
+            noteMissingEnd(from: expected, to: length)
+        } else {
+            gaps.append(expected..<max(expected, size))
+        }
         return hasEndMark
+    }
+
+    /// Notes that the file was cut short, so that any part of the rest may have been durable.
+    private mutating func noteMissingEnd(from start: Int, to length: Int) {
+        gaps.removeAll { $0.lowerBound >= start }
+        gaps.append(start..<max(start, length))
+        durableTo = length
     }
 
     /// Parses the entry headers in a gap without verifying checksums, from its start up to the first implausible one.

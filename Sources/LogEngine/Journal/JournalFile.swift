@@ -9,13 +9,16 @@ import Syscalls
 ///
 /// Writes bypass the page cache, which halves their CPU time, but requires whole blocks. So each write repeats the
 /// beginning of its first block, and pads its last block with zeros.
+///
+/// A file never lacks a header, and has its full length before the first entry of a lap. So no interrupted write leaves
+/// one that is too short, and such a file is known to be damaged.
 struct JournalFile: Sendable {
     let name: String
     let file: any DiskFile
     private(set) var lap: UInt64 = 0
     /// Where the next entry begins; 0 before the header of a lap is written.
     private(set) var position = 0
-    /// The size of the file.
+    /// Where the written blocks end; during a lap, a hole follows them.
     private(set) var size = 0
 
     static let names = ["strom.journal.0", "strom.journal.1"]
@@ -29,17 +32,19 @@ struct JournalFile: Sendable {
     private static let blockSize = 4096
     /// The zeros that are preallocated after a small write that extends the file.
     ///
-    /// A sync that does not change the file's size takes half the time.
+    /// A sync that allocates no blocks takes half the time.
     private static let growthStep = 256 << 10
     /// Only writes up to this size are followed by ``growthStep`` zeros; larger ones would use them up too soon.
     private static let smallWrite = 32 << 10
 
-    /// Makes an empty file; its name is durable on return.
-    init(creating name: String, on disk: any Disk) throws(Errno) {
+    /// Makes a file with an empty lap; it is durable on return.
+    init(creating name: String, lap: UInt64, on disk: any Disk) throws(Errno) {
+        let empty: ByteBuffer = Self.emptyLap(lap)
+        let bytes: [UInt8] = unsafe empty.bytes.withUnsafeBytes { unsafe Array($0) }
+        try CheckpointFile.replace(name, with: bytes, on: disk)
         self.name = name
-        file = try disk.open(name, .truncate)
-        try file.sync()
-        try disk.syncDirectory("")
+        file = try disk.open(name, .write)
+        size = bytes.count
     }
 
     /// Opens a file that a crash has left; nil if there is none.
@@ -71,6 +76,12 @@ struct JournalFile: Sendable {
         file.bypassCache(true)
     }
 
+    /// Gives the file the length that it has during a lap, without taking room; it must be synced before a write.
+    mutating func extend(to limit: Int) throws(Errno) {
+        try file.truncate(to: limit)
+        size = min(size, limit)
+    }
+
     /// Where the next write begins.
     private var blockStart: Int { position - position % Self.blockSize }
 
@@ -91,11 +102,18 @@ struct JournalFile: Sendable {
         buffer.append(lap)
     }
 
+    private static func emptyLap(_ lap: UInt64) -> ByteBuffer {
+        var buffer: ByteBuffer = ByteBuffer()
+        appendHeader(lap: lap, to: &buffer)
+        JournalEntry.appendEndMark(durableTo: 0, lap: lap, to: &buffer)
+        return buffer
+    }
+
     private static func wholeBlocks(_ byteCount: Int) -> Int {
         (byteCount + blockSize - 1) / blockSize * blockSize
     }
 
-    /// Whether a write of a buffer with so many bytes would make the file larger.
+    /// Whether a write of a buffer with so many bytes would take more room on the disk.
     func grows(with byteCount: Int) -> Bool {
         blockStart + byteCount + JournalEntry.headerBytes > size
     }
@@ -133,16 +151,14 @@ struct JournalFile: Sendable {
     /// The file is truncated after the empty lap. With `keepingRoom` the blocks of the previous lap stay allocated, for
     /// the next lap to overwrite.
     mutating func clear(lap: UInt64, keepingRoom: Bool) throws(Errno) {
-        var buffer = ByteBuffer()
-        Self.appendHeader(lap: lap, to: &buffer)
-        JournalEntry.appendEndMark(durableTo: 0, lap: lap, to: &buffer)
+        let buffer: ByteBuffer = Self.emptyLap(lap)
         let kept = keepingRoom ? Self.wholeBlocks(position + JournalEntry.headerBytes) : 0
         let end = max(min(kept, size), buffer.count)
         file.bypassCache(false)
         try file.write(buffer.bytes, at: 0)
         // Sync the new header first: a truncated file with the old header would look like a damaged lap.
         try file.syncWithoutTimeout()
-        if end < size { try file.truncate(to: end) }
+        if end < (try file.size()) { try file.truncate(to: end) }
         position = 0
         size = end
     }

@@ -33,6 +33,7 @@ struct JournalRecovery {
     init(on disk: any Disk, at path: String, openSegments: Int, log: Log) throws(Errno) {
         var replays: [JournalKey: JournalReplay] = [:]
         var damaged: [(file: JournalFile, contents: JournalContents)] = []
+        let properties: MetaProperties? = try? MetaProperties.load(from: disk)
         for name in JournalFile.names {
             guard var file = try JournalFile(opening: name, on: disk) else {
                 freeNames.append(name)
@@ -40,7 +41,8 @@ struct JournalRecovery {
             }
             let contents: JournalContents
             do throws(Errno) {
-                contents = try JournalReplay.read(&file, into: &replays, on: disk)
+                contents = try JournalReplay.read(
+                    &file, length: properties?.journalFileBytes ?? 0, into: &replays, on: disk)
             } catch .notSupported {
                 log.error("the journal is of a newer version", ["file": "\(path)/\(name)"])
                 throw .notSupported
@@ -51,9 +53,7 @@ struct JournalRecovery {
             try noteTears(in: contents, log: log)
             if contents.isDamaged { damaged.append((file, contents)) }
         }
-        if freeNames.first == JournalFile.names[0],
-            (try? MetaProperties.load(from: disk))?.hasJournal == true
-        {
+        if freeNames.first == JournalFile.names[0], properties?.hasJournal == true {
             // The directory should have a journal and its first file is missing, so any entry may be lost.
             doubtedBytes = .max
         }

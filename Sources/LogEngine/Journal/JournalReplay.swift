@@ -38,11 +38,11 @@ struct JournalReplay: Sendable {
 
     /// Adds the entries of a file to the replays, and makes them durable.
     static func read(
-        _ journal: inout JournalFile, into replays: inout [JournalKey: JournalReplay],
-        on disk: any Disk
+        _ journal: inout JournalFile, length: Int,
+        into replays: inout [JournalKey: JournalReplay], on disk: any Disk
     ) throws(Errno) -> JournalContents {
         let file = journal.file
-        let contents = try JournalContents(of: file) { found in
+        let contents = try JournalContents(of: file, length: length) { found in
             let entry = found.entry
             let bit = (found.flippedBit ?? -1) - 8 * (entry.byteCount - entry.range.count)
             let piece = Piece(

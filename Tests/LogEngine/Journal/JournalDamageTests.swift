@@ -122,10 +122,24 @@ struct JournalDamageTests {
         #expect(try JournalDamage.copies(on: crashed.test.disk).isEmpty)
     }
 
+    @Test(arguments: [0, 10, 16, 512, 1_024])
+    func `ST9 A file whose end is missing is damage`(size: Int) throws {
+        let crashed = try Crashed(isConfirmed: false)
+        try crashed.start { $0.removeLast($0.count - size) }
+        #expect(crashed.test.journal.damage?.unsure == ["orders-0", "orders-1", "orders-2"])
+    }
+
+    @Test func `A file that lacks only what follows its end mark is whole`() throws {
+        let crashed = try Crashed()
+        try crashed.start { $0.removeLast($0.count - 4_096) }
+        #expect(try crashed.ends() == [5, 5, 5])
+        #expect(crashed.test.journal.damage == nil)
+    }
+
     @Test func `Without end marks, later entries show that a gap is damage`() throws {
         let crashed = try Crashed()
         try crashed.start { bytes in
-            bytes.removeLast(bytes.count - crashed.entries[11].end)
+            for byte in crashed.entries[11].end..<bytes.count { bytes[byte] = 0 }
             bytes[crashed.entries[4].end - 9] ^= 0xFF
         }
         #expect(try crashed.ends() == [5, nil, 5])

@@ -1,3 +1,4 @@
+import Bytes
 import KafkaProtocol
 import StorageSimulation
 import Syscalls
@@ -104,13 +105,16 @@ struct JournalTests {
     }
 
     @Test func `Only small writes that make a file larger have zeros behind them`() throws {
-        let test = try JournaledLogs(1) { $0.fileBytes = 8 << 20 }
-        try test.append(to: 0, bytes: 100_000)
-        test.queue.runRound()
-        #expect(test.fileSizes == [100 << 10])
-        try test.append(to: 0, bytes: 5_000)
-        test.queue.runRound()
-        #expect(test.fileSizes == [(104 + 256) << 10])
+        let disk = SimulatedDisk(seed: 1)
+        var file = try JournalFile(creating: "file", lap: 1, on: disk)
+        var buffer = ByteBuffer()
+        file.begin(lap: 2)
+        for (count, size) in [(100_000, 100 << 10), (5_000, (104 + 256) << 10)] {
+            _ = file.prepare(&buffer, limit: 8 << 20)
+            for _ in 0..<count { buffer.append(UInt8(1)) }
+            try file.write(&buffer, limit: 8 << 20)
+            #expect(disk.files["file"]?.count == size)
+        }
     }
 
     @Test func `ST5 A large round keeps no more segments open than the limit allows`() throws {
