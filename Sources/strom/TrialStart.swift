@@ -20,6 +20,8 @@ struct TrialStart {
     private let topics: [Topic]
     /// The partitions whose logs are out of service.
     let problems: [String]
+    /// The partitions that are in service, and may lack committed records.
+    private let incomplete: [TopicPartition]
 
     private struct Topic {
         let name: String
@@ -43,7 +45,7 @@ struct TrialStart {
         try directories.requireAll()
         properties = directories.properties
         do throws(ClusterError) {
-            (topics, problems) = try Self.examine(directories, startup.configuration)
+            ((topics, problems), incomplete) = try Self.examine(directories, startup.configuration)
         } catch {
             throw Failure("a broker cannot start on \(paths[0]): \(error.message)")
         }
@@ -77,19 +79,22 @@ struct TrialStart {
 
     private static func examine(
         _ directories: DataDirectories, _ configuration: BrokerConfiguration
-    ) throws(ClusterError) -> ([Topic], problems: [String]) {
+    ) throws(ClusterError) -> (([Topic], problems: [String]), incomplete: [TopicPartition]) {
         let environment = directories.environment(endpoints: [])
         if !environment.isOfKafka {
             let stored = try StoredNode(environment.onScratchDisks(), configuration, now: .now())
             if stored.hasOthers || configuration.quorum.hasOthers(than: configuration.nodeID) {
-                return summary(of: try stored.openReplicas(), in: stored.image)
+                let replicas: [Replica] = try stored.openReplicas()
+                return (summary(of: replicas, in: stored.image), stored.incompleteLogs)
             }
         }
         let broker = try LocalBroker.start(
             environment, configuration: configuration, random: SystemRandomNumberGenerator(),
             now: .now(), threads: false)
         defer { _ = broker.stop() }
-        return summary(of: broker.replicas.all, in: broker.image)
+        return (
+            summary(of: broker.replicas.all, in: broker.image), broker.directories.incompleteLogs
+        )
     }
 
     private static func summary(
@@ -121,6 +126,7 @@ struct TrialStart {
             "node \(properties.nodeID) of cluster \(properties.clusterID), written by \(writer)"
         ]
             + (topics.isEmpty ? ["no topics"] : table.lines)
+            + incomplete.map { "may lack its newest records: \($0)" }
             + problems.map { "cannot be used: \($0)" }
             + (problems.isEmpty ? ["`\(command)` can start on it"] : [])
     }
@@ -139,6 +145,7 @@ struct TrialStart {
                         ])
                     })
             ), ("unusable", .array(problems.map(JSON.string))),
+            ("incomplete", .array(incomplete.map { .string($0.description) })),
         ])
     }
 }

@@ -23,6 +23,12 @@ extension BrokerLog {
                     + "copy them to this one; without another copy, strom topic elect --unclean lets "
                     + "a partition begin anew, without its records",
                 fields)
+        case .absentJournal:
+            log.error(
+                "partitions are offline because their folders were moved after a crash, and the journal "
+                    + "of their former data directory cannot be replayed; repair that and restart, or "
+                    + "remove that directory from log.dirs to go on without their newest records",
+                fields)
         case .severalLogs:
             log.error(
                 "partitions are offline because several data directories have them; move all but one "

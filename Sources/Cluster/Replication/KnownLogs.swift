@@ -64,6 +64,23 @@ package struct KnownLogs: Sendable {
             cleanedTo: cleaned.offsets[partition])
     }
 
+    /// Whether the checkpoints tell of a log of the partition.
+    package func hasRows(of partition: TopicPartition) -> Bool {
+        recoveryPoints.offsets[partition] != nil
+    }
+
+    /// Copies what another directory knows of a log that was moved here; without `trustsEnd` only where it begins.
+    package mutating func takeRows(
+        of partition: TopicPartition, from other: KnownLogs, trustsEnd: Bool
+    ) {
+        logStarts.offsets[partition] =
+            other.logStarts.offsets[partition] ?? logStarts.offsets[partition]
+        guard trustsEnd else { return }
+        recoveryPoints.offsets[partition] = other.recoveryPoints.offsets[partition]
+        highWatermarks.offsets[partition] = other.highWatermarks.offsets[partition]
+        cleaned.offsets[partition] = other.cleaned.offsets[partition]
+    }
+
     /// Forgets a partition: what is known is of another log.
     package mutating func forget(_ partition: TopicPartition) {
         recoveryPoints.offsets[partition] = nil

@@ -57,8 +57,6 @@ package final class Journal: Sendable {
         var others: [JournalKey: JournaledSegment] = [:]
         /// What the disk has refused at the start, and since.
         var unreplayed: [JournalKey: JournalReplay] = [:]
-        /// Whether the start could not read the files, or not make them durable.
-        var isUnreadable = false
         /// Whether the next start needs the files, whatever is synced until then.
         var hasFailed = false
         /// Whether ``tick(now:)`` has not been called yet.
@@ -91,6 +89,14 @@ package final class Journal: Sendable {
 
     /// What the start has found damaged.
     package let damage: JournalDamage?
+    /// Whether the start could not read the files, or not make them durable.
+    package let isUnreadable: Bool
+    /// Whether somebody has deleted the journal that a crash had left.
+    package let isLost: Bool
+    /// The folders of this data directory into which the start has replayed entries.
+    package let replayedFolders: Set<String>
+    /// What has become of the entries of other folders.
+    package let moved: MovedEntries
     /// So many bytes at the end of a segment with a key must be read, since the start may not have found their entries.
     let doubtedBytes: Int
     package let syncTicket: SyncQueue.Ticket = SyncQueue.Ticket()
@@ -102,18 +108,14 @@ package final class Journal: Sendable {
 
     // MARK: Start and stop
 
-    /// Whether a data directory has a journal: its broker runs, or has not stopped in order.
-    package static func exists(on disk: any Disk) -> Bool {
-        JournalFile.names.contains { (try? disk.open($0, .read)) != nil }
-    }
-
     /// Replays what a crash has left, into the page cache; no log of the disk may be open yet.
     ///
     /// The entries stay until their segments are synced in the background. A log whose entries the disk refuses
     /// cannot be opened, and does not hold up the others. If the disk refuses the journal's files, that is every log
-    /// with a key.
+    /// with a key. Folders that were moved to one of the `others` get their entries there.
     package init(
-        recovering disk: any Disk, at path: String = "", limits: Limits,
+        recovering disk: any Disk, at path: String = "", beside others: [any Disk] = [],
+        limits: Limits,
         random: any RandomNumberGenerator & Sendable, log: Log = Logs.silent
     ) throws(Errno) {
         var limits = limits
@@ -121,18 +123,19 @@ package final class Journal: Sendable {
         limits.maxEntryBytes = min(limits.maxEntryBytes, limits.fileBytes / 4)
         var state = State(mode: limits.fileBytes >= 4096 ? .waiting : .off, random: random)
         var found = JournalRecovery()
+        var isUnreadable: Bool = false
         do throws(Errno) {
             found = try JournalRecovery(
-                on: disk, at: path, openSegments: 2 * limits.segments(), log: log)
+                on: disk, at: path, beside: others, openSegments: 2 * limits.segments(), log: log)
         } catch {
             guard error != .notSupported, !error.passes else { throw error }
             state.mode = .off
-            state.isUnreadable = true
-            state.hasFailed = true
+            isUnreadable = true
             log.error(
                 "cannot read the journal; the partitions that may need it are offline",
                 ["directory": path, "reason": "\(error)"])
         }
+        state.hasFailed = isUnreadable || !found.moved.refused.isEmpty
         state.full = found.full
         state.others = found.replayed
         state.unreplayed = found.unreplayed
@@ -142,6 +145,10 @@ package final class Journal: Sendable {
             if state.mode == .waiting { state.mode = .on }
         }
         damage = found.damage
+        self.isUnreadable = isUnreadable
+        isLost = found.isLost
+        replayedFolders = Set(found.replayed.values.filter { $0.size > 0 }.map(\.directory))
+        moved = found.moved
         doubtedBytes = found.doubtedBytes
         writer = Lock(Writer(names: found.freeNames))
         self.disk = disk
@@ -154,7 +161,7 @@ package final class Journal: Sendable {
     ///
     /// - Throws: why the segment lacks bytes of its entries.
     func segment(with key: JournalKey) throws(Errno) -> JournaledSegment? {
-        guard !state.withLock({ $0.isUnreadable }) else { throw .inputOutput }
+        guard !isUnreadable else { throw .inputOutput }
         if let replay = state.withLock({ $0.unreplayed[key] }) {
             let isStarting = state.withLock { $0.isStarting }
             try replay.run(on: disk, leaving: isStarting ? JournalRecovery.roomForStart : 0)

@@ -12,6 +12,8 @@ package struct JournalDamage: Sendable {
     package private(set) var hit: Set<String> = []
     /// The directories of the logs whose newest entries may have been in a hole whose contents are unknown.
     package private(set) var unsure: Set<String> = []
+    /// Whether entries are lost; a header or a flipped bit is repaired.
+    package let hasHoles: Bool
     /// Whether a copy of every damaged file was saved.
     package private(set) var isKept = true
 
@@ -36,7 +38,7 @@ package struct JournalDamage: Sendable {
         of files: [(file: JournalFile, contents: JournalContents)],
         replays: [JournalKey: JournalReplay], on disk: any Disk, at path: String, log: Log
     ) throws(Errno) {
-        let hasHoles = files.contains { !$0.contents.holes.isEmpty }
+        hasHoles = files.contains { !$0.contents.holes.isEmpty }
         var logs = hasHoles ? try Self.keyedLogs(on: disk) : [:]
         for (key, replay) in replays {
             logs[key]?.check = JournalCheck(baseOffset: replay.segment.baseOffset, size: replay.end)

@@ -1,7 +1,8 @@
 /// The token that ties a journal's entries to one segment.
 ///
 /// It is the name of an empty file in the log's directory, and an entry is replayed only while that file exists. So old
-/// entries never reach a log that was truncated, compacted, moved, or deleted and created again.
+/// entries never reach a log that was truncated, compacted, or deleted and created again, and they follow a folder
+/// that an operator moves.
 struct JournalKey: Hashable, Comparable, Sendable {
     let rawValue: UInt64
 

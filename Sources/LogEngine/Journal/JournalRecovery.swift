@@ -14,6 +14,9 @@ struct JournalRecovery {
     /// The replays that failed with a disk error.
     private(set) var unreplayed: [JournalKey: JournalReplay] = [:]
     private(set) var damage: JournalDamage?
+    private(set) var moved: MovedEntries = MovedEntries()
+    /// Whether the directory should have a journal and its first file is missing, so that any entry may be lost.
+    private(set) var isLost: Bool = false
     /// How many bytes at the end of any segment may have had journal entries that were lost without a trace.
     private(set) var doubtedBytes = 0
 
@@ -27,10 +30,13 @@ struct JournalRecovery {
 
     /// Replays the journal of a disk; `path` names the disk in log messages.
     ///
-    /// At most `openSegments` replayed segments stay open until their sync.
+    /// At most `openSegments` replayed segments stay open until their sync. `others` are the node's other data
+    /// directories.
     ///
     /// - Throws: disk errors on the journal's own files. Errors on segments are recorded in ``unreplayed``.
-    init(on disk: any Disk, at path: String, openSegments: Int, log: Log) throws(Errno) {
+    init(
+        on disk: any Disk, at path: String, beside others: [any Disk], openSegments: Int, log: Log
+    ) throws(Errno) {
         var replays: [JournalKey: JournalReplay] = [:]
         var damaged: [(file: JournalFile, contents: JournalContents)] = []
         let properties: MetaProperties? = try? MetaProperties.load(from: disk)
@@ -54,7 +60,7 @@ struct JournalRecovery {
             if contents.isDamaged { damaged.append((file, contents)) }
         }
         if freeNames.first == JournalFile.names[0], properties?.hasJournal == true {
-            // The directory should have a journal and its first file is missing, so any entry may be lost.
+            isLost = true
             doubtedBytes = .max
         }
         if !damaged.isEmpty {
@@ -63,7 +69,9 @@ struct JournalRecovery {
         guard !full.isEmpty else { return }
         // A process that was killed may have left a name that is not durable.
         try disk.syncDirectory("")
-        let refusal = run(replays, on: disk, openSegments: openSegments)
+        let all: [JournalReplay] = replays.values.sorted { $0.key < $1.key }
+        moved = try MovedEntries(all, of: disk, into: others, log: log)
+        let refusal = run(all, on: disk, openSegments: openSegments)
         log.info("replayed the journal", ["directory": path, "segments": "\(replayed.count)"])
         guard let refusal else { return }
         log.error(
@@ -85,10 +93,10 @@ struct JournalRecovery {
 
     /// - Returns: the last error, if there was one.
     private mutating func run(
-        _ replays: [JournalKey: JournalReplay], on disk: any Disk, openSegments: Int
+        _ replays: [JournalReplay], on disk: any Disk, openSegments: Int
     ) -> Errno? {
         var refusal: Errno?
-        for replay in replays.values.sorted(by: { $0.key < $1.key }) {
+        for replay in replays {
             do throws(Errno) {
                 try replay.run(
                     on: disk, leaving: Self.roomForStart, keepsFile: replayed.count < openSegments)

@@ -13,19 +13,10 @@ struct JournalReplay: Sendable {
     /// The bytes of an entry.
     private struct Piece {
         let file: any DiskFile
-        /// Where they end in the journal's file.
-        let end: Int
-        /// Where they belong in the segment.
-        let range: Range<Int>
-        /// The index of a corrupted bit in these bytes, which is corrected when they are read.
-        let flippedBit: Int?
+        let found: JournalScan.Found
 
-        func bytes() throws(Errno) -> [UInt8] {
-            var bytes = try file.bytes(in: end - range.count..<end)
-            guard bytes.count == range.count else { throw .inputOutput }
-            if let flippedBit { bytes.flip(bit: flippedBit) }
-            return bytes
-        }
+        /// Where they belong in the segment.
+        var range: Range<Int> { found.entry.range }
     }
 
     /// Adjacent entries are merged into writes of about this size.
@@ -44,9 +35,7 @@ struct JournalReplay: Sendable {
         let file = journal.file
         let contents = try JournalContents(of: file, length: length) { found in
             let entry = found.entry
-            let bit = (found.flippedBit ?? -1) - 8 * (entry.byteCount - entry.range.count)
-            let piece = Piece(
-                file: file, end: found.end, range: entry.range, flippedBit: bit < 0 ? nil : bit)
+            let piece = Piece(file: file, found: found)
             replays[entry.key, default: JournalReplay(of: entry, on: disk)].pieces.append(piece)
         }
         try journal.secure(upTo: contents.end)
@@ -56,6 +45,13 @@ struct JournalReplay: Sendable {
     private init(of entry: JournalEntry, on disk: any Disk) {
         segment = JournaledSegment(
             key: entry.key, directory: entry.directory, baseOffset: entry.baseOffset, on: disk)
+    }
+
+    /// The same entries, for the folder of the same name on another disk.
+    func moved(to disk: any Disk) -> JournalReplay {
+        var replay: JournalReplay = JournalReplay(of: pieces[0].found.entry, on: disk)
+        replay.pieces = pieces
+        return replay
     }
 
     /// Whether the key file was removed, which invalidates the entries.
@@ -90,7 +86,7 @@ struct JournalReplay: Sendable {
                 start = piece.range.lowerBound
                 bytes = []
             }
-            bytes += try piece.bytes()
+            bytes += try piece.found.bytes(in: piece.file)
         }
         try write()
     }

@@ -11,6 +11,16 @@ struct JournalScan: ~Copyable {
         let flippedBit: Int?
 
         var end: Int { start + entry.byteCount }
+
+        /// Reads the bytes that belong in the segment from the journal's file, and corrects the flipped bit.
+        func bytes(in file: any DiskFile) throws(Errno) -> [UInt8] {
+            let count: Int = entry.range.count
+            var bytes: [UInt8] = try file.bytes(in: end - count..<end)
+            guard bytes.count == count else { throw .inputOutput }
+            let bit: Int = (flippedBit ?? -1) - 8 * (entry.byteCount - count)
+            if bit >= 0 { bytes.flip(bit: bit) }
+            return bytes
+        }
     }
 
     private let file: any DiskFile

@@ -70,9 +70,9 @@ final class JournaledSegment: Sendable {
     var hasFailed: Bool { state.withLock { $0.failure != nil } }
 
     /// Opens the file; nil if it or the key is gone, so that the entries are void.
-    func open() throws(Errno) -> (any DiskFile)? {
+    func open(_ mode: OpenMode = .write) throws(Errno) -> (any DiskFile)? {
         do throws(Errno) {
-            let file: any DiskFile = try disk.open(path, .write)
+            let file: any DiskFile = try disk.open(path, mode)
             // Keys are never used again, so in this order the file cannot be a later log's.
             _ = try disk.open(keyPath, .read)
             return file

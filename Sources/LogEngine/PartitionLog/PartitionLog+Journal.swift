@@ -96,12 +96,17 @@ extension PartitionLog {
     // MARK: Opening
 
     /// Takes over the key that the directory has.
-    func takeJournalKey(in found: LogFiles) throws(Errno) {
+    func takeJournalKey(in found: LogFiles, _ plan: RecoveryPlan) throws(Errno) {
         guard let journal else { return }
         link.key = found.journalKeys.first
         for key in found.journalKeys {
             guard let segment = try journal.segment(with: key) else { continue }
             link = JournalLink(key: key, segment: segment)
+        }
+        // A log without a past here may come from a directory that is absent. If that returns, its entries must not
+        // overwrite what the log has got meanwhile.
+        if link.key != nil, link.segment == nil, plan.promised == .zero {
+            return try voidJournalEntries()
         }
         // If the segment is gone, its entries must not be replayed into a later segment with the same name.
         guard let base = link.segment?.baseOffset, !found.segments.contains(base) else { return }

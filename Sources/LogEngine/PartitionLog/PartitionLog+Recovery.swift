@@ -19,7 +19,7 @@ extension PartitionLog {
             guard plan.promised == .zero else { throw damage(in: .zero, plan) }
             return
         }
-        do throws(Errno) { try takeJournalKey(in: found) } catch { throw .disk(error) }
+        do throws(Errno) { try takeJournalKey(in: found, plan) } catch { throw .disk(error) }
         try runJournalChecks(in: found, plan)
         transactionIndexes = found.transactionIndexes
         hasGaps = found.hasGaps

@@ -202,7 +202,7 @@ private struct KnownTopic {
         world.disk.crash(.powerLoss)
         world.disk.restart()
         Reserve(on: world.disk).take()
-        try #require(Journal.exists(on: world.disk))
+        try #require(world.disk.files["strom.journal.0"] != nil)
         world.disk.limit(to: world.disk.used)
         try world.begin(clean: false)
         world.disk.heal()

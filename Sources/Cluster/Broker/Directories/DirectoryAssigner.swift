@@ -19,9 +19,14 @@ final class DirectoryAssigner {
 
     /// The replicas that stay offline, by reason.
     private var offline: [ReplicaLocation.Reason: [TopicPartition]] = [:]
+    private let movedFolders: MovedFolders
+    /// The replicas whose folders were moved away from a journal that is gone.
+    private(set) var incomplete: [TopicPartition] = []
 
-    init(in storage: NodeStorage) {
+    /// `registered` are the directories that the metadata has for this broker.
+    init(in storage: NodeStorage, registered: [Uuid] = []) {
         self.storage = storage
+        movedFolders = MovedFolders(in: storage, registered: registered)
     }
 
     /// Lists the folders of partitions, both logs and copies.
@@ -82,6 +87,15 @@ final class DirectoryAssigner {
         let evidence = sortOutCopies(of: name, assigned: assigned, known: known)
         switch ReplicaLocation(evidence) {
         case .directory(let number):
+            if evidence.found == [number] {
+                switch movedFolders.takeIn(name, foundIn: directories[number], assigned: assigned) {
+                case .whole: break
+                case .incomplete: incomplete.append(name)
+                case .awaitsJournal:
+                    offline[.absentJournal, default: []].append(name)
+                    return nil
+                }
+            }
             for other in evidence.found where other != number {
                 setAside(name, in: directories[other])
             }
@@ -98,6 +112,12 @@ final class DirectoryAssigner {
     func report(to brokerLog: BrokerLog) {
         for (reason, partitions) in offline {
             brokerLog.offline(partitions, because: reason)
+        }
+        for partition in incomplete {
+            brokerLog.log.warning(
+                "a partition may lack its newest records; its folder was moved after a crash, and the "
+                    + "journal of its former data directory is gone or damaged",
+                ["partition": "\(partition)"])
         }
     }
 

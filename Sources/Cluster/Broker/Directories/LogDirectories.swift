@@ -39,6 +39,9 @@ package final class LogDirectories: Sendable {
         }
     }
 
+    /// The logs that the start has found to lack committed records, or to be in doubt.
+    package var incompleteLogs: [TopicPartition] { core.storage.losses.incomplete }
+
     package var journals: [Journal] { core.storage.directories.compactMap(\.files.journal) }
 
     /// All directories for partitions, in the order of the settings.

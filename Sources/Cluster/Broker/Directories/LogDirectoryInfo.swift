@@ -30,6 +30,14 @@ package struct LogDirectoryInfo: Sendable {
     }
 }
 
+/// The random numbers of one directory; plain copies of a seeded generator would give all journals the same keys.
+private struct DirectoryRandom: RandomNumberGenerator, Sendable {
+    var base: any RandomNumberGenerator & Sendable
+    let number: UInt64
+
+    mutating func next() -> UInt64 { base.next() ^ number }
+}
+
 extension BrokerEnvironment {
     /// The directory with the metadata log.
     private var firstDirectory: LogDirectoryInfo {
@@ -59,10 +67,11 @@ extension BrokerEnvironment {
         let segments = limits.segments
         let count = all.count
         limits.segments = { max(segments() / count, 2) }
-        for directory in all {
+        for (number, directory) in all.enumerated() {
             let journal = try Journal(
-                recovering: directory.disk, at: directory.path, limits: limits, random: random,
-                log: brokerLog.log)
+                recovering: directory.disk, at: directory.path,
+                beside: all.map(\.disk).filter { $0 !== directory.disk }, limits: limits,
+                random: DirectoryRandom(base: random, number: UInt64(number)), log: brokerLog.log)
             directories.append(
                 try HostedDirectory(
                     directory, takesPartitions: holdsPartitions || !directories.isEmpty,

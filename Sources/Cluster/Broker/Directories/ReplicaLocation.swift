@@ -17,6 +17,8 @@ enum ReplicaLocation: Equatable {
         case lostRecords
         /// Several directories have a log of the partition, and the metadata names none of them.
         case severalLogs
+        /// Its folder was moved after a crash, and the journal that it has left cannot be replayed.
+        case absentJournal
     }
 
     /// What is known of a replica.

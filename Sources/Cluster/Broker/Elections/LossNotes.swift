@@ -16,6 +16,9 @@ final class LossNotes: Sendable {
         var report = LossReport()
         /// What `damaged-logs` holds.
         var promised = OffsetCheckpoint()
+        /// What ``note(_:reached:)`` was told, even if the disk has refused it.
+        var noted: [TopicPartition: Offset] = [:]
+        var incomplete: [TopicPartition] = []
     }
 
     private let directories: [HostedDirectory]
@@ -23,6 +26,8 @@ final class LossNotes: Sendable {
 
     static let restoredName = "restored"
     private static let damagedName = "damaged-logs"
+    /// Stands for an offset that nobody knows; every log is shorter.
+    static let unknownEnd: Offset = Offset(rawValue: .max)
 
     /// The first directory is that with the metadata log.
     init(_ directories: [HostedDirectory]) {
@@ -32,22 +37,52 @@ final class LossNotes: Sendable {
     /// What the registration of this broker says.
     var report: LossReport { state.withLock { $0.report } }
 
+    /// The logs that the start has found to lack committed records, or to be in doubt; in ascending order.
+    var incomplete: [TopicPartition] { state.withLock { $0.incomplete } }
+
+    /// Notes, before logs are opened, that these have lost records if they end before an offset.
+    ///
+    /// - Returns: whether that is durable.
+    @discardableResult
+    func note(_ partitions: [TopicPartition], reached end: Offset) -> Bool {
+        guard !partitions.isEmpty else { return true }
+        var offsets: [TopicPartition: Offset] = stored.offsets
+        for partition in partitions { offsets[partition] = max(end, offsets[partition] ?? end) }
+        state.withLock { [offsets] in $0.noted = offsets }
+        store(offsets)
+        return state.withLock { [offsets] in $0.promised.offsets == offsets }
+    }
+
+    private var stored: OffsetCheckpoint {
+        let bytes = try? CheckpointFile.read(Self.damagedName, on: directories[0].files.disk)
+        return bytes.flatMap { OffsetCheckpoint(text: $0) } ?? OffsetCheckpoint()
+    }
+
     /// Finds the logs opened at startup that have lost, or may have lost, committed records.
     func judge(_ replicas: Replicas, on node: Int32, in image: MetadataImage) {
         var report = LossReport()
         report.isRestored = !restoredDisks.isEmpty
-        let bytes = try? CheckpointFile.read(Self.damagedName, on: directories[0].files.disk)
-        let promised = bytes.flatMap { OffsetCheckpoint(text: $0) } ?? OffsetCheckpoint()
+        let stored: OffsetCheckpoint = stored
+        var promised: [TopicPartition: Offset] = stored.offsets.merging(
+            state.withLock { $0.noted }, uniquingKeysWith: max)
+        var incomplete: [TopicPartition] = []
         let hasOtherDirectories = hasOtherDirectories(than: image.brokers[node]?.directories ?? [])
         let crashed = directories.filter { directory in !directory.known.withLock { $0.isClean } }
-        let unjournaled = crashed.filter(\.hasLostJournal)
-        let isQuiet = promised.offsets.isEmpty && !hasOtherDirectories && crashed.isEmpty
+        let unjournaled = crashed.filter { $0.files.journal?.isLost == true }
+        let isQuiet = promised.isEmpty && !hasOtherDirectories && crashed.isEmpty
         for replica in isQuiet ? [] : replicas.all {
             let key = PartitionKey(replica)
             guard let partition = image.topics[key.topic]?.partition(key.partition) else {
                 continue
             }
-            if let end = promised.offsets[replica.partition], replica.isShorter(than: end) {
+            let hasLostFolder: Bool = crashed.contains {
+                $0.files === replica.files && $0.hasLostFolder(of: replica.partition)
+            }
+            // If the folder is brought back, it lacks what the journal had.
+            if hasLostFolder, case .damaged? = replica.failure {
+                promised[replica.partition] = Self.unknownEnd
+            }
+            if let end = promised[replica.partition], replica.isShorter(than: end) {
                 report.shortened.insert(key)
             }
             let isUnsynced =
@@ -57,14 +92,19 @@ final class LossNotes: Sendable {
                 || unjournaled.contains { $0.files === replica.files } && replica.isInUse
             // The replica may have been in a directory that is gone, before the controller learned its location.
             let mayLackLog =
-                hasOtherDirectories && partition.directory(on: node) == .unassignedDirectory
-                && !replica.isInUse
+                (hasOtherDirectories && partition.directory(on: node) == .unassignedDirectory
+                    || hasLostFolder) && !replica.isInUse
             let mayLackEntries =
                 replica.files?.journal?.damage?.unsure.contains("\(replica.partition)") == true
             if mayLackTail || mayLackLog || mayLackEntries { report.doubtful.insert(key) }
+            if report.shortened.contains(key) || report.doubtful.contains(key) {
+                incomplete.append(replica.partition)
+            }
         }
-        state.withLock { [report] in $0 = State(report: report, promised: promised) }
-        store(promised.offsets.merging(damage(in: replicas), uniquingKeysWith: max))
+        state.withLock { [report, incomplete] in
+            $0 = State(report: report, promised: stored, incomplete: incomplete.sorted())
+        }
+        store(promised.merging(damage(in: replicas), uniquingKeysWith: max))
     }
 
     /// Clears the loss report once the controller has received it and the broker is serving.
@@ -133,10 +173,10 @@ final class LossNotes: Sendable {
 }
 
 extension HostedDirectory {
-    /// Whether somebody has deleted the journal that a crash had left.
-    fileprivate var hasLostJournal: Bool {
-        (try? MetaProperties.load(from: files.disk))?.hasJournal == true
-            && !Journal.exists(on: files.disk)
+    /// Whether the journal had entries for a folder that is in no data directory, and was not deleted with its topic.
+    fileprivate func hasLostFolder(of partition: TopicPartition) -> Bool {
+        files.journal?.moved.homeless.contains(partition.description) == true
+            && !retired.deletedStems.contains(RetiredName.stem(of: partition))
     }
 }
 

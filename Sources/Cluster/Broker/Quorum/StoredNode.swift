@@ -84,4 +84,7 @@ package struct StoredNode {
         reconciler.openAll(of: image, threads: 1)
         return replicas.all
     }
+
+    /// The logs that ``openReplicas()`` has found to lack committed records, or to be in doubt.
+    package var incompleteLogs: [TopicPartition] { storage.losses.incomplete }
 }

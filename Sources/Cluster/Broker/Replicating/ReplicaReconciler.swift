@@ -276,7 +276,8 @@ final class ReplicaReconciler: Sendable {
     func openAll(of image: MetadataImage, threads: Int) {
         let configurations = TopicConfigurations(image, on: node, given: given)
         var work: [OpeningWork] = []
-        let assigner = DirectoryAssigner(in: storage)
+        let assigner = DirectoryAssigner(
+            in: storage, registered: image.brokers[node]?.directories ?? [])
         messages.makeRoom(forMessagesOf: configurations.common.maxMessageBytes)
         for topic in image.topics.all.sorted(by: { $0.id < $1.id }) {
             let configuration = configurations[topic]
@@ -294,6 +295,8 @@ final class ReplicaReconciler: Sendable {
         }
         // A node in the place of Kafka begins empty on purpose.
         if KafkaSuccession(of: node, in: image) == nil { assigner.report(to: brokerLog) }
+        // A log that is opened drops its key, and with it the sign that it may be incomplete.
+        storage.losses.note(assigner.incomplete, reached: LossNotes.unknownEnd)
         let threads = loadThreads(given: threads, logs: work.count)
         ThreadGroup.forEach(work.count, threads: threads, name: "strom-load") {
             [self, work] index in

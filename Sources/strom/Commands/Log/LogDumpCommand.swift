@@ -51,13 +51,7 @@ struct LogDumpCommand: ParsableCommand {
     private func dump(_ path: FilePath) throws -> Int {
         let place = try DumpTarget(path)
         let dump = LogDump(of: PosixDisk(root: place.root), includesRecords: !noRecords)
-        if [place.root, "\(place.root)/.."].contains(where: {
-            Journal.exists(on: PosixDisk(root: $0))
-        }) {
-            Notice.print(
-                "the data directory has a journal; after a power loss, segments lack its records until the broker has started"
-            )
-        }
+        for line in JournalNotices.lines(for: place) { Notice.print(line) }
         var output = ByteOutput()
         var isMetadata: Bool = false
         var folder: Substring = ""
