@@ -67,7 +67,8 @@ package struct LogDamage: Equatable, Sendable, CustomStringConvertible {
     /// A sentence for the operator.
     package var description: String {
         "\(file) is damaged at byte \(position): it has no readable batch for offset \(offset), but the "
-            + "log reached offset \(promised); the log is out of service, and nothing was deleted"
+            + "log reached offset \(promised); the log is out of service, and nothing was deleted; "
+            + "if no other replica has the records, strom log truncate cuts it off there"
     }
 }
 

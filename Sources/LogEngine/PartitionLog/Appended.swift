@@ -43,6 +43,8 @@ package struct RecoveryPlan: Equatable, Sendable {
     package var logStart: Offset
     /// Where a log without files begins: the records before are in the object store.
     package var startIfEmpty = Offset.zero
+    /// Whether the log may lack what its journal has had.
+    var ignoresJournal: Bool = false
 
     package init(
         isClean: Bool = false, recoveryPoint: Offset = .zero, promised: Offset = .zero,

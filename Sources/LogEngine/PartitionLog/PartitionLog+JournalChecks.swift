@@ -10,7 +10,7 @@ extension PartitionLog {
     func runJournalChecks(in found: LogFiles, _ plan: RecoveryPlan) throws(LogError) {
         let checks = found.journalChecks
         let doubted = plan.isClean || link.key == nil ? 0 : journal?.doubtedBytes ?? 0
-        guard !checks.isEmpty || doubted > 0 else { return }
+        guard !plan.ignoresJournal, !checks.isEmpty || doubted > 0 else { return }
         // The segments before this one were synced by themselves.
         let last = found.segments.last { $0 < plan.recoveryPoint }
         var hole: LogDamage?
@@ -47,7 +47,7 @@ extension PartitionLog {
     ///
     /// Everything up to that entry was durable, so this cannot be a torn tail.
     func checkEndAgainstJournal(_ plan: RecoveryPlan) throws(LogError) {
-        guard let journaled = link.segment, let segment = active,
+        guard !plan.ignoresJournal, let journaled = link.segment, let segment = active,
             segment.baseOffset == journaled.baseOffset, segment.size < journaled.size
         else { return }
         do throws(Errno) {

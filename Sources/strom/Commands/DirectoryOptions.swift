@@ -23,14 +23,17 @@ struct DirectoryOptions: ParsableArguments {
         help: ArgumentHelp("A default of the broker.", valueName: "key=value", visibility: .hidden))
     var defaults: [KeyValue] = []
 
-    /// The absolute paths, each once; the first is the one that should have the metadata log.
-    func paths() throws(Failure) -> [String] {
+    /// The same as options of `strom serve`.
+    var serveOptions: ServeOptions {
         var options = ServeOptions()
         options.configFile = config
         options.dataDirectory = dataDir
         options.defaults = defaults
-        return try Self.paths(options)
+        return options
     }
+
+    /// The absolute paths, each once; the first is the one that should have the metadata log.
+    func paths() throws(Failure) -> [String] { try Self.paths(serveOptions) }
 
     /// Returns the absolute data directories for the options of `strom serve`, without duplicates.
     static func paths(_ options: ServeOptions) throws(Failure) -> [String] {

@@ -46,7 +46,9 @@ struct LogCheckCommand: ParsableCommand {
         guard trial.problems.isEmpty else {
             throw Failure(
                 "\(Count.of(trial.problems.count, "partition")) cannot be used",
-                advice: "docs/how-to/data-directories.md, A damaged partition, says what to do.")
+                advice:
+                    "`strom log truncate TOPIC:PARTITION` cuts a damaged one off before the damage."
+            )
         }
     }
 }

@@ -4,6 +4,6 @@ internal import ArgumentParser
 struct LogCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "log",
-        abstract: "Show or check the files of a data directory.",
-        subcommands: [LogDumpCommand.self, LogCheckCommand.self])
+        abstract: "Show, check or repair the files of a data directory.",
+        subcommands: [LogDumpCommand.self, LogCheckCommand.self, LogTruncateCommand.self])
 }
