@@ -1,7 +1,7 @@
 import Bytes
 import Configuration
 import EventLoop
-import KafkaProtocol
+package import KafkaProtocol
 package import LogEngine
 package import Syscalls
 
@@ -17,6 +17,15 @@ extension Replica {
         let startOffset: Offset
         /// How far the log was compacted then.
         let cleanedTo: Offset?
+        /// The size of the copy at its last checkpoint.
+        var checkpointedSize: Int = 0
+
+        /// Checkpoints come at doubling sizes, and then after so many bytes; a start reads what follows the last one.
+        private static let checkpointBytes: Int = 64 << 20
+
+        var needsCheckpoint: Bool {
+            log.size - checkpointedSize > min(checkpointedSize, Self.checkpointBytes)
+        }
     }
 
     /// How far a copy is.
@@ -59,6 +68,59 @@ extension Replica {
                 truncations: truncations, startOffset: view.startOffset, cleanedTo: state.cleanedTo)
             state.copy?.log.purge = log.purge
         }
+    }
+
+    /// Takes up the copy that an earlier process has left, before the replica is used; it is sound up to `recoveryPoint`.
+    ///
+    /// Two logs that have the same batch at an offset agree before it, but for what compaction has removed.
+    ///
+    /// - Returns: false if the copy is not a beginning of the log.
+    package func resumeCopy(in files: OpenFiles, recoveryPoint: Offset, now: Timestamp) -> Bool {
+        state.withLock { state in
+            guard state.isOnline, state.copy == nil, let log = state.log,
+                let copy = try? PartitionLog(
+                    opening: partition.description, in: files, topicID: topicID,
+                    configuration: state.configuration,
+                    recovery: RecoveryPlan(recoveryPoint: recoveryPoint, promised: recoveryPoint),
+                    now: now)
+            else { return false }
+            let last: Offset = copy.endOffset.advanced(by: -1)
+            guard copy.startOffset <= log.startOffset,
+                let header = try? copy.view().headerBytes(at: last),
+                header == (try? log.view().headerBytes(at: last))
+            else {
+                copy.abandon()
+                return false
+            }
+            state.copy = Copy(
+                log: copy, files: files, truncations: log.truncations, startOffset: log.startOffset,
+                cleanedTo: nil, checkpointedSize: copy.size)
+            return true
+        }
+    }
+
+    /// Whether the log has a copy in the directory with these files.
+    package func hasCopy(in files: OpenFiles) -> Bool {
+        state.withLock { $0.copy?.files === files }
+    }
+
+    /// Makes the copy durable with its indexes, if it has grown enough, so that a start need not read it again.
+    ///
+    /// `store` writes the checkpoint and then its recovery point.
+    package func checkpointCopy(
+        on disk: any Disk, store: (LogCheckpoint) throws(LogError) -> Void
+    ) throws(LogError) {
+        let isDue: Bool = try state.withLock { state throws(LogError) in
+            guard let copy = state.copy, copy.needsCheckpoint else { return false }
+            state.copy?.checkpointedSize = copy.log.size
+            try copy.log.storeMarks()
+            return true
+        }
+        guard isDue else { return }
+        try syncCopy(on: disk)
+        guard let checkpoint = state.withLock({ $0.copy?.log.takeCheckpoint() }) else { return }
+        try store(checkpoint)
+        state.withLock { $0.copy?.log.checkpointed(checkpoint) }
     }
 
     /// Copies the next batches.
@@ -150,17 +212,21 @@ extension LogView {
     /// Where the first batch begins; nil if there is none.
     fileprivate var firstBatchOffset: Offset? {
         get throws(LogError) {
-            guard startOffset < endOffset,
-                let slice = try read(
-                    from: startOffset, upTo: endOffset, maxBytes: 1, wholeFirstBatch: true)
-            else { return nil }
-            do throws(Errno) {
-                let count = RecordBatchHeader.byteCount
-                let bytes = try slice.file.bytes(in: slice.offset..<slice.offset + count)
-                return unsafe RecordBatchHeader(bytes.span.bytes)?.baseOffset
-            } catch {
-                throw .disk(error)
-            }
+            guard let bytes = try headerBytes(at: startOffset) else { return nil }
+            return unsafe RecordBatchHeader(bytes.span.bytes)?.baseOffset
+        }
+    }
+
+    /// The header of the batch with an offset, or else of the next one; nil outside the log.
+    fileprivate func headerBytes(at offset: Offset) throws(LogError) -> [UInt8]? {
+        guard startOffset <= offset, offset < endOffset,
+            let slice = try read(from: offset, upTo: endOffset, maxBytes: 1, wholeFirstBatch: true)
+        else { return nil }
+        do throws(Errno) {
+            let count: Int = RecordBatchHeader.byteCount
+            return try slice.file.bytes(in: slice.offset..<slice.offset + count)
+        } catch {
+            throw .disk(error)
         }
     }
 

@@ -1,4 +1,4 @@
-import KafkaProtocol
+package import KafkaProtocol
 import Syscalls
 
 // MARK: - Group commit
@@ -118,7 +118,8 @@ package struct LogCheckpoint: Sendable {
     let disk: any Disk
     let directory: String
     let generation: Int
-    let recoveryPoint: Offset
+    /// All before it is durable with its indexes, once the checkpoint is written.
+    package let recoveryPoint: Offset
     /// How many bytes the log had been given at this recovery point, or the one before where that is not known.
     let appendedByteCount: Int
     /// What the recovery point was before, and where the segment begins that holds it: the next start

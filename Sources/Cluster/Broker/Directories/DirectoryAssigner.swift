@@ -19,6 +19,8 @@ final class DirectoryAssigner {
 
     /// The replicas that stay offline, by reason.
     private var offline: [ReplicaLocation.Reason: [TopicPartition]] = [:]
+    /// Where replicas were moving to when the process ended.
+    private(set) var interruptedMoves: [TopicPartition: HostedDirectory] = [:]
     private let movedFolders: MovedFolders
     /// The replicas whose folders were moved away from a journal that is gone.
     private(set) var incomplete: [TopicPartition] = []
@@ -43,9 +45,9 @@ final class DirectoryAssigner {
 
     /// Cleans up after an interrupted move between directories, and returns where the partition's logs are afterwards.
     ///
-    /// A complete copy becomes the log if the original is not found. Any other copy is discarded, unless the original
-    /// may be in an unusable directory. Such a copy is kept, and its directory is not chosen: the metadata may already
-    /// name that directory, but the copy can lack records.
+    /// A complete copy becomes the log if the original is not found. An incomplete one beside its original stays for
+    /// the move to go on. Any other copy is discarded, unless the original may be in an unusable directory. The directory
+    /// of a copy that stays is not chosen: the metadata may already name that directory, but the copy can lack records.
     private func sortOutCopies(of name: TopicPartition, assigned: Uuid, known: Int?)
         -> ReplicaLocation.Evidence
     {
@@ -62,9 +64,13 @@ final class DirectoryAssigner {
             }
             let mayBeElsewhere =
                 evidence.found.isEmpty && evidence.hasUnusable && assigned != .lostDirectory
-            let isDiscarded = !mayBeElsewhere && (try? directory.copies.discard(name)) != nil
-            if isDiscarded, stage == .future || all.contains(number) {
-                storage.noteInterruptedMove(of: name, to: directory)
+            let goesOn: Bool =
+                stage == .future && all.contains(number) && evidence.found.count == 1
+                && interruptedMoves[name] == nil
+            let isDiscarded =
+                !mayBeElsewhere && !goesOn && (try? directory.copies.discard(name)) != nil
+            if goesOn || isDiscarded && (stage == .future || all.contains(number)) {
+                interruptedMoves[name] = interruptedMoves[name] ?? directory
             }
             if evidence.known == number, !isDiscarded || all.contains(number) {
                 evidence.known = nil

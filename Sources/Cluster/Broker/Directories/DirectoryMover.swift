@@ -38,6 +38,8 @@ package final class DirectoryMover: Sendable {
     ///
     /// - Returns: ``ErrorCode/none``, or why it cannot move.
     package func move(_ replica: Replica, to path: String) -> ErrorCode {
+        // This request is newer than any that a restart has interrupted.
+        resumeMoves()
         guard !core.storage.unusable.contains(path) else { return .kafkaStorageError }
         let target = core.storage.directories.first { $0.takesPartitions && $0.path == path }
         guard let target else { return .logDirNotFound }
@@ -69,6 +71,7 @@ package final class DirectoryMover: Sendable {
     package func copyMoving(now: Timestamp, progress: (Int) -> Void = { _ in }) -> Bool {
         for move in moving.withLock({ $0.all(in: .waiting) }) {
             if move.isCancelled || !move.target.isOnline {
+                dropResumedCopy(of: move.replica, in: move.target)
                 forget(move)
             } else {
                 begin(move, now: now)
@@ -81,6 +84,10 @@ package final class DirectoryMover: Sendable {
                 if let failure = move.target.failure { throw .disk(failure.error) }
                 let count = try move.replica.copyNext(now: now)
                 progress(count)
+                try move.replica.checkpointCopy(on: move.target.files.disk) {
+                    checkpoint throws(LogError) in
+                    try move.target.copies.store(checkpoint, of: move.replica.partition)
+                }
                 if count > Self.shortRemainder { hasMore = true } else { try announce(move) }
             } catch {
                 end(move, because: error, now: now)
@@ -97,13 +104,18 @@ package final class DirectoryMover: Sendable {
         // Compaction would remove records that the copy has, and the marks of their deletion.
         guard cleaner.pause(partition) else { return }
         do throws(LogError) {
-            try move.replica.beginCopy(in: move.target.files, now: now) { () throws(Errno) in
-                try move.target.copies.begin(partition, of: move.replica.topicID)
+            if !move.replica.hasCopy(in: move.target.files) {
+                try move.replica.beginCopy(in: move.target.files, now: now) { () throws(Errno) in
+                    try move.target.copies.begin(partition, of: move.replica.topicID)
+                }
             }
             moving.withLock { $0.set(.copying, of: move) }
             core.brokerLog.log.info(
                 "moving a partition to another data directory",
-                ["partition": "\(partition)", "directory": move.target.path])
+                [
+                    "partition": "\(partition)", "directory": move.target.path,
+                    "copied": "\(move.replica.copyStatus?.byteCount ?? 0)",
+                ])
         } catch {
             end(move, because: error, now: now)
         }
@@ -128,7 +140,7 @@ package final class DirectoryMover: Sendable {
     var tasks: [PeriodicTask] {
         [
             PeriodicTask { [self] round in
-                resumeMoves()
+                if core.isServing { resumeMoves() }
                 for move in moving.withLock({ $0.all(in: .ready) }) {
                     complete(move, now: round.wallTime)
                 }
@@ -136,16 +148,18 @@ package final class DirectoryMover: Sendable {
         ]
     }
 
-    /// Begins the moves again that the end of the process has interrupted.
+    /// Goes on with the moves that the end of the process has interrupted.
     private func resumeMoves() {
-        guard core.isServing else { return }
-        let image = core.image
-        for (partition, directory) in core.storage.takeInterruptedMoves() {
-            guard let topic = image.topics[partition.topic],
-                let replica = core.replica(of: topic.id, partition.partition.rawValue)
-            else { continue }
-            _ = move(replica, to: directory.path)
+        for (replica, directory) in core.storage.takeInterruptedMoves()
+        where move(replica, to: directory.path) != .none {
+            dropResumedCopy(of: replica, in: directory)
         }
+    }
+
+    /// Gives up the copy that a start has taken up, if there is one.
+    private func dropResumedCopy(of replica: Replica, in directory: HostedDirectory) {
+        guard replica.hasCopy(in: directory.files) else { return }
+        replica.dropCopy { try? directory.copies.discard(replica.partition) }
     }
 
     private func complete(_ move: ReplicaMoves.Move, now: Timestamp) {

@@ -1,18 +1,21 @@
 import Bytes
 import ClusterReplication
+import KafkaProtocol
 import LogEngine
 import Syscalls
 
 /// Tracks the copies of logs that are moving into this data directory from another one (KIP-113).
 ///
-/// A copy has the name of its partition. An empty directory beside it is its marker: `NAME.ID-future` while the copy is
+/// A copy has the name of its partition. A directory beside it is its marker: `NAME.ID-future` while the copy is
 /// incomplete, then `NAME.ID-moved`. The marker is created before the copy and removed after it, and no other log of
-/// that name is opened here meanwhile.
+/// that name is opened here meanwhile. The marker holds only the copy's recovery point.
 final class MarkedCopies: Sendable {
     private let disk: any Disk
     private let retired: RetiredDirectories
     /// The names of the markers, by the stems of their partitions.
     private let markers = Lock<[String: [String]]>([:])
+
+    private static let pointName: String = "recovery-point"
 
     init(on disk: any Disk, _ retired: RetiredDirectories) {
         self.disk = disk
@@ -45,6 +48,30 @@ final class MarkedCopies: Sendable {
         try disk.removeTree(partition.description)
         try disk.makeDirectory(marker)
         try disk.syncDirectory("")
+    }
+
+    /// Writes a checkpoint of a copy, unless the copy was discarded and its name may be another log's.
+    func store(_ checkpoint: LogCheckpoint, of partition: TopicPartition) throws(LogError) {
+        try markers.withLock { markers throws(LogError) in
+            guard let marker = markers[RetiredName.stem(of: partition)]?.first else {
+                throw .outOfService
+            }
+            try checkpoint.write()
+            let text: [UInt8] = OffsetCheckpoint([partition: checkpoint.recoveryPoint]).text
+            do throws(Errno) {
+                try CheckpointFile.replace("\(marker)/\(Self.pointName)", with: text, on: disk)
+            } catch {
+                throw LogError(writing: error)
+            }
+        }
+    }
+
+    /// Up to where the copy of a partition is known to be sound.
+    func recoveryPoint(of partition: TopicPartition) -> Offset {
+        guard let marker = markers.withLock({ $0[RetiredName.stem(of: partition)]?.first }),
+            let text = try? CheckpointFile.read("\(marker)/\(Self.pointName)", on: disk)
+        else { return .zero }
+        return OffsetCheckpoint(text: text)?.offsets[partition] ?? .zero
     }
 
     /// Marks a copy as complete: it counts from now on if the other directory has no log.

@@ -21,7 +21,7 @@ final class NodeStorage: Sendable {
     let losses: LossNotes
     /// Why the broker cannot go on with the directories that are left.
     let failure = Lock<ClusterError?>(nil)
-    private let interruptedMoves = Lock<[(TopicPartition, HostedDirectory)]>([])
+    private let interruptedMoves = Lock<[(Replica, HostedDirectory)]>([])
     private let brokerLog: BrokerLog
 
     init(
@@ -57,12 +57,21 @@ final class NodeStorage: Sendable {
             ? replicas : replicas.filter { $0.files === directory.files }
     }
 
-    /// Notes that a replica was moving to a directory when the process ended.
-    func noteInterruptedMove(of partition: TopicPartition, to directory: HostedDirectory) {
-        interruptedMoves.withLock { $0.append((partition, directory)) }
+    /// Notes that a replica was moving to a directory when the process ended, and takes up its copy if that is of use.
+    func noteInterruptedMove(of replica: Replica, to directory: HostedDirectory, now: Timestamp) {
+        let partition: TopicPartition = replica.partition
+        if directory.copies.stage(of: partition) != nil,
+            !replica.resumeCopy(
+                in: directory.files, recoveryPoint: directory.copies.recoveryPoint(of: partition),
+                now: now)
+        {
+            // What the disk refuses stays marked as a copy.
+            try? directory.copies.discard(partition)
+        }
+        interruptedMoves.withLock { $0.append((replica, directory)) }
     }
 
-    func takeInterruptedMoves() -> [(TopicPartition, HostedDirectory)] {
+    func takeInterruptedMoves() -> [(Replica, HostedDirectory)] {
         interruptedMoves.withLock { moves in
             guard !moves.isEmpty else { return [] }
             defer { moves = [] }

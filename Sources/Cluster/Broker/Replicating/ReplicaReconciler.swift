@@ -289,7 +289,8 @@ final class ReplicaReconciler: Sendable {
                 work.append(
                     OpeningWork(
                         topic: topic, partition: name, configuration: configuration,
-                        directory: assigner.directory(for: name, of: topic.id, partition, on: node))
+                        directory: assigner.directory(for: name, of: topic.id, partition, on: node),
+                        target: assigner.interruptedMoves[name])
                 )
             }
         }
@@ -317,6 +318,8 @@ final class ReplicaReconciler: Sendable {
         let configuration: TopicConfiguration
         /// Nil if the replica is offline.
         let directory: HostedDirectory?
+        /// Where it was moving to.
+        let target: HostedDirectory?
     }
 
     private func open(_ work: OpeningWork, in image: MetadataImage) {
@@ -330,6 +333,9 @@ final class ReplicaReconciler: Sendable {
             startIfEmpty: work.topic.startOfLostLog(work.partition.partition.rawValue, on: node),
             now: wallClock.withLock { $0 })
         if storage.abandonedHistory.isPending { replica.isOfAbandonedHistory = replica.isInUse }
+        if let target = work.target {
+            storage.noteInterruptedMove(of: replica, to: target, now: wallClock.withLock { $0 })
+        }
         prepare(replica, work.configuration, in: image)
         add(replica)
     }
