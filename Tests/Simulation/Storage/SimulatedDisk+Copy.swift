@@ -20,4 +20,23 @@ extension SimulatedDisk {
         for directory in directories { try copy.syncDirectory(directory) }
         return copy
     }
+
+    /// Copies a folder without subfolders to another disk; durable on return.
+    package func copy(_ folder: String, to other: SimulatedDisk) throws(Errno) {
+        try other.makeDirectory(folder)
+        for entry in try list(folder) {
+            let path = "\(folder)/\(entry.name)"
+            let file = try other.open(path, .create)
+            try file.write(try open(path, .read).bytes(), at: 0)
+            try file.sync()
+        }
+        for directory in [folder, ""] { try other.syncDirectory(directory) }
+    }
+
+    /// The same, and removes it here.
+    package func move(_ folder: String, to other: SimulatedDisk) throws(Errno) {
+        try copy(folder, to: other)
+        try removeTree(folder)
+        try syncDirectory("")
+    }
 }

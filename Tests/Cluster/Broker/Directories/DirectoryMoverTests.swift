@@ -68,6 +68,54 @@ import Testing
         #expect(try world.broker.values(in: world.broker.replica("t")) == (0..<5).map { "\($0)" })
     }
 
+    /// A broker that has copied a part of a partition, and the values of that.
+    private func halfMoved() throws -> (World, values: [String], target: String) {
+        let values = (0..<5).map { String(repeating: "\($0)", count: 400_000) }
+        let (world, replica, target) = try world(values)
+        _ = world.broker.broker.mover.move(replica, to: target)
+        #expect(world.broker.broker.mover.copyMoving(now: world.broker.now))
+        return (world, values, target)
+    }
+
+    @Test(arguments: [CrashKind.kill, .powerLoss])
+    func `a move goes on after a restart, and does not write its copy again`(kind: CrashKind) throws
+    {
+        let (world, values, target) = try halfMoved()
+        let copied = try #require(world.broker.replica("t").copyStatus?.byteCount)
+        disk(target, of: world).refuse(
+            Refusal(of: [.write], with: .inputOutput, suffix: "t-0/00000000000000000000.log"))
+        try world.crash(kind)
+        #expect(try world.broker.replica("t").copyStatus?.byteCount == copied)
+        disk(target, of: world).heal()
+        world.finishMoves()
+        try world.crash(.powerLoss)
+        #expect(world.paths(of: "t") == [0: target])
+        let isWhole = try BrokerWorld.allValues(in: world.broker.replica("t")) == values
+        #expect(isWhole)
+    }
+
+    @Test func `a copy with other records than its log begins anew after a restart`() throws {
+        let (world, replica, target) = try world(["a"])
+        let segment = "t-0/00000000000000000000.log"
+        announce(replica, to: target, in: world)
+        // The leader epoch of its batch, which no checksum covers.
+        disk(target, of: world).corrupt(segment) { $0[15] ^= 1 }
+        try world.crash(.kill)
+        #expect(try world.broker.replica("t").copyStatus == nil)
+        world.finishMoves()
+        #expect(world.paths(of: "t") == [0: target])
+    }
+
+    @Test func `a move that a restart has interrupted can be taken back`() throws {
+        let (world, _, target) = try halfMoved()
+        let source = try #require(world.paths(of: "t")[0])
+        try world.crash(.kill)
+        #expect(try world.broker.broker.mover.move(world.broker.replica("t"), to: source) == .none)
+        world.finishMoves()
+        #expect(world.paths(of: "t") == [0: source])
+        #expect(try disk(target, of: world).list("").allSatisfy { !$0.name.hasPrefix("t-0") })
+    }
+
     @Test func `a move can be taken back, and needs a directory that is there`() throws {
         let (world, replica, target) = try world(["a"])
         let source = try #require(world.paths(of: "t")[0])

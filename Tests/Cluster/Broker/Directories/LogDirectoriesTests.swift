@@ -19,9 +19,11 @@ import Testing
         private var milliseconds: Int64 = 0
         private static let id = Uuid(high: 7, low: 8)
 
-        init() throws {
+        init(equip: @escaping (inout BrokerEnvironment) -> Void = { _ in }) throws {
             broker = try BrokerWorld(others: [Self.environment(second)]) {
                 $0.dataDirectories = ["/first", "/second"]
+            } equip: {
+                equip(&$0)
             }
         }
 

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import ClusterMetadata
+internal import LogEngine
 internal import SimulationCore
 internal import StorageSimulation
 internal import Syscalls
@@ -23,6 +24,31 @@ extension Operator {
         world.checkers.records.forgetDisk(of: node.index)
         try start(node)
         try riskFaults()
+    }
+
+    /// Moves folders between the disks of a node that has crashed, among them the only replica of a table.
+    func moveFoldersAfterCrash() throws {
+        let (writer, holders) = try beginTable(copies: 1)
+        let node = holders[0]
+        crash(node, random.pick([.kill, .kill, .powerLoss]))
+        for disk in node.disks {
+            disk.restart()
+            disk.disarm()
+            disk.heal()
+        }
+        let folders = try node.disks.map { try $0.list("").map(\.name) }
+        for (source, names) in folders.enumerated() {
+            for name in names where !folders[1 - source].contains(name) {
+                guard let topic = TopicPartition(directoryName: name)?.topic,
+                    topic != "__cluster_metadata", topic == writer.topic.name || random.happens(0.5)
+                else { continue }
+                world.note("\(name) of \(node.name) is moved to its other disk")
+                try node.disks[source].move(name, to: node.disks[1 - source])
+            }
+        }
+        try start(node)
+        try riskFaults()
+        try finish(writer)
     }
 
     /// The second disk of a node fails, and is repaired or replaced later.

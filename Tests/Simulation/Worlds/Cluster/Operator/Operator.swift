@@ -11,7 +11,7 @@ internal import Syscalls
 /// - `Operator+Machines`: stopping and starting
 /// - `Operator+Restarts`: rolling restarts, power cuts, new addresses, long absences, clones
 /// - `Operator+Disks`: new disks, backups, damaged logs, the loss of a last copy
-/// - `Operator+Directories`: directories that are missing, fail or hang
+/// - `Operator+Directories`: directories that are missing, fail or hang, and folders that are moved
 /// - `Operator+Growth`: new nodes, drains, removals
 final class Operator {
     enum Procedure: CaseIterable {
@@ -61,6 +61,7 @@ final class Operator {
     }
 
     private func perform(_ procedure: Procedure) throws {
+        if procedure.needsSeveralDirectories, world.journal != nil { try moveFoldersAfterCrash() }
         switch procedure {
         case .rollingRestart: try restartInTurn()
         case .powerCut: try survivePowerCut()
