@@ -47,23 +47,13 @@ extension LogView {
         return nil
     }
 
-    /// The first record with the largest timestamp (F-18).
+    /// The first record with the largest timestamp of those before `end` (F-18); nil where there is none.
     ///
+    /// The index of a segment also counts records that were deleted, and batches that compaction has emptied.
     /// For `limit` and `memory` see ``offset(atOrAfter:upTo:expandingTo:taking:)``.
-    ///
-    /// - Returns: nil where there is none, or it does not lie before `end`.
     package func offsetOfMaxTimestamp(
         upTo end: Offset, expandingTo limit: Int = Decompression.maxExpandedBytes,
         taking memory: Decompression.Memory = { _ in }
-    ) throws(LogError) -> TimedOffset? {
-        try latestRecord(before: endOffset, limit, memory).flatMap { $0.offset < end ? $0 : nil }
-    }
-
-    /// The first record with the largest timestamp of those before `end`.
-    ///
-    /// The index of a segment also counts records that were deleted, and batches that compaction has emptied.
-    package func latestRecord(
-        before end: Offset, _ limit: Int, _ memory: Decompression.Memory
     ) throws(LogError) -> TimedOffset? {
         var bounds: [(segment: SegmentReader, timestamp: Int64)] = []
         for segment in segments(after: startOffset) where segment.baseOffset < end {
@@ -91,7 +81,13 @@ extension LogView {
         of segment: SegmentReader, before end: Offset, _ limit: Int, _ memory: Decompression.Memory
     ) throws(LogError) -> Int64 {
         var largest: Int64 = -1
-        let start = max(startOffset, segment.baseOffset)
+        var start = max(startOffset, segment.baseOffset)
+        // The batch that a row of the time index names beats all before it, unless it has lost records.
+        if let (named, _) = try segment.batch(at: segment.offset(before: .max, below: end)),
+            named.recordCount > 0, named.baseOffset >= start, named.nextOffset <= end
+        {
+            start = named.baseOffset
+        }
         try forEachBatch(of: segment, from: start) { header, position throws(LogError) in
             guard header.baseOffset < end else { return false }
             guard header.recordCount > 0, header.maxTimestamp > largest else { return true }

@@ -100,10 +100,11 @@ package struct SegmentReader {
 
     /// An offset before which there is no record with `timestamp` or a larger one.
     ///
-    /// A row that does not name a batch with its time is passed over for the one before it.
-    func offset(before timestamp: Int64) throws(LogError) -> Offset {
+    /// A row that does not name a batch with its time is passed over for the one before it, and so are the rows from
+    /// `end` on.
+    func offset(before timestamp: Int64, below end: Offset? = nil) throws(LogError) -> Offset {
         do throws(Errno) {
-            var bound = Int64.max
+            var bound: Int64 = end.map { Int64(baseOffset.distance(to: $0)) } ?? .max
             while let row = try timeRow(where: {
                 Int64($0.relativeOffset) < bound && $0.timestamp < timestamp
             }) {

@@ -105,7 +105,8 @@ extension TieredLog {
         if let known = tier.latestRecords.withLock({ $0[key] }) { return known }
         let found = try search(place, from: offsets.lowerBound, for: reader) {
             view throws(LogError) in
-            try view.latestRecord(before: offsets.upperBound, limit, memory)
+            try view.offsetOfMaxTimestamp(
+                upTo: offsets.upperBound, expandingTo: limit, taking: memory)
         }
         tier.latestRecords.withLock { known in
             if known.count >= Tier.maxLatestRecords { known = [:] }
