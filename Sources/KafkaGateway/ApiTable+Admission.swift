@@ -2,7 +2,7 @@ import Authorization
 import ClusterBroker
 import ClusterMetadata
 import Configuration
-import KafkaProtocol
+package import KafkaProtocol
 import Security
 import Syscalls
 
@@ -16,6 +16,13 @@ extension ApiTable.Row {
         if key == .locateNodes { return loop.servesQuorum(on: connection) }
         return isForBrokers
             || loop.broker.configuration.roles.isController && loop.servesQuorum(on: connection)
+    }
+}
+
+extension ApiTable {
+    /// Whether a waiting request may depend on what the cluster decides; the others serve nodes and their operators.
+    package func waitsForCluster(_ key: ApiKey) -> Bool {
+        key == .envelope || row(key)?.isForNodes == false
     }
 }
 

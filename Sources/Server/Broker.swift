@@ -74,6 +74,7 @@ package struct Broker {
         descriptors.follow(gateway.connections)
         try starting { () throws(Errno) in try gateway.start() }
         self.gateway = gateway
+        broker.disks.whileStuck { gateway.releaseClients() }
         let pages = AdminPages(broker, gateway, directories.disks, version: Version.number)
         self.pages = pages
         diagnostics.offer { pages.metricsPieces() }

@@ -21,6 +21,14 @@ package final class ListeningSocket: Sendable {
         self.address = try socket.localAddress()
     }
 
+    /// Closes the connections that wait to be accepted, up to a limit; any thread may call it.
+    package func refuseCallers(atMost count: Int) {
+        for _ in 0..<count {
+            guard let (descriptor, _) = try? socket.accept() else { return }
+            _ = FileDescriptor(owning: descriptor)
+        }
+    }
+
     /// The socket under another descriptor, for a server that takes its connections by itself.
     package func duplicate() throws(Errno) -> FileDescriptor {
         try socket.descriptor.duplicate()

@@ -164,6 +164,11 @@ package struct Socket: ~Copyable, Sendable {
         _ = shutdown(descriptor.rawValue, Int32(SHUT_WR))
     }
 
+    /// Ends the connection for both sides, and leaves the descriptor open; any thread may call it.
+    package func disconnect() {
+        _ = shutdown(descriptor.rawValue, Int32(SHUT_RDWR))
+    }
+
     /// Reads what there is, at most so much as `buffer` holds.
     ///
     /// - Returns: the number of bytes, 0 where the other side sends no more, nil to wait.

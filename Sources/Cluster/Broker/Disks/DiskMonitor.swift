@@ -3,6 +3,7 @@ import ClusterController
 import ClusterMetadata
 import ClusterRaft
 import ClusterReplication
+import Configuration
 import KafkaProtocol
 import LogEngine
 import Raft
@@ -46,6 +47,19 @@ package final class DiskMonitor: Sendable {
 
     /// The path of each data directory that the start could use, and what keeps it from storing records.
     package var diskFaults: [(path: String, fault: DiskFault?)] { core.storage.disks.faults }
+
+    /// Whether the node cannot learn what the cluster decides, so that no request should wait for it.
+    package var isCutOff: Bool {
+        guard !core.configuration.roles.isBroker else { return core.pauseDetector.isWithdrawn }
+        return core.storage.disks.metadataFault == .hanging && !core.controller.isActive
+    }
+
+    /// Calls `observer` twice a second while a disk of a node of a cluster hangs, or the node answers no clients.
+    ///
+    /// The thread never waits for a disk, and `observer` must not either.
+    package func whileStuck(_ observer: @escaping @Sendable () -> Void) {
+        standby.whileStuck(observer)
+    }
 
     private func checkDisks(now: Instant) {
         // A broker with one disk and no other nodes has nothing better to do than to wait.

@@ -46,6 +46,9 @@ final class DiskWatch: Sendable {
     /// Why the directory with the metadata log cannot store records; nil if it can.
     var metadataFault: DiskFault? { state.withLock { $0[0].health.fault } }
 
+    /// Whether any directory hangs.
+    var isHanging: Bool { state.withLock { $0.contains { $0.health.fault == .hanging } } }
+
     /// The path of each directory, and its fault.
     var faults: [(path: String, fault: DiskFault?)] {
         zip(directories, state.withLock { $0 }).map { directory, watched in

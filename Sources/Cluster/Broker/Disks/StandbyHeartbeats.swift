@@ -13,16 +13,20 @@ import Syscalls
 /// needs the quorum waits, and so do the heartbeats. The others elect a controller, which would wait a whole session
 /// for this broker. So a voter has a timer and connections on a thread that takes no lock which a write holds. It
 /// cannot learn who leads, and tells all voters.
+///
+/// Every node of a cluster has the timer, because it also tells the gateway when clients may be waiting in vain.
 final class StandbyHeartbeats: Sendable {
     private let core: BrokerCore
     private let state: Lock<State> = Lock(State())
 
     private struct State {
-        /// Nil until the broker has been one of several voters.
+        /// Nil until the node has been part of a cluster.
         var network: (any PeerNetwork)?
         /// The other voters; none while this node has no vote.
         var voters: [(id: Int32, addresses: [PeerAddress])] = []
         var isStopped: Bool = false
+        /// See ``DiskMonitor/whileStuck(_:)``.
+        var observer: (@Sendable () -> Void)?
     }
 
     /// How often the disks are checked, which is small beside the five seconds after which a disk counts as hanging.
@@ -33,15 +37,20 @@ final class StandbyHeartbeats: Sendable {
         self.core = core
     }
 
-    /// Notes where the other voters are, after each commit; the first call that finds some starts the timer.
+    func whileStuck(_ observer: @escaping @Sendable () -> Void) {
+        state.withLock { $0.observer = observer }
+    }
+
+    /// Notes where the other voters are, after each commit; the first call in a cluster starts the timer.
     func followVoters() {
+        guard core.isClustered else { return }
         // A controller of Apache Kafka would ignore the report, and keep the broker's session alive.
-        guard core.configuration.roles.isBroker, !core.image.isMigrating else { return }
+        let reports: Bool = core.configuration.roles.isBroker && !core.image.isMigrating
         let node = core.nodeID
         let identity = core.member.identity
         let all = core.quorum.state.withLock { $0.node.voters.voters }
         let others = all.filter { $0.key.id.rawValue != node }
-        let voters = (others.count < all.count ? others : []).map { voter in
+        let voters = (reports && others.count < all.count ? others : []).map { voter in
             let addresses = identity.onListener(voter.endpoints).map {
                 PeerAddress(host: $0.host, port: $0.port)
             }
@@ -49,7 +58,7 @@ final class StandbyHeartbeats: Sendable {
         }
         let started = state.withLock { state -> (any PeerNetwork)? in
             state.voters = voters
-            guard !voters.isEmpty, state.network == nil, !state.isStopped else { return nil }
+            guard state.network == nil, !state.isStopped else { return nil }
             state.network = core.member.network("strom-\(node)") { [weak self] in self?.timeIsUp() }
             return state.network
         }
@@ -60,17 +69,19 @@ final class StandbyHeartbeats: Sendable {
     func stop() {
         let network = state.withLock { state in
             state.isStopped = true
+            state.observer = nil
             return state.network
         }
         network?.stop()
     }
 
     private func timeIsUp() {
-        let (network, voters) = state.withLock { ($0.network, $0.voters) }
+        let (network, voters, observer) = state.withLock { ($0.network, $0.voters, $0.observer) }
         let now = core.clock()
         network?.wake(at: now.advanced(byMilliseconds: Self.intervalMs))
         core.storage.disks.observe(at: now)
-        guard core.storage.disks.metadataFault == .hanging else { return }
+        if core.storage.disks.isHanging || core.pauseDetector.isWithdrawn { observer?() }
+        guard !voters.isEmpty, core.storage.disks.metadataFault == .hanging else { return }
         // The periodic tasks may wait for a replica whose write is blocked.
         core.member.later(withinMs: 0) { [weak core] in core?.handOverQuorum() }
         guard let heartbeat = core.member.overdueHeartbeat(at: now) else { return }

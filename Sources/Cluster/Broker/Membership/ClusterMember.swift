@@ -348,9 +348,12 @@ final class ClusterMember: Sendable {
             let now = clock()
             state.withLock { $0.answeredAt = now }
             noteOfflineReported(heartbeat.offlineLogDirs.count)
-            let isHanging = state.withLock { $0.disks }?.metadataFault == .hanging
-            if isHanging || quorum.isRefused(forMs: 0) {
-                note(missed: Offset(rawValue: response.metadataOffset))
+            let disks: DiskWatch? = state.withLock { $0.disks }
+            let committed: Offset = Offset(rawValue: response.metadataOffset)
+            if disks?.metadataFault == .hanging || quorum.isRefused(forMs: 0) {
+                note(missed: committed)
+            } else if disks?.isHanging == true {
+                changeLag { $0.note(committed: committed, besideHangingDirectoryAt: now) }
             }
             change { lifecycle, now in
                 lifecycle.answered(

@@ -143,6 +143,7 @@ enum ConnectionEnd: String {
     case size = "a request is too large"
     case file = "a log segment was shorter than expected"
     case disk = "records could not be written to the disk"
+    case cutOff = "this node cannot follow the cluster's metadata"
     case idle = "it was idle for too long"
     case memory = "other connections needed its memory"
     case place = "a connection from another address replaced it"

@@ -110,9 +110,34 @@ package final class Gateway: Sendable {
             let client = ClientSocket(
                 descriptor, peer: SocketAddress(ip: address, port: 0), listener: listener.name,
                 inside: (principal, listener.address))
-            inboxes[connections.admitInside(address)].arrivals.post(.connection(client))
+            let inbox: LoopMailboxes = inboxes[connections.admitInside(address)]
+            inbox.clients.add(client)
+            inbox.arrivals.post(.connection(client))
         }
     }
+
+    /// Ends the connections of clients that wait in vain, so that they turn to other brokers.
+    ///
+    /// It is called twice a second while a disk is stuck, and never waits. See ``LoopClients``.
+    package func releaseClients() {
+        for (plan, inbox) in zip(loops, inboxes) {
+            switch inbox.clients.probe() {
+            case .due: inbox.arrivals.post(.probe)
+            case .unread: break
+            case .blocked(let count):
+                for socket in plan.listeners.flatMap(\.sockets) {
+                    socket.refuseCallers(atMost: Self.maxRefusedCallers)
+                }
+                guard count > 0 else { continue }
+                plan.shared.log.warning(
+                    "a disk blocks an event loop; its connections are closed",
+                    ["loop": "\(plan.index)", "connections": "\(count)"])
+            }
+        }
+    }
+
+    /// Bounds the time of ``releaseClients()`` while clients reconnect in a loop.
+    private static let maxRefusedCallers: Int = 1000
 
     /// Tells the loops to stop accepting, answer what waits, and end; within a second.
     package func stop() {
@@ -125,10 +150,11 @@ package final class Gateway: Sendable {
     package func join() { threads.join() }
 }
 
-/// The mailboxes of a loop, which share one waker.
+/// What other threads reach of a loop: its mailboxes, which share one waker, and its sockets.
 struct LoopMailboxes: Sendable {
     let events: Mailbox<LoopEvent>
     let arrivals: Mailbox<GatewayEvent>
+    let clients: LoopClients = LoopClients()
 
     init() throws(Errno) {
         events = try Mailbox()
@@ -146,6 +172,8 @@ enum GatewayEvent: Sendable {
     case stalled(StalledSearch)
     /// A request for the loop's counters.
     case report(ReportInbox)
+    /// A disk is stuck: the loop shows that it runs, and ends the waits that cannot end by themselves.
+    case probe
 }
 
 /// What all loops share.

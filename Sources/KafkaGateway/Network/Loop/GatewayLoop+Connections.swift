@@ -42,6 +42,7 @@ extension GatewayLoop {
     }
 
     private func hand(_ client: ClientSocket, to loop: Int) {
+        shared.inboxes[loop].clients.add(client)
         guard loop != index else { return open(client) }
         shared.inboxes[loop].arrivals.post(.connection(client))
     }
@@ -60,23 +61,24 @@ extension GatewayLoop {
 
     /// Begins to serve a connection.
     func open(_ client: ClientSocket) {
-        guard !isStopping else {
-            shared.connections.leave(client.peer.ip, loop: index)
-            return
-        }
+        guard !isStopping else { return forget(client) }
         do throws(Errno) {
             let connection = try ClientConnection(client, loop: self)
             connections[try connection.open()] = connection
         } catch {
             // The kernel has no memory for one more; the client sees its connection closed.
             logRefused(client.peer, because: "\(error)")
-            shared.connections.leave(client.peer.ip, loop: index)
-            return
+            return forget(client)
         }
         opened += 1
         beginSweeping()
         shared.log.debug(
             "a client connected", ["peer": "\(client.peer)", "listener": client.listener])
+    }
+
+    private func forget(_ client: ClientSocket) {
+        inbox.clients.remove(client)
+        shared.connections.leave(client.peer.ip, loop: index)
     }
 
     /// Forgets a connection that has ended.
@@ -85,7 +87,7 @@ extension GatewayLoop {
         connections[token] = nil
         hasReceived = true
         let peer = connection.info.peerAddress
-        shared.connections.leave(peer.ip, loop: index)
+        forget(connection.client)
         if !isStopping { context.noteEnd(of: connection.info) }
         shared.log.debug(
             "a connection was closed", ["peer": "\(peer)", "reason": reason.rawValue])

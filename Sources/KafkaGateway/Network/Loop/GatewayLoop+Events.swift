@@ -1,3 +1,4 @@
+internal import ClusterBroker
 internal import ClusterMetadata
 internal import EventLoop
 internal import KafkaGateway
@@ -16,6 +17,7 @@ extension GatewayLoop {
             case .shed(let network, let hops): shed(network, hops: hops)
             case .stalled(let search): join(search)
             case .report(let reports): addReport(to: reports)
+            case .probe: answerProbe()
             }
         }
         askWoken()
@@ -33,6 +35,23 @@ extension GatewayLoop {
             followMemory()
             waits.wake(ObjectIdentifier(context.imageWatch))
         case .stop: stop()
+        }
+    }
+
+    /// A shorter wait may still end by itself.
+    private static let maxCutOffWaitMs: Int64 = 500
+
+    /// Closes the connections that wait at a node which cannot learn who has taken over from it.
+    ///
+    /// No error would be true for every request, and clients treat a closed connection like a broker that has crashed.
+    private func answerProbe() {
+        inbox.clients.answerProbe()
+        guard context.broker.disks.isCutOff else { return }
+        for connection in connections.values {
+            guard let wait = connection.waits.first, table.waitsForCluster(wait.api),
+                events.now.milliseconds(since: wait.begun) >= Self.maxCutOffWaitMs
+            else { continue }
+            connection.close(because: .cutOff)
         }
     }
 
