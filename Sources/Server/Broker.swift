@@ -265,6 +265,7 @@ extension Broker {
                 of: configuration.listeners, configuration.advertisedListeners, listeners,
                 host: nodeHost)
             environment.openFiles = descriptors.forLogs
+            environment.descriptors = DescriptorLimit(descriptors.limit)
             environment.journalLimits.segments = { descriptors.forJournalFile }
             environment.connect(with: security)
             environment.controllerEndpoints = endpoints(

@@ -3,9 +3,9 @@ import Syscalls
 
 /// Shares the process's descriptors between logs, journals and connections.
 ///
-/// Logs and connections have fixed shares. The journals borrow from what connections do not use.
+/// These are upper bounds, whose sum may exceed the limit: ``DescriptorLimit`` decides who gives way.
 final class DescriptorBudget: Sendable {
-    private let limit: Int
+    let limit: Int
     private let connections = Lock<ConnectionLedger?>(nil)
 
     init(limit: Int) {
@@ -13,7 +13,10 @@ final class DescriptorBudget: Sendable {
     }
 
     /// How many files of logs may stay open.
-    var forLogs: Int { max(min(limit / 2, 1024) - 128, 32) }
+    var forLogs: Int { max(min(limit / 2, 1024) - 128, 32, min(limit / 8, Self.maxForLogs)) }
+
+    /// Each open file takes memory in the process and in the kernel.
+    private static let maxForLogs: Int = 8192
 
     /// How many segments each of a journal's two files may keep open now.
     ///
@@ -21,7 +24,7 @@ final class DescriptorBudget: Sendable {
     /// files before it can release theirs.
     var forJournalFile: Int {
         let used = connections.withLock { $0 }?.total ?? 0
-        let unused = max(ConnectionLimits.descriptors(of: limit) - used, 0)
+        let unused = max(limit - min(limit / 2, 1024) - used, 0)
         return min(unused / 4, max(unused - 512, 0) / 2, limit / 8)
     }
 

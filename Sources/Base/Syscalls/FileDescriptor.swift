@@ -1,5 +1,9 @@
 import CShims
 import Glibc
+import Synchronization
+
+/// How many ``FileDescriptor``s exist.
+private let ownedCount: Atomic<Int> = Atomic(0)
 
 /// A file descriptor that is closed when its owner is destroyed.
 package struct FileDescriptor: ~Copyable, Sendable {
@@ -9,11 +13,16 @@ package struct FileDescriptor: ~Copyable, Sendable {
     package init(owning rawValue: CInt) {
         precondition(rawValue >= 0, "not a descriptor")
         self.rawValue = rawValue
+        ownedCount.add(1, ordering: .relaxed)
     }
 
     deinit {
         close(rawValue)
+        ownedCount.subtract(1, ordering: .relaxed)
     }
+
+    /// How many descriptors the process has open, without those that C libraries own.
+    static var openCount: Int { ownedCount.load(ordering: .relaxed) }
 
     /// Another descriptor of the same file.
     package func duplicate() throws(Errno) -> FileDescriptor {
@@ -23,6 +32,7 @@ package struct FileDescriptor: ~Copyable, Sendable {
     /// Gives the open descriptor away, to whoever closes it then.
     package consuming func release() -> CInt {
         let descriptor = rawValue
+        ownedCount.subtract(1, ordering: .relaxed)
         discard self
         return descriptor
     }

@@ -50,6 +50,8 @@ package struct BrokerEnvironment: Sendable {
     package var clock: @Sendable () -> Instant
     /// How many files of logs may be open at a time.
     package var openFiles: Int
+    /// The limit that those files share with the rest of the process.
+    package var descriptors: DescriptorLimit = .unlimited
     /// How many bytes after a log's recovery point the next start may rescan, to save writing auxiliary files.
     package var smallTail: Int
     /// The thresholds and descriptor limits of the journals; `strom.journal.bytes` also limits their size.

@@ -49,6 +49,8 @@ package final class LoopContext {
     let tokens: TokenVerifiers
     /// What the loop takes of the broker's memory.
     package let memory: LoopMemory
+    /// What the loop's connections share with the files of logs.
+    package let descriptors: DescriptorLimit
     /// What a ``Waiting`` watches that waits for a later image.
     package let imageWatch = ImageWatch()
     /// Those to which was appended since the last ``writeAppends()``, most of them once.
@@ -107,6 +109,7 @@ package final class LoopContext {
         earlyAccess = broker.configuration.authorization.map { EarlyAccess($0, own: nodePrincipal) }
         authorizer = broker.configuration.authorization.map { Authorizer($0, warnings.log) }
         memory = LoopMemory(broker.memory, loops: Self.loops(of: broker.configuration))
+        descriptors = broker.disks.descriptors.limit
         now = .now()
         wallTime = .now()
     }

@@ -12,6 +12,9 @@ package final class PosixDisk: Disk {
     /// A descriptor for when no other is free.
     private let spare = Lock<PosixFile?>(nil)
 
+    /// Counts the files of all disks that could not be opened, because the process had no descriptor left.
+    package static let refusedOpens: Tally = Tally()
+
     package init(root: String) {
         self.root = root
         timeout = SyncTimeout(of: calls)
@@ -32,6 +35,7 @@ package final class PosixDisk: Disk {
         do throws(Errno) {
             return try opened(path, options)
         } catch {
+            if error.isWantOfDescriptors { Self.refusedOpens.add(1) }
             throw options.contains(.create) ? error : refusal(error, of: path)
         }
     }

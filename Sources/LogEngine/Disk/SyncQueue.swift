@@ -169,6 +169,9 @@ package final class SyncQueue: Sendable {
         endDelays(now: now)
     }
 
+    /// Queues all logs whose sync is delayed, because the descriptors of their files are needed.
+    package func endDelays() { endDelays(now: .distantFuture) }
+
     private func addJournalIfDue(of queue: Int) {
         if let journal = journals[queue], journal.takeIsDue() { add(journal) }
     }

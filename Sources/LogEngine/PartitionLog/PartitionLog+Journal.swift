@@ -35,8 +35,8 @@ extension PartitionLog {
         guard let journal,
             journal.wantsSync(of: byteCount, by: ObjectIdentifier(self), isAwaited: isAwaited)
         else { return false }
-        // Without a key the segment is synced by itself.
-        try? renewJournalKey()
+        // Without a key the segment is synced by itself. The file of a first key stays open until that sync.
+        if link.key != nil || !files.descriptors.isShort { try? renewJournalKey() }
         return true
     }
 

@@ -4,7 +4,7 @@ package import Syscalls
 ///
 /// A file is opened when it is used. Where more than `limit` are open, one goes that was not used
 /// since it was looked at last (the clock algorithm); a file that is dirty stays, so that no error
-/// of its write-back is missed.
+/// of its write-back is missed. Files also go while the descriptors of the process are tight.
 package final class OpenFiles: Sendable {
     /// The disk that the files are on.
     package let disk: any Disk
@@ -18,6 +18,8 @@ package final class OpenFiles: Sendable {
     let buffers = WriteBuffers()
     /// A log with at most this many bytes after its recovery point may skip its checkpoint; startup rescans them.
     let smallTail: Int
+    /// What these files share with connections and other disks.
+    package let descriptors: DescriptorLimit
     private let limit: Int
     private let ring: Lock<Ring>
 
@@ -25,6 +27,9 @@ package final class OpenFiles: Sendable {
     ///
     /// Dirty files cannot be closed and may exceed `limit`, and each open must not walk through all of them.
     private static let maxVisits = 64
+
+    /// So many files stay open however tight descriptors are, because one request uses several in turn.
+    private static let minCount: Int = 16
 
     private struct Ring {
         var files: [SegmentFile.Handle] = []
@@ -55,8 +60,11 @@ package final class OpenFiles: Sendable {
         }
     }
 
-    package init(on disk: any Disk, limit: Int = 1024, smallTail: Int = 0, journal: Journal? = nil)
-    {
+    package init(
+        on disk: any Disk, limit: Int = 1024, within descriptors: DescriptorLimit = .unlimited,
+        smallTail: Int = 0, journal: Journal? = nil
+    ) {
+        self.descriptors = descriptors
         self.journal = journal
         self.disk = disk
         reservations = Reservations(on: disk)
@@ -105,15 +113,24 @@ package final class OpenFiles: Sendable {
     ///
     /// Called while the file's own lock is not held.
     func opened(_ file: SegmentFile.Handle) {
-        let limit = limit
         ring.withLock { ring in
-            var looked = 0
-            while ring.files.count >= limit, looked < min(2 * ring.files.count, Self.maxVisits) {
-                looked += 1
-                ring.closeNext()
-            }
+            trim(&ring, maxVisits: Self.maxVisits)
             // Add the file only after the eviction, which would close it at once if all other files are dirty.
             ring.append(file)
+        }
+    }
+
+    /// Closes files while descriptors are tight, and has the journal release its own if that is not enough.
+    package func giveWay() {
+        ring.withLock { trim(&$0, maxVisits: Self.maxVisitsInShortage) }
+        if descriptors.isTight { journal?.releaseSegments() }
+    }
+
+    private func trim(_ ring: inout Ring, maxVisits: Int) {
+        for _ in 0..<min(2 * ring.files.count, maxVisits) {
+            let most: Int = descriptors.isTight ? min(limit, Self.minCount) : limit
+            guard ring.files.count >= most else { return }
+            ring.closeNext()
         }
     }
 

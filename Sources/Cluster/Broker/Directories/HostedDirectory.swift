@@ -37,13 +37,15 @@ final class HostedDirectory: Sendable {
     }
 
     init(
-        _ environment: LogDirectoryInfo, takesPartitions: Bool, openFiles: Int, smallTail: Int,
+        _ environment: LogDirectoryInfo, takesPartitions: Bool, openFiles: Int,
+        within descriptors: DescriptorLimit, smallTail: Int,
         journal: Journal, brokerLog: BrokerLog
     ) throws(Errno) {
         path = environment.path
         self.takesPartitions = takesPartitions
         files = OpenFiles(
-            on: environment.disk, limit: openFiles, smallTail: smallTail, journal: journal)
+            on: environment.disk, limit: openFiles, within: descriptors, smallTail: smallTail,
+            journal: journal)
         retired = RetiredDirectories(on: environment.disk, brokerLog: brokerLog)
         retirements = Retirements(on: environment.disk, retired)
         copies = MarkedCopies(on: environment.disk, retired)

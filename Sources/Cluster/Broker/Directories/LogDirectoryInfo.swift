@@ -75,7 +75,8 @@ extension BrokerEnvironment {
             directories.append(
                 try HostedDirectory(
                     directory, takesPartitions: holdsPartitions || !directories.isEmpty,
-                    openFiles: max(openFiles / all.count, 16), smallTail: smallTail,
+                    openFiles: max(openFiles / all.count, 16), within: descriptors,
+                    smallTail: smallTail,
                     journal: journal, brokerLog: brokerLog))
         }
         return directories

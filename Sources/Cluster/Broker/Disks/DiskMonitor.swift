@@ -16,12 +16,14 @@ import Telemetry
 package final class DiskMonitor: Sendable {
     private let core: BrokerCore
     let standby: StandbyHeartbeats
+    package let descriptors: DescriptorShortage
     /// How many failed syncs of the journals the replicas were told of.
     private let failedSyncs = Lock(0)
 
     init(_ core: BrokerCore) {
         self.core = core
         standby = StandbyHeartbeats(core)
+        descriptors = DescriptorShortage(core)
     }
 
     /// The tasks for the scheduler's coordination lane, which must not block on disk I/O.
@@ -30,7 +32,7 @@ package final class DiskMonitor: Sendable {
             PeriodicTask(everyMs: 1000) { [self] round in checkDisks(now: round.now) },
             PeriodicTask { [self] round in followDisks(now: round.now) },
             PeriodicTask(everyMs: 1000) { [self] _ in core.handOverQuorum() },
-        ]
+        ] + descriptors.tasks
     }
 
     /// The tasks for the scheduler's files lane, which may block on disk I/O.

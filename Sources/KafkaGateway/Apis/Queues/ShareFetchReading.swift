@@ -53,8 +53,11 @@ struct ShareFetchReading {
         }
         if minBytes <= 1 || hasEnough(minBytes, in: call.context.loop) {
             watched = []
-            for index in parts.indices where demand.maxRecords > 0 && byteCount < maxBytes {
+            var filesLeft: Int = call.context.loop.descriptors.maxFilesOfReply
+            for index in parts.indices
+            where demand.maxRecords > 0 && byteCount < maxBytes && filesLeft > 0 {
                 attempt(index) { reading throws(ShareFailure) in try reading.acquire(index, call) }
+                if parts[index].records != nil { filesLeft -= 1 }
             }
         }
         for part in parts { part.reader?.partition.proceed(now: call.context.loop.now) }

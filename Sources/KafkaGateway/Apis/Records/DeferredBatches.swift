@@ -29,7 +29,7 @@ enum SchemaCheck {
 }
 
 /// The batches of a Produce that wait for the ``SchemaValidator``; the others of the request are appended already.
-final class DeferredBatches: Prerequisite {
+final class DeferredBatches {
     struct Batch {
         /// The partition's entry of the request, whose record range now refers to the copy in `check`.
         let partition: ProduceRequest.TopicData.PartitionData
@@ -41,11 +41,13 @@ final class DeferredBatches: Prerequisite {
     }
 
     let deadline: Instant
-    private(set) var batches: [Batch] = []
+    private var batches: [Batch] = []
     /// The approximate memory of the batches: their bytes, plus 1 KiB each for bookkeeping.
     private(set) var byteCount: Int = 0
     /// The number of leading batches that have been validated.
     private var judgedCount: Int = 0
+    /// The number of leading batches that were taken for their logs.
+    private var takenCount: Int = 0
 
     init(in loop: LoopContext) {
         deadline = loop.now.advanced(byMilliseconds: SchemaValidator.timeoutMs)
@@ -80,11 +82,22 @@ final class DeferredBatches: Prerequisite {
         judgedCount < batches.count ? [ObjectIdentifier(batches[judgedCount].verdict)] : []
     }
 
-    func proceed(in loop: LoopContext) -> Void? {
+    /// Whether all batches have their verdicts, or the time for them is up.
+    func isJudged(in loop: LoopContext) -> Bool {
         while judgedCount < batches.count, batches[judgedCount].verdict.current != nil {
             judgedCount += 1
         }
-        return judgedCount == batches.count || loop.isDue(deadline) ? () : nil
+        return judgedCount == batches.count || loop.isDue(deadline)
+    }
+
+    /// Whether all batches were taken.
+    var isTaken: Bool { takenCount == batches.count }
+
+    /// Takes the next batch for its log.
+    func takeNext() -> Batch? {
+        guard !isTaken else { return nil }
+        takenCount += 1
+        return batches[takenCount - 1]
     }
 }
 

@@ -6,6 +6,7 @@ import EventLoop
 import KafkaProtocol
 import LogEngine
 import Scheduling
+import Syscalls
 
 /// One attempt to read all partitions of a fetch, in the order in which they are served.
 ///
@@ -27,6 +28,8 @@ struct FetchReading {
     private(set) var awaitsTier = false
     /// The bytes of partitions with which the follower is not in sync.
     private(set) var catchUpCount = 0
+    /// How many more partitions may give records; each keeps a file open until the reply is sent.
+    private var filesLeft: Int
 
     struct Part {
         var error = ErrorCode.none
@@ -71,6 +74,7 @@ struct FetchReading {
 
     /// Reads until the budget is used; the first batch of all goes out whole, however large (F-1).
     init(_ targets: [FetchTarget], _ limits: Limits, in loop: LoopContext) {
+        filesLeft = loop.descriptors.maxFilesOfReply
         parts.reserveCapacity(targets.count)
         var topic: (name: RequestedTopic, found: Result<TopicImage, UnknownTopic>)?
         for target in targets {
@@ -84,6 +88,7 @@ struct FetchReading {
             case nil: break
             }
             byteCount += part.byteCount
+            if part.byteCount > 0 { filesLeft -= 1 }
             isUrgent =
                 isUrgent || part.error != .none || part.result.divergingEpoch != nil
                 || part.result.hasMore || part.preferredReplica != nil
@@ -137,7 +142,7 @@ struct FetchReading {
             isThrottled
             && !loop.broker.throttle.allows(
                 rate: loop.configuration.replication.leaderThrottledRate, at: loop.now)
-        if part.preferredReplica != nil || mustWait {
+        if part.preferredReplica != nil || mustWait || filesLeft == 0 {
             request.maxBytes = 0
             request.wholeFirstBatch = false
         }

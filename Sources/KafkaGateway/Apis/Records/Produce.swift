@@ -13,8 +13,8 @@ import Syscalls
 /// It is announced from version 0 on, because librdkafka before 2.11.1 would otherwise send its
 /// data uncompressed, and answered from version 3 on.
 ///
-/// Transactional writes are in `Produce+Transactions`, and what waits for the schema
-/// registry in ``DeferredBatches``.
+/// Transactional writes are in `Produce+Transactions`, and what waits for descriptors or the schema
+/// registry in ``UnfinishedProduce``.
 ///
 /// - v3: record batches of format 2; transactions
 /// - v7: zstd (KIP-110)
@@ -65,17 +65,20 @@ package enum Produce: Api {
         for asked in request.topicData {
             pending.add(asked, frame: &frame)
         }
-        guard let deferred = pending.deferred else { return pending.conclude() }
-        pending.deferred = nil
-        return wait(for: deferred, to: pending)
+        guard pending.deferred != nil || !pending.postponed.isEmpty else {
+            return pending.conclude()
+        }
+        return wait(toAppendRestOf: pending, frame: frame.bytes)
     }
 
-    /// Appends the deferred batches once their schemas have been validated.
-    private static func wait(for deferred: DeferredBatches, to pending: Pending) -> Outcome {
-        let kept = deferred.byteCount + pending.keptByteCount
-        let write = DelayedWrite(after: deferred, keptByteCount: kept) { _, _ in
+    /// Appends the other batches once there are descriptors for them, and their schemas have been validated.
+    private static func wait(toAppendRestOf pending: Pending, frame: RawSpan) -> Outcome {
+        let kept: Int =
+            pending.keptByteCount + (pending.deferred?.byteCount ?? 0)
+            + (pending.postponed.isEmpty ? 0 : frame.byteCount)
+        let rest: UnfinishedProduce = UnfinishedProduce(pending, frame: frame)
+        let write = DelayedWrite(after: rest, keptByteCount: kept) { pending, _ in
             var pending = pending
-            pending.add(deferred)
             let outcome = pending.conclude()
             guard pending.acks == 0 else { return outcome }
             // With acks=0 there is no response, so closing the connection is the only way to report an error (as in Kafka).
@@ -111,6 +114,13 @@ package enum Produce: Api {
         var partition: Int
     }
 
+    /// A batch that waits for a descriptor.
+    struct PostponedBatch {
+        let partition: ProduceRequest.TopicData.PartitionData
+        let named: ProduceRequest.TopicData
+        let place: Place
+    }
+
     /// On what terms a batch is appended.
     enum BatchTerms {
         case plain
@@ -136,7 +146,9 @@ extension Produce {
         fileprivate(set) var context: RequestContext
         fileprivate let acks: Int16
         /// The batches that wait for the validator.
-        fileprivate var deferred: DeferredBatches?
+        private(set) var deferred: DeferredBatches?
+        /// The last batches of the request, if they wait for descriptors.
+        private(set) var postponed: [PostponedBatch] = []
         private let terms: Produce.Terms
         /// The partitions that were looked at.
         private var count = 0
@@ -249,9 +261,14 @@ extension Produce.Pending {
         var place = Produce.Place(number: count, topic: response.responses.count - 1, partition: 0)
         var admission: Admission?
         for partition in asked.partitionData {
-            let entry = add(
-                partition, of: asked, to: found, at: place,
-                deferred == nil ? .unjudged : .behindOthers, &admission, frame: &frame)
+            var entry: Entry = Entry()
+            if postponed.isEmpty, context.loop.hasDescriptors {
+                entry = add(
+                    partition, of: asked, to: found, at: place, nextCheck, &admission, frame: &frame
+                )
+            } else {
+                postponed.append(.init(partition: partition, named: asked, place: place))
+            }
             response.responses[place.topic].partitionResponses.append(entry)
             place.number += 1
             place.partition += 1
@@ -259,9 +276,32 @@ extension Produce.Pending {
         count = place.number
     }
 
-    /// Appends the batches that have passed the validator, and refuses the others.
-    fileprivate mutating func add(_ deferred: DeferredBatches) {
-        for batch in deferred.batches {
+    /// The standing of a batch that the validator has not seen.
+    private var nextCheck: SchemaCheck { deferred == nil ? .unjudged : .behindOthers }
+
+    /// Appends postponed batches while there are descriptors; without `mayWait`, all of them.
+    ///
+    /// - Returns: how many.
+    mutating func addPostponed(frame: inout MutableRawSpan, mayWait: Bool) -> Int {
+        var count: Int = 0
+        for batch in postponed {
+            guard context.loop.hasDescriptors || !mayWait else { break }
+            let found = context.loop.find(RequestedTopic(batch.named, version: context.version))
+            var admission: Admission?
+            let entry: Entry = add(
+                batch.partition, of: batch.named, to: found, at: batch.place, nextCheck,
+                &admission, frame: &frame)
+            response.responses[batch.place.topic].partitionResponses[batch.place.partition] = entry
+            count += 1
+        }
+        postponed.removeFirst(count)
+        return count
+    }
+
+    /// The same for the batches that have passed the validator; the others are refused.
+    mutating func addDeferred(mayWait: Bool) -> Int {
+        var count: Int = 0
+        while context.loop.hasDescriptors || !mayWait, let batch = deferred?.takeNext() {
             // The validator may still read its copy, and the log writes into this one.
             let copy = batch.check.bytes
             var bytes = ByteBuffer(capacity: copy.count)
@@ -273,7 +313,10 @@ extension Produce.Pending {
                 batch.partition, of: batch.named, to: .success(batch.topic), at: batch.place,
                 standing, &admission, frame: &frame)
             response.responses[batch.place.topic].partitionResponses[batch.place.partition] = entry
+            count += 1
         }
+        if deferred?.isTaken == true { deferred = nil }
+        return count
     }
 
     private mutating func add(
@@ -385,6 +428,13 @@ extension Produce {
 
     /// The client id that may write to the broker's own topics, as in Kafka (P-16).
     private static let adminClient = "__admin_client"
+}
+
+extension LoopContext {
+    /// Whether another log may open its files, if need be after idle ones were closed.
+    fileprivate var hasDescriptors: Bool {
+        !descriptors.isShort || broker.disks.descriptors.relieve()
+    }
 }
 
 extension RequestedTopic {

@@ -70,10 +70,10 @@ package final class ConnectionLedger: Sendable {
     /// Other brokers, which connect to ``ConnectionLimits/peerListener``, are exempt from that limit.
     package func admit(_ address: IPAddress, isPeer: Bool = false) -> Admission {
         let names = hosts.names(of: address)
-        let (perAddress, most) = limits.withLock { limits in
+        let (perAddress, most, name) = limits.withLock { limits in
             let own = limits.perAddressOverrides[address]
             let ofName = names.compactMap { limits.perNameOverrides[$0] }.min()
-            return (own ?? ofName ?? limits.perAddress, limits.connections)
+            return (own ?? ofName ?? limits.perAddress, limits.connections, limits.nameOfLimit)
         }
         return counts.withLock { counts in
             guard counts.byAddress[address, default: 0] < perAddress else {
@@ -86,7 +86,7 @@ package final class ConnectionLedger: Sendable {
             let isLighter =
                 counts.byNetwork[address.network, default: 0] + 1 < heaviest?.value ?? 0
             guard isPeer || isLighter else {
-                return .refused(Refusal(by: "max.connections", isShut: true))
+                return .refused(Refusal(by: name, isShut: true))
             }
             let loop = counts.enter(address)
             return heaviest.map { .inPlaceOf(network: $0.key, loop: loop) } ?? .admitted(loop: loop)

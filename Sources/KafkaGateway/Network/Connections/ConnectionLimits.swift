@@ -5,6 +5,8 @@ package import Syscalls
 package struct ConnectionLimits: Sendable {
     /// `max.connections`, or what memory and descriptors allow where that is less.
     package var connections: Int
+    /// How many of them the process's descriptors allow.
+    private let descriptors: Int
     /// `max.connections.per.ip`.
     package var perAddress: Int
     /// `max.connections.per.ip.overrides`, of addresses.
@@ -28,20 +30,20 @@ package struct ConnectionLimits: Sendable {
     private static let memoryPerConnection = 16 << 10
     /// The same with TLS: OpenSSL has a session, and a record in each direction if the client stalls.
     private static let memoryPerSecureConnection = 64 << 10
-    /// The descriptors reserved for logs and peers; at most half of the process's limit is reserved.
+    /// The descriptors reserved for logs and peers; at most a quarter of the process's limit is reserved.
     private static let otherDescriptors = 1024
 
-    /// How many of the process's descriptors connections may take.
-    package static func descriptors(of openFiles: Int) -> Int {
-        max(openFiles - otherDescriptors, openFiles / 2)
+    /// What an operator must raise to allow more ``connections``.
+    var nameOfLimit: String {
+        connections == descriptors ? "the limit of open files (ulimit -n)" : "max.connections"
     }
 
     /// The limits that settings, memory and descriptors leave.
     package init(_ configuration: BrokerConfiguration, openFiles: Int, memory: Int) {
-        let forSockets = Self.descriptors(of: openFiles)
+        descriptors = openFiles - min(Self.otherDescriptors, openFiles / 4)
         let usesTLS = configuration.listeners.contains { $0.security.usesTLS }
         let each = usesTLS ? Self.memoryPerSecureConnection : Self.memoryPerConnection
-        connections = min(configuration.connections.maxCount, forSockets, memory / 4 / each)
+        connections = min(configuration.connections.maxCount, descriptors, memory / 4 / each)
         perAddress = configuration.connections.maxCountPerIP
         for (host, limit) in configuration.connections.maxCountPerIPOverrides {
             if let address = IPAddress(host) {

@@ -14,11 +14,16 @@ extension GatewayLoop {
     /// Who is connected.
     var infos: some Sequence<ConnectionInfo> { connections.values.lazy.map(\.info) }
 
+    /// While descriptors are short, connections wait in the kernel for this long each, and logs release their files.
+    private static let descriptorPauseMs: Int64 = 20
+
     /// Admits a new connection, possibly in place of an existing one, or refuses it (C-13).
     func accept(
         _ descriptor: consuming FileDescriptor, peer: SocketAddress, listener: BoundListener
     ) {
         if let delay = rate.take(now: events.now) { pauseListeners(milliseconds: delay) }
+        let hasDescriptors: Bool = context.broker.disks.descriptors.relieve()
+        if !hasDescriptors { pauseListeners(milliseconds: Self.descriptorPauseMs) }
         let client = ClientSocket(
             descriptor, peer: peer, listener: listener.name,
             tls: listener.tls?.renewed(now: events.now))
@@ -37,7 +42,8 @@ extension GatewayLoop {
                 return hand(client, to: loop)
             }
             logRefused(peer, because: "\(refusal.limit) is reached")
-            if let quota { held.hold(client, milliseconds: quota.delay, on: events) }
+            guard let quota, !context.descriptors.isTight else { return }
+            held.hold(client, milliseconds: quota.delay, on: events)
         }
     }
 
@@ -108,6 +114,7 @@ extension GatewayLoop {
                 < ($1.endedAt ?? .distantFuture, $1.lastActive)
         }
         if let first {
+            logRefused(first.info.peerAddress, because: ConnectionEnd.place.rawValue)
             first.close(because: .place)
         } else if hops > 0 {
             let next = (index + 1) % shared.inboxes.count
