@@ -55,6 +55,12 @@ extension FileDescriptor {
         return FileStatus(status)
     }
 
+    /// Whether the file has no name left, so that its room on the disk is freed when it is closed.
+    package var isDeleted: Bool {
+        var status = stat()
+        return unsafe fstat(rawValue, &status) == 0 && status.st_nlink == 0
+    }
+
     /// Changes the time of the last write that ``status()`` reports.
     package func setModified(_ time: Timestamp) throws(Errno) {
         let time = timespec(

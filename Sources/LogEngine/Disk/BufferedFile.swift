@@ -85,6 +85,8 @@ final class BufferedFile: DiskFile {
 
     var descriptor: CInt? { (try? flush()) == nil ? nil : file.descriptor }
 
+    var isDeleted: Bool { file.isDeleted }
+
     func status() throws(Errno) -> FileStatus {
         try? flush()
         let end: Int = tail.withLock { hasTail ? start + $0.bytes.count : 0 }

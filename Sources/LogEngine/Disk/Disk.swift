@@ -77,6 +77,9 @@ package protocol DiskFile: AnyObject, Sendable {
     /// The descriptor for sendfile(2), or nil where the kernel does not have all of the file.
     var descriptor: CInt? { get }
 
+    /// Whether the file was removed, and takes room on the disk only because it is open.
+    var isDeleted: Bool { get }
+
     /// Returns the file's size, its allocated disk space and its modification time.
     func status() throws(Errno) -> FileStatus
 
@@ -127,6 +130,9 @@ package protocol DiskFile: AnyObject, Sendable {
 extension DiskFile {
     /// For a file whose syncs have no timeout anyway.
     package func syncWithoutTimeout() throws(Errno) { try sync() }
+
+    /// For a file that takes no room on a real disk.
+    package var isDeleted: Bool { false }
 
     /// For a file that buffers nothing.
     package func flush() throws(Errno) {}

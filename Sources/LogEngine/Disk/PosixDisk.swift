@@ -155,6 +155,8 @@ private final class PosixFile: DiskFile {
 
     var descriptor: CInt? { file.rawValue }
 
+    var isDeleted: Bool { file.isDeleted }
+
     func status() throws(Errno) -> FileStatus {
         try file.status()
     }

@@ -146,6 +146,8 @@ enum ConnectionEnd: String {
     case cutOff = "this node cannot follow the cluster's metadata"
     case idle = "it was idle for too long"
     case memory = "other connections needed its memory"
+    case deletedFiles = "its unread replies keep deleted files on the disk"
+    case descriptors = "its unread replies keep files open, and descriptors are short"
     case place = "a connection from another address replaced it"
     case login = "the client could not log in"
     case stop = "the broker is stopping"

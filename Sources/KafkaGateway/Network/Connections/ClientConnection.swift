@@ -77,6 +77,8 @@ final class ClientConnection: Channel {
     var outgoing = Outgoing()
     /// Bytes entered in the ledger for ``outgoing``.
     var outgoingCharged = 0
+    /// Since when the replies keep a deleted file open, and ``Outgoing/sentCount`` once those replies are sent.
+    var deletedFiles: (since: Instant, sentCount: Int)?
 
     // Ending.
 

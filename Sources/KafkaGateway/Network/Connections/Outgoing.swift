@@ -17,6 +17,8 @@ struct Outgoing: ~Copyable {
     private(set) var sent = 0
     /// Bytes that were ever sent.
     private(set) var sentByteCount = 0
+    /// How many replies were ever sent whole.
+    private(set) var sentCount: Int = 0
     /// Bytes of memory that the replies hold.
     private(set) var memory = 0
 
@@ -42,6 +44,9 @@ struct Outgoing: ~Copyable {
     var isEmpty: Bool {
         first == replies.count
     }
+
+    /// Whether the replies keep files open.
+    var hasFiles: Bool { replies[first...].contains { $0?.slices.isEmpty == false } }
 
     mutating func append(_ reply: Reply) {
         memory += reply.footprint
@@ -143,6 +148,7 @@ struct Outgoing: ~Copyable {
             memory -= reply.footprint
             replies[first] = nil
             first += 1
+            sentCount += 1
             piece = 0
             if first >= 64, first * 2 >= replies.count {
                 replies.removeFirst(first)

@@ -29,6 +29,7 @@ extension GatewayLoop {
     private func sweep() {
         trim()
         memory.enterDrift()
+        closeFileHolders()
         let idle = shared.limits.idleMs
         if idle > 0 {
             for connection in connections.values

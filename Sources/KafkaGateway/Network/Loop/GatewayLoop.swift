@@ -63,6 +63,8 @@ final class GatewayLoop {
 
     /// Whether the next sweep has its timer.
     var isSweeping = false
+    /// Limits the log lines about connections that keep files open.
+    var fileHolders = LineLimit()
     /// Whether bytes have come, or connections have gone, since memory was last given back.
     var hasReceived = false
 
