@@ -17,12 +17,14 @@ package struct MovePlan {
         package let to: [Int32]
         /// The size of one replica.
         package let bytes: Int64
+        /// The data directories to which replicas move, by broker.
+        package var directories: [Int32: String] = [:]
 
         /// The number of brokers that have to copy the partition.
         package var copies: Int { to.count { !from.contains($0) } }
     }
 
-    package let steps: [Step]
+    package private(set) var steps: [Step]
     /// Whether the balancer is carrying it out.
     package private(set) var isUnderWay: Bool = false
 
@@ -60,6 +62,17 @@ package struct MovePlan {
         }
     }
 
+    /// Adds the move of a replica to a data directory; the partition has, or will have, `replicas`.
+    package mutating func place(
+        _ partition: PartitionName, on replicas: [Int32], broker: Int32, in directory: String
+    ) {
+        let index: Int = steps.firstIndex { $0.partition == partition } ?? steps.count
+        if index == steps.count {
+            steps.append(Step(partition: partition, from: replicas, to: replicas, bytes: 0))
+        }
+        steps[index].directories[broker] = directory
+    }
+
     /// The format of kafka-reassign-partitions, for `strom topic reassign --from-file`.
     package var file: JSON {
         .object([
@@ -68,11 +81,12 @@ package struct MovePlan {
                 "partitions",
                 .array(
                     steps.map { step in
-                        .object([
-                            ("topic", .string(step.partition.topic)),
-                            ("partition", JSON(step.partition.index)),
-                            ("replicas", .array(step.to.map { JSON($0) })),
-                        ])
+                        .object(
+                            [
+                                ("topic", .string(step.partition.topic)),
+                                ("partition", JSON(step.partition.index)),
+                                ("replicas", .array(step.to.map { JSON($0) })),
+                            ] + step.directories(as: "log_dirs"))
                     })
             ),
         ])
@@ -81,14 +95,22 @@ package struct MovePlan {
     package var json: JSON {
         .array(
             steps.map { step in
-                .object([
-                    ("topic", .string(step.partition.topic)),
-                    ("partition", JSON(step.partition.index)),
-                    ("replicas", .array(step.from.map { JSON($0) })),
-                    ("newReplicas", .array(step.to.map { JSON($0) })),
-                    ("bytesToCopy", JSON(step.bytes * Int64(step.copies))),
-                ])
+                .object(
+                    [
+                        ("topic", .string(step.partition.topic)),
+                        ("partition", JSON(step.partition.index)),
+                        ("replicas", .array(step.from.map { JSON($0) })),
+                        ("newReplicas", .array(step.to.map { JSON($0) })),
+                        ("bytesToCopy", JSON(step.bytes * Int64(step.copies))),
+                    ] + step.directories(as: "logDirs"))
             })
+    }
+}
+
+extension MovePlan.Step {
+    /// The member with a directory or `any` for each new replica; none if the step names no directory.
+    fileprivate func directories(as name: String) -> [(String, JSON)] {
+        directories.isEmpty ? [] : [(name, .array(to.map { .string(directories[$0] ?? "any") }))]
     }
 }
 

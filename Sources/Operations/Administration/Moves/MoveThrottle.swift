@@ -12,7 +12,8 @@ package struct MoveThrottle {
     private let client: KafkaClient
 
     static let rates = ["leader", "follower"].map { "\($0).replication.throttled.rate" }
-    private static let directoryRate = "replica.alter.log.dirs.io.max.bytes.per.second"
+    /// The setting that limits the moves between the data directories of a broker.
+    package static let directoryRate = "replica.alter.log.dirs.io.max.bytes.per.second"
     /// The size of the list of throttled replicas that one round adds to a topic.
     ///
     /// A setting's value holds 32,767 bytes, or four such lists, which leaves room for those of interrupted commands.

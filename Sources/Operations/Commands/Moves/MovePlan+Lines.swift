@@ -14,6 +14,11 @@ extension MovePlan {
         }
         let copied = steps.reduce(0) { $0 + $1.bytes * Int64($1.copies) }
         let count = Count.of(steps.count, "partition")
-        return table.lines + ["\(count) changed, \(ByteCount.text(copied)) to copy"]
+        let directories: [String] = steps.flatMap { step in
+            step.directories.sorted { $0.key < $1.key }.map {
+                "\(step.partition) moves to \($1) on broker \($0)"
+            }
+        }
+        return table.lines + directories + ["\(count) changed, \(ByteCount.text(copied)) to copy"]
     }
 }

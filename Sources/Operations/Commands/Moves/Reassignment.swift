@@ -17,7 +17,7 @@ struct Reassignment {
     init(_ path: FilePath, by client: KafkaClient) throws(Failure) {
         self.client = client
         self.path = path
-        for entry in try PartitionsFile.entries(of: path) {
+        for entry in try PartitionsFile.entries(of: path, reading: PartitionsFile.planMembers) {
             targets[entry.partition] = try entry.replicas()
             for (broker, directory) in try entry.directories() {
                 directories[ReplicaName(entry.partition, on: broker)] = directory
@@ -89,27 +89,13 @@ struct Reassignment {
         }
     }
 
-    /// Moves replicas to data directories; a broker accepts that only when it has the replica.
     private func startMoves(to directories: [ReplicaName: String]) throws {
-        let wait = client.wait()
         for (replica, directory) in directories.sorted(by: { $0.key < $1.key }) {
-            let partition = replica.partition
-            let broker = replica.broker
-            while let outcome = try client.move([partition], to: directory, on: broker).first,
-                outcome.code != .none
-            {
-                guard [.replicaNotAvailable, .notLeaderOrFollower].contains(outcome.code) else {
-                    throw Failure(
-                        "broker \(broker) cannot move \(partition) to \(directory): \(outcome.code)",
-                        advice: "`strom cluster log-dirs` shows its data directories.")
-                }
-                try wait.pause(
-                    for: "broker \(broker) to have a replica of \(partition)",
-                    advice: "Repeat the command with --additional.")
-            }
+            try replica.move(
+                to: directory, by: client, advice: "Repeat the command with --additional.")
             try Output.print([
                 "Successfully started moving log directory to \(directory) for replica "
-                    + "\(partition.dashed) with broker \(broker) "
+                    + "\(replica.partition.dashed) with broker \(replica.broker) "
             ])
         }
     }

@@ -1,5 +1,7 @@
 import KafkaClient
 import KafkaMessages
+import KafkaProtocol
+import Syscalls
 
 /// The copy of a partition on one broker.
 struct ReplicaName: Hashable, Comparable {
@@ -14,6 +16,22 @@ struct ReplicaName: Hashable, Comparable {
     static func < (left: ReplicaName, right: ReplicaName) -> Bool {
         (left.broker, left.partition) < (right.broker, right.partition)
     }
+
+    /// Starts its move to a data directory; a broker accepts that only when it has the replica.
+    func move(to directory: String, by client: KafkaClient, advice: String) throws {
+        let wait = client.wait()
+        while let outcome = try client.move([partition], to: directory, on: broker).first,
+            outcome.code != .none
+        {
+            guard [.replicaNotAvailable, .notLeaderOrFollower].contains(outcome.code) else {
+                throw Failure(
+                    "broker \(broker) cannot move \(partition) to \(directory): \(outcome.code)",
+                    advice: "`strom cluster log-dirs` shows its data directories.")
+            }
+            try wait.pause(
+                for: "broker \(broker) to have a replica of \(partition)", advice: advice)
+        }
+    }
 }
 
 /// The data directories in which brokers keep their replicas.
@@ -21,6 +39,8 @@ struct ReplicaDirectories {
     var current: [ReplicaName: String] = [:]
     /// Where replicas are being moved.
     var future: [ReplicaName: String] = [:]
+    /// The directories of each broker that runs.
+    var paths: [Int32: [String]] = [:]
 
     /// The state of a move in the words of kafka-reassign-partitions.
     func state(of replica: ReplicaName, movingTo target: String) -> String {
@@ -50,6 +70,7 @@ extension ReplicaDirectories {
         let running = try client.metadata(of: []).brokers.map(\.nodeId).filter(
             Set(brokers).contains)
         for directory in try client.logDirectories(of: running) {
+            paths[directory.broker, default: []].append(directory.path)
             for replica in directory.replicas {
                 let name = ReplicaName(replica.partition, on: directory.broker)
                 if replica.isFuture {

@@ -21,6 +21,15 @@ enum PartitionsFile {
             throw PartitionsFile.wrong("\(place) needs \"\(name)\": \(expected)\(found)")
         }
 
+        /// The names of the members that have no effect: those that are not `known`, and those that are there twice.
+        fileprivate func ignoredMembers(beside known: [String]) -> [String] {
+            var seen: Set<String> = []
+            return (json.members ?? []).compactMap { name, _ in
+                guard known.contains(name) else { return JSON.string(name).text }
+                return seen.insert(name).inserted ? nil : "a repeated \"\(name)\""
+            }
+        }
+
         fileprivate func topic() throws(Failure) -> String {
             try value("topic", "a name in quotation marks", \.string)
         }
@@ -57,11 +66,14 @@ enum PartitionsFile {
     /// Stands for a data directory that the broker chooses.
     static let anyDirectory = "any"
 
-    /// The partitions, each with all that its entry says.
-    static func entries(of path: FilePath) throws(Failure) -> [Entry] {
+    /// The members of an entry in a plan of moves, beside its topic and its partition.
+    static let planMembers: [String] = ["replicas", "log_dirs"]
+
+    /// The partitions, each with all that its entry says; it warns of members that the caller is not `reading`.
+    static func entries(of path: FilePath, reading members: [String]) throws(Failure) -> [Entry] {
         var entries: [Entry] = []
         var seen: Set<PartitionName> = []
-        for item in try items("partitions", of: path) {
+        for item in try items("partitions", of: path, reading: ["topic", "partition"] + members) {
             let partition = PartitionName(
                 try item.topic(), try item.value("partition", "a number from 0 on", \.index))
             guard seen.insert(partition).inserted else {
@@ -75,7 +87,7 @@ enum PartitionsFile {
     /// The names in `{"version": 1, "topics": [{"topic": "orders"}]}`.
     static func topics(of path: FilePath) throws(Failure) -> [String] {
         var topics: [String] = []
-        for item in try items("topics", of: path) {
+        for item in try items("topics", of: path, reading: ["topic"]) {
             let topic = try item.topic()
             guard !topics.contains(topic) else {
                 throw Failure("\(item.place): the file contains \(topic) twice")
@@ -85,7 +97,9 @@ enum PartitionsFile {
         return topics
     }
 
-    private static func items(_ list: String, of path: FilePath) throws(Failure) -> [Item] {
+    private static func items(_ list: String, of path: FilePath, reading members: [String])
+        throws(Failure) -> [Item]
+    {
         let bytes = Array(try TextFile.text(of: path).utf8)
         let json: JSON
         do {
@@ -98,9 +112,18 @@ enum PartitionsFile {
         if json["version"] != nil {
             try file.value("version", "the number 1") { $0.integer == 1 ? () : nil }
         }
-        return try file.value(list, "a list", \.items).enumerated().map { index, json in
+        let items: [Item] = try file.value(list, "a list", \.items).enumerated().map {
+            index, json in
             Item(json: json, place: "\(path.text): entry \(index + 1) of \"\(list)\"")
         }
+        let ignored: [String] =
+            file.ignoredMembers(beside: ["version", list])
+            + items.flatMap { $0.ignoredMembers(beside: members) }
+        if !ignored.isEmpty {
+            let names: String = Set(ignored).sorted().joined(separator: ", ")
+            Notice.print("warning: \(path.text): this command ignores \(names)")
+        }
+        return items
     }
 
     private static func wrong(_ sentence: String) -> Failure {

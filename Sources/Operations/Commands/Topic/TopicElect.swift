@@ -47,7 +47,9 @@ struct TopicElect: ParsableCommand {
     func run() throws {
         let client = try options.client()
         let named = try partitions.flatMap { try $0.places(by: client) }
-        let listed = try fromFile.map { try PartitionsFile.entries(of: $0).map(\.partition) } ?? []
+        let listed =
+            try fromFile.map { try PartitionsFile.entries(of: $0, reading: []).map(\.partition) }
+            ?? []
         let outcomes = try client.electLeaders(
             of: partitions.isEmpty && fromFile == nil ? nil : named + listed, unclean: unclean)
         try PartitionOutcome.report(

@@ -27,9 +27,9 @@ struct TopicReassign: ParsableCommand {
 
             A run that was interrupted can be repeated with the same file.
 
-            The file has the format of kafka-reassign-partitions:
-              {"version": 1, "partitions":
-                [{"topic": "orders", "partition": 0, "replicas": [2, 3, 1]}]}
+            The file has the format of kafka-reassign-partitions; log_dirs is optional:
+              {"version": 1, "partitions": [{"topic": "orders", "partition": 0,
+                "replicas": [2, 3], "log_dirs": ["any", "/mnt/disk2"]}]}
             """)
 
     @Argument(
@@ -92,22 +92,45 @@ struct TopicReassign: ParsableCommand {
         guard !list, !partitions.isEmpty || fromFile != nil else {
             return try show(client.moves())
         }
-        let targets = try targets(by: client)
+        let entries: [PartitionsFile.Entry] =
+            try fromFile.map {
+                try PartitionsFile.entries(of: $0, reading: PartitionsFile.planMembers)
+            } ?? []
+        let targets = try targets(of: entries, by: client)
+        let directories: DirectoryMoves = try DirectoryMoves(entries, by: client)
         if replicas == nil, !cancel { MoveOptions.warnOfFullDisks(targets, options) }
         guard !dryRun, !export else {
-            let plan = MovePlan(try ClusterLayout.present(by: client).moving(targets))
+            var plan = MovePlan(try ClusterLayout.present(by: client).moving(targets))
+            directories.add(to: &plan, of: targets)
             if export { return try Output.print(plan.file) }
             return try options.json ? Output.print(plan.json) : Output.print(plan.lines)
         }
+        if cancel { try directories.cancel() }
         try PartitionOutcome.report(
-            cancel ? moves.cancel(targets, by: client) : moves.start(targets, by: client),
+            cancel ? moves.cancel(targets, by: client) : start(targets, directories, by: client),
             done: cancel ? "cancelled" : moves.isAwaited ? "moved" : "started",
             unneeded: .noReassignmentInProgress, because: "not moving", nothing: "nothing to do",
             asJSON: options.json)
     }
 
+    private func start(
+        _ targets: [PartitionName: [Int32]?], _ directories: DirectoryMoves, by client: KafkaClient
+    ) throws -> [PartitionOutcome] {
+        if moves.throttle != nil, !directories.isEmpty {
+            Notice.print(
+                "warning: --throttle does not limit the moves to log_dirs; "
+                    + "the brokers' \(MoveThrottle.directoryRate) does")
+        }
+        try directories.announce()
+        let outcomes: [PartitionOutcome] = try moves.start(targets, by: client)
+        try directories.start(after: outcomes, isAwaited: moves.isAwaited)
+        return outcomes
+    }
+
     /// The new replicas of each partition; nil to cancel a move.
-    private func targets(by client: KafkaClient) throws -> [PartitionName: [Int32]?] {
+    private func targets(of entries: [PartitionsFile.Entry], by client: KafkaClient) throws
+        -> [PartitionName: [Int32]?]
+    {
         let named = try partitions.flatMap { try $0.places(by: client) }
         if let count = self.replicas {
             let diskless: [PartitionName] = try client.disklessPartitions(
@@ -119,7 +142,7 @@ struct TopicReassign: ParsableCommand {
         }
         var replicas: [PartitionName: [Int32]?] = [:]
         for partition in named { replicas.updateValue(to?.ids, forKey: partition) }
-        for entry in try fromFile.map(PartitionsFile.entries) ?? [] {
+        for entry in entries {
             replicas.updateValue(cancel ? nil : try entry.replicas(), forKey: entry.partition)
         }
         return replicas
