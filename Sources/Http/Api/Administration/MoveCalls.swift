@@ -62,15 +62,18 @@ enum MoveCalls {
         // An empty reassignment checks the caller's rights, so that a refused request leaves no throttle.
         _ = try call.client.reassign([:])
         var brokers: Set<Int32> = []
+        var earlier: EarlierRates = EarlierRates()
         do {
+            earlier = try MoveThrottle(client: call.client).earlierRates(for: targets)
             brokers = try MoveThrottle(client: call.client).limit(targets, to: rate)
             let outcomes = try call.client.reassign(targets)
             let isStarted = outcomes.contains { $0.code == .none }
             return result(
                 outcomes, "started",
-                warning: isStarted ? throttleStays : release(targets, brokers, call))
+                warning: isStarted
+                    ? throttleStays(over: earlier) : release(targets, brokers, earlier, call))
         } catch let error as ClientError {
-            guard let warning = release(targets, brokers, call) else { throw error }
+            guard let warning = release(targets, brokers, earlier, call) else { throw error }
             throw ApiError(
                 error.isAnswer && !error.isRetriable ? 403 : 503, "\(error.message); \(warning)")
         }
@@ -83,7 +86,7 @@ enum MoveCalls {
             targets.updateValue(nil, forKey: name)
         }
         let outcomes = try call.client.reassign(targets)
-        return result(outcomes, "cancelled", warning: release(targets, [], call))
+        return result(outcomes, "cancelled", warning: release(targets, [], EarlierRates(), call))
     }
 
     private static func throttle(_ call: ApiCall) throws -> JSON {
@@ -94,9 +97,11 @@ enum MoveCalls {
             throw ApiError(
                 409, "no partition is moving", advice: "Give the rate when you start the moves.")
         }
+        let earlier: EarlierRates = try MoveThrottle(client: call.client).earlierRates(for: targets)
         let brokers = try MoveThrottle(client: call.client).limit(targets, to: rate)
         return .object([
-            ("brokers", JSON(ids: brokers.sorted())), ("warning", .string(throttleStays)),
+            ("brokers", JSON(ids: brokers.sorted())),
+            ("warning", .string(throttleStays(over: earlier))),
         ])
     }
 
@@ -109,12 +114,19 @@ enum MoveCalls {
         ])
     }
 
+    /// The warning about a throttle that outlives its call.
+    private static func throttleStays(over earlier: EarlierRates) -> String {
+        earlier.warning.map { "\($0); \(throttleStays)" } ?? throttleStays
+    }
+
     /// Removes the throttle of partitions that do not move, and says if it may remain.
     private static func release(
-        _ targets: [PartitionName: [Int32]?], _ brokers: Set<Int32>, _ call: ApiCall
+        _ targets: [PartitionName: [Int32]?], _ brokers: Set<Int32>, _ earlier: EarlierRates,
+        _ call: ApiCall
     ) -> String? {
         do {
-            try MoveThrottle(client: call.client).release(targets.keys, limited: brokers)
+            try MoveThrottle(client: call.client).release(
+                targets.keys, limited: brokers, restoring: earlier)
             return try warningOfFencedBrokers(call)
         } catch {
             return "a throttle may remain. \(throttleAdvice)"

@@ -44,6 +44,35 @@ package struct MoveThrottle {
         return rounds
     }
 
+    /// The rates that ``limit(_:to:)`` would replace.
+    ///
+    /// A broker that the lists name for one of these partitions, or for one that moves, has the rate of an interrupted
+    /// or a running command. That rate must end with its moves, so it is left out.
+    package func earlierRates(for targets: [PartitionName: [Int32]?]) throws -> EarlierRates {
+        var brokers: Set<Int32> = []
+        for topic in try client.metadata(of: nil).topics {
+            for partition in topic.partitions {
+                let name: PartitionName = PartitionName(topic.name ?? "", partition.partitionIndex)
+                if let target = targets[name] ?? nil {
+                    brokers.formUnion(partition.replicaNodes + target)
+                }
+            }
+        }
+        let moving: Set<PartitionName> = Set(try client.moves().map(\.name))
+        for (partition, broker) in try listedReplicas()
+        where targets[partition] != nil || moving.contains(partition) {
+            brokers.remove(broker)
+        }
+        var earlier: EarlierRates = EarlierRates()
+        for broker in try running(of: brokers) {
+            for rate in try client.configs(of: .broker(broker), keys: Self.rates)
+            where rate.isSet(for: .broker(broker)) {
+                earlier.values[broker, default: [:]][rate.name] = rate.value
+            }
+        }
+        return earlier
+    }
+
     /// Limits the old and the new replicas of partitions; those in sync are never slowed down.
     ///
     /// - Returns: their brokers.
@@ -65,12 +94,14 @@ package struct MoveThrottle {
         return brokers
     }
 
-    /// Takes partitions that do not move from the lists, and removes the rates that no other move needs.
+    /// Takes partitions that do not move from the lists, and ends the rates that no other move needs.
     ///
-    /// The rates are those of `limited` and of the brokers that the lists have named for these partitions.
-    package func release(_ partitions: some Sequence<PartitionName>, limited: Set<Int32> = [])
-        throws
-    {
+    /// The rates are those of `limited` and of the brokers that the lists have named for these partitions. They are
+    /// removed, unless `earlier` has others.
+    package func release(
+        _ partitions: some Sequence<PartitionName>, limited: Set<Int32> = [],
+        restoring earlier: EarlierRates = EarlierRates()
+    ) throws {
         let moves = try client.reassignments()
         let moving = moves.flatMap { topic in
             topic.partitions.map { PartitionName(topic.name, $0.partitionIndex) }
@@ -92,20 +123,28 @@ package struct MoveThrottle {
         {
             brokers.subtract(topic.partitions.flatMap(\.replicas))
         }
-        try set(Self.rates, of: brokers, to: nil)
+        for broker in try running(of: brokers) {
+            try client.change(
+                .broker(broker), Self.rates.map { (key: $0, value: earlier.values[broker]?[$0]) })
+        }
     }
 
     /// Releases the partitions whose lists name one of these brokers.
     package func release(partitionsOf brokers: [Int32]) throws {
-        var partitions: [PartitionName] = []
+        try release(listedReplicas().filter { brokers.contains($0.broker) }.map(\.partition))
+    }
+
+    /// The replicas that the lists of all topics name one by one.
+    private func listedReplicas() throws -> [(partition: PartitionName, broker: Int32)] {
+        var replicas: [(partition: PartitionName, broker: Int32)] = []
         for topic in try listingTopics() {
             for entry in try lists(of: topic).flatMap(\.entries) {
                 let numbers = entry.split(separator: ":").compactMap { Int32($0) }
-                guard numbers.count == 2, brokers.contains(numbers[1]) else { continue }
-                partitions.append(PartitionName(topic, numbers[0]))
+                guard numbers.count == 2 else { continue }
+                replicas.append((PartitionName(topic, numbers[0]), numbers[1]))
             }
         }
-        try release(partitions)
+        return replicas
     }
 
     /// Limits the moves between the data directories of brokers.
@@ -186,11 +225,15 @@ package struct MoveThrottle {
         if !changes.isEmpty { try client.change(.topic(topic), changes) }
     }
 
-    /// Only brokers that run can be changed.
-    private func set(_ rates: [String], of brokers: Set<Int32>, to rate: String?) throws {
-        for broker in try client.cluster().brokers
-        where !broker.isFenced && brokers.contains(broker.brokerId) {
-            try client.change(.broker(broker.brokerId), rates.map { (key: $0, value: rate) })
+    private func set(_ rates: [String], of brokers: Set<Int32>, to rate: String) throws {
+        for broker in try running(of: brokers) {
+            try client.change(.broker(broker), rates.map { (key: $0, value: rate) })
         }
+    }
+
+    /// Only brokers that run can be asked and changed.
+    private func running(of brokers: Set<Int32>) throws -> [Int32] {
+        try client.cluster().brokers.filter { !$0.isFenced }.map(\.brokerId).filter(
+            brokers.contains)
     }
 }

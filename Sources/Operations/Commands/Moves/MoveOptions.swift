@@ -58,6 +58,12 @@ struct MoveOptions: ParsableArguments {
             return try complete(replicas, by: client, isWanted)
         }
         let settings = MoveThrottle(client: client)
+        let earlier: EarlierRates = try settings.earlierRates(for: replicas)
+        if let rates = earlier.text {
+            Notice.print(
+                "\(rates); these rates return at the end, unless this command is interrupted or other throttled moves go on"
+            )
+        }
         let rounds = try settings.rounds(of: replicas)
         var outcomes: [PartitionOutcome] = []
         for (index, round) in rounds.enumerated() {
@@ -72,10 +78,10 @@ struct MoveOptions: ParsableArguments {
                 if rounds.count > 1 { Notice.print("round \(index + 1) of \(rounds.count)") }
                 outcomes += try complete(round, by: client, isWanted)
             } catch {
-                try? settings.release(round.keys, limited: brokers)
+                try? settings.release(round.keys, limited: brokers, restoring: earlier)
                 throw error
             }
-            try settings.release(round.keys, limited: brokers)
+            try settings.release(round.keys, limited: brokers, restoring: earlier)
         }
         return outcomes
     }

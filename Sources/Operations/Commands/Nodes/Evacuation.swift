@@ -128,7 +128,11 @@ struct Evacuation {
             targets[move.name] = move.replicas.filter { !move.removing.contains($0) }
         }
         guard let rate = moves.throttle, !targets.isEmpty else { return }
-        _ = try MoveThrottle(client: client).limit(targets, to: Int64(rate))
+        let throttle: MoveThrottle = MoveThrottle(client: client)
+        if let warning = try throttle.earlierRates(for: targets).warning {
+            Notice.print("warning: \(warning)")
+        }
+        _ = try throttle.limit(targets, to: Int64(rate))
     }
 
     /// Moves partitions until the nodes have none; `isWanted` throws to stop early.
