@@ -50,6 +50,18 @@ extension KafkaClient {
         }
     }
 
+    /// Whether data directories hold a topic that the user may not describe; `listed` are topics that it may.
+    package func hidesTopics(in directories: [LogDirectory], beside listed: [String]) throws -> Bool
+    {
+        let unlisted: Set<String> = Set(directories.flatMap(\.replicas).map(\.partition.topic))
+            .subtracting(listed)
+        // The other unlisted topics were created or deleted meanwhile.
+        return try !unlisted.isEmpty
+            && metadata(of: Array(unlisted)).topics.contains {
+                $0.errorCode == ErrorCode.topicAuthorizationFailed.rawValue
+            }
+    }
+
     /// The controller's response to DescribeNode; nil if it does not support that request.
     func describedNode() throws(ClientError) -> DescribeNodeResponse? {
         do throws(ClientError) {

@@ -169,13 +169,7 @@ extension ClusterLayout {
                 }
             }
         }
-        let unlisted =
-            needsAll ? Set(sizes.keys.map(\.topic)).subtracting(partitions.map(\.name.topic)) : []
-        if !unlisted.isEmpty,
-            try client.metadata(of: Array(unlisted)).topics.contains(where: {
-                $0.errorCode == ErrorCode.topicAuthorizationFailed.rawValue
-            })
-        {
+        if needsAll, try client.hidesTopics(in: directories, beside: partitions.map(\.name.topic)) {
             throw Failure.hiddenTopics
         }
         return ClusterLayout(

@@ -46,6 +46,12 @@ struct ClusterMaintenance: ParsableCommand {
         try client.list(brokers, in: NodeMode.maintenanceSetting, !end)
         let leaders = try settledLeaders(by: client)
         let modes = try client.nodeModes()
+        let hidesTopics: Bool = try hidesTopics()
+        if hidesTopics {
+            Notice.print(
+                "warning: this leaves out the topics that you may not describe; the nodes may "
+                    + (end ? "not lead them yet" : "still lead them"))
+        }
         let results = brokers.map { broker in
             let mode: NodeMode = modes[broker] == .leaving ? .leaving : end ? .active : .maintenance
             return (id: broker, mode: mode.rawValue, leads: leaders.count { $0 == broker })
@@ -54,10 +60,11 @@ struct ClusterMaintenance: ParsableCommand {
             return try Output.print(
                 .array(
                     results.map {
-                        .object([
-                            ("node", JSON($0.id)), ("mode", .string($0.mode)),
-                            ("leads", JSON($0.leads)),
-                        ])
+                        .object(
+                            [
+                                ("node", JSON($0.id)), ("mode", .string($0.mode)),
+                                ("leads", JSON($0.leads)),
+                            ] + (hidesTopics ? [("hiddenTopics", JSON.bool(true))] : []))
                     }))
         }
         try Output.print(
@@ -65,6 +72,17 @@ struct ClusterMaintenance: ParsableCommand {
                 "node \($0.id): \($0.mode), leads \(Count.of($0.leads, "partition"))"
                     + (end || $0.leads == 0 ? "" : " that no other node can")
             })
+    }
+
+    /// Whether the brokers have replicas that the user cannot see.
+    ///
+    /// A broker that does not answer may be the reason for its maintenance, so it is not waited for long.
+    private func hidesTopics() throws -> Bool {
+        let client: KafkaClient = try options.client(maxTimeoutMs: 3000)
+        let metadata: MetadataResponse = try client.metadata(of: nil)
+        let directories: [LogDirectory] = metadata.brokers.map(\.nodeId).filter(brokers.contains)
+            .flatMap { (try? client.logDirectories(of: [$0])) ?? [] }
+        return try client.hidesTopics(in: directories, beside: metadata.topics.compactMap(\.name))
     }
 
     /// Waits until leadership has moved wherever it can, and returns the leaders of all partitions.
