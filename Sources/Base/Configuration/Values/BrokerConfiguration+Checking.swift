@@ -3,7 +3,32 @@ import Security
 
 extension BrokerConfiguration {
     /// Reads the listeners and what is advertised of them (C-14, C-15).
-    mutating func readListeners(_ values: SettingValues) throws(SettingError) {
+    mutating func readListeners(_ values: SettingValues, _ errors: inout SettingErrors) {
+        errors.note { () throws(SettingError) in try readEndpoints(values) }
+        guard hasListeners || errors.all.isEmpty else { return }
+        errors.note { () throws(SettingError) in
+            interBrokerListenerName = try interBrokerListener(values)
+        }
+        checkListeners(&errors)
+        errors.note { () throws(SettingError) in try checkAdvertised() }
+        for listener in listeners + controllerListeners where listener.security.requiresLogin {
+            errors.note { () throws(SettingError) in
+                logins[listener.name] = try SaslConfiguration(listener, values)
+            }
+        }
+        if !roles.isController, let name = controllerListenerNames.first,
+            let security = protocols[name], security.requiresLogin
+        {
+            errors.note { () throws(SettingError) in
+                logins[name] = try SaslConfiguration(ofControllers: name, security, values)
+            }
+        }
+    }
+
+    /// Whether any listener was read.
+    var hasListeners: Bool { !listeners.isEmpty || !controllerListeners.isEmpty }
+
+    private mutating func readEndpoints(_ values: SettingValues) throws(SettingError) {
         controllerListenerNames = listItems(values.text("controller.listener.names") ?? "")
             .map { $0.uppercased() }
         protocols = try protocols(values)
@@ -18,17 +43,6 @@ extension BrokerConfiguration {
             advertisedControllerListeners = advertised.filter {
                 controllerListenerNames.contains($0.name)
             }
-        }
-        interBrokerListenerName = try interBrokerListener(values)
-        try checkListeners()
-        try checkAdvertised()
-        for listener in all where listener.security.requiresLogin {
-            logins[listener.name] = try SaslConfiguration(listener, values)
-        }
-        if !roles.isController, let name = controllerListenerNames.first,
-            let security = protocols[name], security.requiresLogin
-        {
-            logins[name] = try SaslConfiguration(ofControllers: name, security, values)
         }
     }
 
@@ -67,20 +81,24 @@ extension BrokerConfiguration {
         return protocols
     }
 
-    private func checkListeners() throws(SettingError) {
-        try checkListenersOfRoles()
+    private func checkListeners(_ errors: inout SettingErrors) {
+        errors.note { () throws(SettingError) in try checkListenersOfRoles() }
+        errors.note { () throws(SettingError) in try checkInterBrokerListener() }
+        // What changes while the broker runs is looked at by the listener, which keeps its certificates otherwise.
+        guard layers.broker.isEmpty, layers.cluster.isEmpty else { return }
+        for listener in listeners {
+            errors.note { () throws(SettingError) in _ = try tls(of: listener) }
+            errors.note { () throws(SettingError) in _ = try peerTLS(toListener: listener.name) }
+        }
+    }
+
+    private func checkInterBrokerListener() throws(SettingError) {
         let key = "listeners"
         if roles.isBroker, let name = interBrokerListenerName,
             !listeners.contains(where: { $0.name == name })
         {
             let setting = "inter.broker.listener.name"
             throw .conflict([setting, key], "\(setting) is \(name), which is not in \(key)")
-        }
-        // What changes while the broker runs is looked at by the listener, which keeps its certificates otherwise.
-        guard layers.broker.isEmpty, layers.cluster.isEmpty else { return }
-        for listener in listeners {
-            _ = try tls(of: listener)
-            _ = try peerTLS(toListener: listener.name)
         }
     }
 
@@ -101,8 +119,25 @@ extension BrokerConfiguration {
     }
 
     /// The rules about more than one setting (Kafka's `KafkaConfig.validateValues`).
-    func checkTogether(_ values: SettingValues) throws(SettingError) {
-        try checkVotersOfRoles()
+    func checkTogether(_ values: SettingValues, _ errors: inout SettingErrors) {
+        errors.note { () throws(SettingError) in try checkVotersOfRoles() }
+        errors.note { () throws(SettingError) in try checkNodeID(values) }
+        errors.note { () throws(SettingError) in try checkProtocols(values) }
+        var orders: [(least: String, most: String)] = [
+            ("group.min.session.timeout.ms", "group.max.session.timeout.ms"),
+            ("replica.fetch.wait.max.ms", "replica.lag.time.max.ms"),
+        ]
+        let queued = "queued.max.request.bytes"
+        if values.number(queued) > Int64(0) { orders.append(("socket.request.max.bytes", queued)) }
+        for (least, most) in orders {
+            errors.note { () throws(SettingError) in try values.checkOrder(least, most) }
+        }
+        errors.note { () throws(SettingError) in try checkPeers() }
+        errors.note { () throws(SettingError) in try checkDirectories() }
+        errors.note { () throws(SettingError) in try checkProviders(values.layers.given) }
+    }
+
+    private func checkNodeID(_ values: SettingValues) throws(SettingError) {
         let older: Int32? = values.given("broker.id")
         if let older, older >= 0, older != nodeID {
             throw .conflict(
@@ -112,19 +147,13 @@ extension BrokerConfiguration {
         guard nodeID >= 0 else {
             throw .badValue("node.id", value: "\(nodeID)", allowed: "an integer of at least 0")
         }
+    }
+
+    private func checkProtocols(_ values: SettingValues) throws(SettingError) {
         let key = "group.coordinator.rebalance.protocols"
         guard listItems(values.text(key) ?? "").contains("classic") else {
             throw .conflict([key], "\(key) must contain classic")
         }
-        try values.checkOrder("group.min.session.timeout.ms", "group.max.session.timeout.ms")
-        try values.checkOrder("replica.fetch.wait.max.ms", "replica.lag.time.max.ms")
-        let queued = "queued.max.request.bytes"
-        if values.number(queued) > Int64(0) {
-            try values.checkOrder("socket.request.max.bytes", queued)
-        }
-        try checkPeers()
-        try checkDirectories()
-        try checkProviders(values.layers.given)
     }
 
     /// Brokers must be able to log in to each other.

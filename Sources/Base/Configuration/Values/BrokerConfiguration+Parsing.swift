@@ -13,17 +13,38 @@ extension BrokerConfiguration {
         if let clusterID { try Self.checkClusterID(clusterID) }
         self.init(unchecked: layers)
         self.clusterID = clusterID
+        var errors: SettingErrors = SettingErrors(endsAtFirst: true)
+        read(&errors)
+        if let first = errors.all.first { throw first }
+    }
+
+    /// Reads settings that are each valid, and goes on after a conflict between them.
+    ///
+    /// - Returns: the first conflict in each listener and in each other group of settings; and the configuration,
+    ///   unless its listeners cannot be read.
+    package static func review(
+        _ layers: BrokerLayers
+    ) -> (conflicts: [SettingError], configuration: BrokerConfiguration?) {
+        var configuration: BrokerConfiguration = BrokerConfiguration(unchecked: layers)
+        var errors: SettingErrors = SettingErrors(endsAtFirst: false)
+        configuration.read(&errors)
+        return (errors.all, configuration.hasListeners ? configuration : nil)
+    }
+
+    private mutating func read(_ errors: inout SettingErrors) {
         let values = SettingValues(layers)
-        try readListeners(values)
-        try quorum.readAddresses(values)
-        try readFirstUsers(values)
-        authorization = try AuthorizationConfiguration(values)
-        tier = try TierConfiguration(values)
-        lake = try LakeConfiguration(values)
+        readListeners(values, &errors)
+        errors.note { () throws(SettingError) in try quorum.readAddresses(values) }
+        errors.note { () throws(SettingError) in try readFirstUsers(values) }
+        errors.note { () throws(SettingError) in
+            authorization = try AuthorizationConfiguration(values)
+        }
+        errors.note { () throws(SettingError) in tier = try TierConfiguration(values) }
+        errors.note { () throws(SettingError) in lake = try LakeConfiguration(values) }
         hasKafkaMetrics = values.flag("strom.admin.kafka.metrics")
-        otlp = try OtlpConfiguration(values)
-        admin = try AdminConfiguration(values)
-        try checkTogether(values)
+        errors.note { () throws(SettingError) in otlp = try OtlpConfiguration(values) }
+        errors.note { () throws(SettingError) in admin = try AdminConfiguration(values) }
+        checkTogether(values, &errors)
     }
 
     private mutating func readFirstUsers(_ values: SettingValues) throws(SettingError) {

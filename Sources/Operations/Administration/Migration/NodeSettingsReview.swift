@@ -47,12 +47,50 @@ struct NodeSettingsReview {
                 add(error, to: &found)
             }
         }
-        do {
-            let given = accepted.merging(standIns(beside: accepted)) { explicit, _ in explicit }
-            _ = try SecurityReview(BrokerConfiguration(BrokerLayers(given: given))).check(accepted)
-        } catch {
-            add(error, to: &found)
+        for conflict in conflicts(in: accepted) { add(conflict, to: &found) }
+    }
+
+    /// All conflicts between settings that are each valid.
+    ///
+    /// A listener shows one conflict at a time, so each is mended on trial, and the settings are read again.
+    private func conflicts(in accepted: [String: String]) -> [SettingError] {
+        var given: [String: String] = accepted.merging(standIns(beside: accepted)) { explicit, _ in
+            explicit
         }
+        var all: [SettingError] = []
+        var mended: Set<String> = []
+        while true {
+            let (conflicts, configuration) = BrokerConfiguration.review(BrokerLayers(given: given))
+            let count: Int = mended.count
+            // A conflict about a mended setting follows from the trial, and not from the node's settings.
+            for conflict in conflicts.filter({ mended.isDisjoint(with: $0.names) })
+            where !all.contains(conflict) {
+                all.append(conflict)
+                if let name = Self.mend(conflict, in: &given) { mended.insert(name) }
+            }
+            guard mended.count == count else { continue }
+            guard let review = configuration.map(SecurityReview.init) else { return all }
+            for (name, value) in accepted.sorted(by: { $0.key < $1.key })
+            where !mended.contains(name) {
+                do { _ = try review.check([name: value]) } catch { all.append(error) }
+            }
+            return all
+        }
+    }
+
+    /// Adds the setting of TLS or SASL that a conflict lacks, or removes the one that it refuses; returns its name.
+    private static func mend(_ conflict: SettingError, in given: inout [String: String]) -> String?
+    {
+        let plain: String = "strom.sasl.plain.without.tls"
+        if conflict.names.contains(plain) {
+            given[plain] = "true"
+            return plain
+        }
+        guard let name = conflict.names.first, name != "listeners", SecurityReview.concerns(name),
+            !name.hasSuffix("sasl.enabled.mechanisms"), name != "listener.security.protocol.map"
+        else { return nil }
+        given[name] = given[name] == nil ? securedNode[name] : nil
+        return name
     }
 
     private func add(_ refusal: SettingError, to found: inout MigrationFindings) {
