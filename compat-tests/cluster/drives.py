@@ -1,17 +1,21 @@
 """What a cluster makes of drives that hang, are full or fail while their nodes run."""
 
+import itertools
 import shutil
 import subprocess
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from conformance.lib.broker import connect
+from conformance.lib.broker import Closed, Connection, connect
+from conformance.lib.wire import batch
 from copies import copied, metrics, state
 from lib.cluster import Cluster, Node, until
 from lib.commands import said as strom
+from lib.timing import at_most
 from words import NAMES, await_voters, controller, create
 
 ALL = [1, 2, 3]
@@ -117,6 +121,61 @@ def blocked_controller(_: int) -> None:
             assert write(second, followed) == 0 and controller([second, third]) is not first
             first.overcome("blocked")
             await_state(second, followed, 2, ALL)
+
+
+def send_record(connection: Connection, name: str) -> None:
+    data = [{"Name": name, "PartitionData": [{"Index": 0, "Records": batch([b"record"])}]}]
+    connection.send("Produce", 7, {"Acks": -1, "TimeoutMs": 120_000, "TopicData": data})
+
+
+def await_release(connection: Connection) -> None:
+    """Fails unless the request of a connection ends long before its own time-out."""
+    with suppress(Closed):
+        connection.receive(timeout=at_most(5, 15))
+
+
+def waiting_clients(_: int) -> None:
+    """Producers, members of groups and administrators do not stay at a node whose drive hangs."""
+    with three_nodes() as (first, second, _third), ExitStack() as stack:
+        name = topic(first, ALL)
+        producer, member, newcomer, admin = (stack.enter_context(connect(to=first.bootstrap)) for _ in range(4))
+        join = {
+            "SessionTimeoutMs": 120_000, "RebalanceTimeoutMs": 120_000, "MemberId": "", "ProtocolType": "test",
+            "Protocols": [{"Name": "any", "Metadata": b""}],
+        }
+        groups = (f"group-{number}" for number in itertools.count())
+        join["GroupId"] = until(
+            lambda: member.call("FindCoordinator", 1, {"Key": (group := next(groups))})["NodeId"] == 1 and group,
+            "a group of the first node",
+        )
+        until(lambda: member.call("JoinGroup", 3, join)["ErrorCode"] == 0, "the first member")
+        newcomer.send("JoinGroup", 3, join)
+        first.begin("hanging")
+        send_record(producer, name)
+        wish = {"Name": next(NAMES), "NumPartitions": 1, "ReplicationFactor": 1}
+        admin.send("CreateTopics", 4, {"timeoutMs": 120_000, "Topics": [wish]})
+        until(lambda: state(second, name)[0] in (2, 3), "another leader")
+        for connection in (producer, newcomer, admin):
+            await_release(connection)
+
+
+def blocked_clients(_: int) -> None:
+    """Clients do not stay at a leader that waits inside a write, whichever of its directories blocks."""
+    for prefix in ("data", "second"):
+        with three_nodes(prefix) as (first, _second, third), ExitStack() as stack:
+            names = [topic(third, [3, 1, 2]) for _ in range(2)]
+            name = next(name for name in names if Path(third.drive, f"{name}-0").exists())
+            producers = [stack.enter_context(connect(to=third.bootstrap)) for _ in range(4)]
+            for connection in producers:
+                connection.versions()
+            third.begin("blocked")
+            for connection in producers:
+                send_record(connection, name)
+            until(partial(lambda node, name: state(node, name)[0] in (1, 2), first, name), "another leader")
+            for connection in producers:
+                await_release(connection)
+            third.overcome("blocked")
+            until(partial(lambda node, name: state(node, name)[1] == ALL, third, name), "the node returns", 60)
 
 
 def hanging_together(_: int) -> None:

@@ -8,6 +8,7 @@ import tempfile
 import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 from .strom import Broker, hold_port
 
@@ -93,10 +94,15 @@ class Cluster:
         return self
 
     def __exit__(self, *_: object) -> None:
+        """Ends all nodes, and fails if one has raised the alert `neglectedReplica`, which only a bug causes."""
+        neglected: list[str] = []
         for node in self.nodes:
             if node.process.poll() is None:
                 node.end(signal.SIGKILL)
+            with suppress(FileNotFoundError), open(f"{node.home}/log", errors="replace") as log:
+                neglected += [line for line in log if "had stopped copying" in line]
             shutil.rmtree(node.home, ignore_errors=True)
+        assert not neglected, neglected
 
 
 def free_ports(count: int) -> Iterator[int]:
