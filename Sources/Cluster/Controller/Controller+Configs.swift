@@ -64,7 +64,9 @@ extension Controller {
                         throw .resourceTwice
                     }
                     let values = try change(draft, resource)
+                    let opened: TopicImage? = try draft.mirror(openedBy: values, resource.resource)
                     if !validateOnly { draft.set(values, of: resource.resource) }
+                    if let opened, !validateOnly { draft.open(opened) }
                     results.append((resource.resource, nil))
                 } catch {
                     results.append((resource.resource, error))

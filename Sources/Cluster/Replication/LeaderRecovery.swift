@@ -13,6 +13,8 @@ import Syscalls
 ///
 /// A winner whose log begins at the end of the object store knows no transactions there, although other replicas may
 /// have one open. So each later leader ends those of its own log; readers learn the true outcomes from the store.
+///
+/// The first leader of a mirror that was opened aborts the copied transactions in the same way (`Replica+Mirroring`).
 package struct LeaderRecovery: Sendable {
     /// A transaction that the leader has aborted.
     package struct Transaction: Sendable {
@@ -51,26 +53,19 @@ package struct LeaderRecovery: Sendable {
                 let producer = log.producers.producers[open.producerID]
             else { continue }
             if let tierEnd, producer.batches.last?.lastOffset ?? tierEnd >= tierEnd { continue }
-            let next = ProducerEpoch(rawValue: Int16(clamping: Int(producer.epoch.rawValue) + 1))
-            var buffer = ByteBuffer()
-            let header = RecordBatchBuilder.endOfTransaction(
-                commits: false, producerID: open.producerID,
-                producerEpoch: tierEnd == nil ? next : producer.epoch,
-                coordinatorEpoch: max(producer.coordinatorEpoch, 0),
-                timestamp: producer.lastWrite.rawValue
-            ).finish(into: &buffer)
-            var bytes = buffer.mutableBytes
-            let marker = try log.append(
-                &bytes, batchAt: 0..<header.byteCount, header: header, leaderEpoch: epoch,
-                now: producer.lastWrite, origin: .coordinator)
+            let marker: Offset = try log.abort(open, fences: tierEnd == nil, in: epoch)
             guard tierEnd == nil else { continue }
             aborted.append(
                 Transaction(
                     producerID: open.producerID, producerEpoch: producer.epoch,
-                    offsets: open.firstOffset..<marker.baseOffset))
+                    offsets: open.firstOffset..<marker))
         }
+    }
+
+    /// Notes that all markers are written, and lie before `end`.
+    mutating func finish(at end: Offset) {
         isPending = false
-        end = log.endOffset
+        self.end = end
     }
 
     /// The transactions of which the operator has not been told.
@@ -80,15 +75,47 @@ package struct LeaderRecovery: Sendable {
     }
 }
 
+extension PartitionLog {
+    /// Appends the marker that aborts an open transaction, and returns its offset.
+    ///
+    /// A marker that `fences` has the producer's next epoch.
+    @discardableResult
+    fileprivate func abort(
+        _ open: OpenTransaction, fences: Bool = false, endsCopy: Bool = false, in epoch: LeaderEpoch
+    ) throws(LogError) -> Offset {
+        guard let producer = producers.producers[open.producerID] else {
+            preconditionFailure("an open transaction has no producer")
+        }
+        let next = ProducerEpoch(rawValue: Int16(clamping: Int(producer.epoch.rawValue) + 1))
+        var buffer = ByteBuffer()
+        var header: RecordBatchHeader = RecordBatchBuilder.endOfTransaction(
+            commits: false, producerID: open.producerID,
+            producerEpoch: fences ? next : producer.epoch,
+            coordinatorEpoch: max(producer.coordinatorEpoch, 0),
+            timestamp: producer.lastWrite.rawValue
+        ).finish(into: &buffer)
+        header.attributes.endsCopy = endsCopy
+        var bytes = buffer.mutableBytes
+        return try append(
+            &bytes, batchAt: 0..<header.byteCount, header: header, leaderEpoch: epoch,
+            now: producer.lastWrite, origin: .coordinator
+        ).baseOffset
+    }
+}
+
 extension Replica.State {
-    /// Does what is due at the start of a leader's epoch; a mirror gets lost markers from its source again.
+    /// Does what is due at the start of a leader's epoch.
     mutating func beginRecovery() {
-        let mayLackMarkers = isRecovering || uncleanEpoch != .none && tier?.pointer != nil
-        recovery.begin(isNeeded: mayLackMarkers && !configuration.isMirror)
+        recovery.begin(isNeeded: mayLackMarkers || !copiedTransactions.isEmpty)
         try? recover()
     }
 
-    /// Writes the markers that an unclean election has made due; the caller requests the sync.
+    /// Whether an unclean election may have lost markers; a mirror gets them from its source again.
+    private var mayLackMarkers: Bool {
+        !configuration.isMirror && (isRecovering || uncleanEpoch != .none && tier?.pointer != nil)
+    }
+
+    /// Writes the markers that are due; the caller requests the sync.
     mutating func recover() throws(ReplicaError) {
         guard recovery.isPending, isLeading, isOnline, let log else { return }
         let election = uncleanEpoch
@@ -96,7 +123,12 @@ extension Replica.State {
         let tierEnd: Offset? = isRecovering ? nil : tier?.pointer?.endOffset ?? .zero
         usage.begin()
         do throws(LogError) {
-            try recovery.abortTransactions(of: log, before: election, tierEnd: tierEnd, in: epoch)
+            for open in copiedTransactions { try log.abort(open, endsCopy: true, in: epoch) }
+            if mayLackMarkers {
+                try recovery.abortTransactions(
+                    of: log, before: election, tierEnd: tierEnd, in: epoch)
+            }
+            recovery.finish(at: log.endOffset)
         } catch {
             note(error)
             throw .log(error)

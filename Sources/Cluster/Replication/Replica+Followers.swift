@@ -104,7 +104,7 @@ extension Replica {
     }
 
     /// Writes and syncs the markers of a ``LeaderRecovery`` that the disk has refused.
-    private func resumeRecovery() {
+    func resumeRecovery() {
         let loops = state.withLock { state -> [LoopWatch]? in
             guard !state.hasRecovered else { return nil }
             try? state.recover()
@@ -179,7 +179,7 @@ extension Replica.State {
     }
 
     /// The start of the leader's epoch, behind the markers of its recovery.
-    private var epochStart: Offset {
+    var epochStart: Offset {
         if case .leading(_, let start) = role { max(start, recovery.end) } else { .zero }
     }
 

@@ -144,7 +144,12 @@ extension Replica.State {
             throw .notEnoughReplicas
         }
         guard let log else { throw .log(.outOfService) }
-        if recovery.isPending, header.isTransactional { try recover() }
+        if recovery.isPending, header.hasProducerID { try recover() }
+        var header: RecordBatchHeader = header
+        if endsWithCopy {
+            log.forgetIdleProducers()
+            header.attributes.endsCopy = true
+        }
         usage.begin()
         do throws(LogError) {
             let appended = try log.append(

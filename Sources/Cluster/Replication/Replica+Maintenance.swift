@@ -19,6 +19,9 @@ extension Replica {
     ) -> Truncation? {
         let beginning = state.withLock { state in
             state.configure(configuration)
+            // A diskless leader stays a mirror until it has handed over.
+            if image.leaderEpoch < image.openedEpoch { state.configuration.isMirror = true }
+            state.openedEpoch = image.openedEpoch
             state.isShared = image.replicas.count > 1
             state.isRecovering = image.leaderRecoveryState == PartitionImage.isRecovering
             state.minInsyncReplicas = image.minInSync(configuration.minInsyncReplicas)

@@ -8,7 +8,23 @@ package import Syscalls
 ///
 /// Their records keep their offsets. So nothing else may be appended, markers of this cluster's transactions
 /// included.
+///
+/// Both clusters count their producers from 0, so a copied producer may have the id of one in this cluster. When the
+/// topic is opened, the leader therefore aborts the copied transactions that are open (``LeaderRecovery``), and gives
+/// its first batch the attribute `endsCopy`. Each replica forgets the copied producers at that batch (decision 26).
 extension Replica {
+    /// Whether this broker refuses producers because of the copy; nil unless it leads.
+    ///
+    /// That ends when the topic is opened and the markers of the copied transactions are committed.
+    package func isClosedAsCopy() -> Bool? {
+        resumeRecovery()
+        return state.withLock { state in
+            guard state.isLeading, state.isOnline else { return nil }
+            return state.configuration.isMirror || state.recovery.isPending
+                || state.highWatermark < state.epochStart
+        }
+    }
+
     /// Appends another cluster's batches, which lie in `frame` at `range` and were fetched from the offset `start` on.
     ///
     /// They get this leader's epoch. Offsets may be missing before them; batches that are there already are passed
@@ -45,6 +61,28 @@ private func emptyBatch(at offset: Offset) -> ByteBuffer {
 }
 
 extension Replica.State {
+    /// Whether the topic was opened, and the log's last batch is a copied one.
+    ///
+    /// Where all batches were deleted their epochs are unknown, and the producers count as copied.
+    var endsWithCopy: Bool {
+        guard openedEpoch.rawValue >= 0, case .leading(_, let start) = role, let log,
+            log.endOffset == start, start > .zero
+        else { return false }
+        let last: LeaderEpoch? =
+            log.epochs.epoch(at: start.advanced(by: -1)) ?? tier?.pointer?.lastEpoch
+        return last ?? .none < openedEpoch
+    }
+
+    /// The open transactions that were copied, which no coordinator of this cluster knows.
+    var copiedTransactions: [OpenTransaction] {
+        guard openedEpoch.rawValue >= 0, !configuration.isMirror, let log else { return [] }
+        guard !endsWithCopy else { return log.producers.open }
+        // An earlier leader has aborted only some of them.
+        return log.producers.open.filter {
+            log.epochs.epoch(at: $0.firstOffset) ?? openedEpoch < openedEpoch
+        }
+    }
+
     /// Answers an append that a mirror does not take.
     ///
     /// A transaction has no records here, so its marker is not needed.

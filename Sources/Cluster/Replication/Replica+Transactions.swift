@@ -1,4 +1,5 @@
 import Bytes
+import Configuration
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls
@@ -27,7 +28,9 @@ extension Replica {
     ) throws(ReplicaError) -> TransactionCheck {
         try state.withLock { state throws(ReplicaError) in
             try state.checkLeading()
+            guard !state.configuration.isMirror else { throw .policyViolation }
             guard let log = state.log else { throw .log(.outOfService) }
+            if state.endsWithCopy { log.forgetIdleProducers() }
             do throws(LogError) {
                 return try log.check(
                     producerID: producerID, epoch: epoch, baseSequence: baseSequence, now: now)

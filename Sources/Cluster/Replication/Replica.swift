@@ -28,6 +28,7 @@ package import Syscalls
 /// - `Replica+Checkpoints`: what the next start is told of the log
 /// - `Replica+Compaction`: rounds of compaction, whose swaps take the lock
 /// - `Replica+Lake`: where retention and compaction wait for the topic's table
+/// - `Replica+Mirroring`: copies of another cluster's batches, and the first own batch after them
 /// - `Replica+Moving`: another data directory
 /// - `Replica+Deletion`: deletion of records, and of the topic
 /// - the folder `Tier`: what the object store holds; how a service fills it
@@ -82,6 +83,8 @@ package final class Replica: Sendable {
         var unconfirmedEpoch: Int32?
         /// The epoch of the partition's last unclean election.
         var uncleanEpoch = LeaderEpoch.none
+        /// See ``PartitionImage/openedEpoch``.
+        var openedEpoch: LeaderEpoch = LeaderEpoch.none
         /// See ``PartitionImage/lossCount``.
         var lossCount: Int32 = 0
         /// Whether a member of the in-sync set has fetched in this epoch since the log went out of service.

@@ -50,14 +50,15 @@ package struct BatchSieve {
 
     /// Finds what is left of a batch; `rewritten` holds it if it has changed.
     ///
-    /// A batch that `stays` is left without records instead of being removed.
+    /// A batch that `stays` is left without records instead of being removed. So is one that ends a copy, because a
+    /// replica that reads the log anew would otherwise know the copied producers again.
     package func sift(
         _ batch: borrowing RecordBatch, _ records: BatchRetention.Records, stays: Bool,
         into rewritten: inout ByteBuffer
     ) throws(LogError) -> FilteredBatch {
         rewritten.removeAll()
         let sifted = records.allGo ? .empty : try sift(batch, records, into: &rewritten)
-        guard sifted == .empty, stays else { return sifted }
+        guard sifted == .empty, stays || batch.header.attributes.endsCopy else { return sifted }
         return batch.header.recordCount == 0
             ? .whole : .rewritten(batch.header.writeEmpty(into: &rewritten))
     }

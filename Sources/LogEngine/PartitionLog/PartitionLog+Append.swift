@@ -55,6 +55,9 @@ extension PartitionLog {
     ) {
         RecordBatchPatch.place(
             &frame, batchAt: start, baseOffset: header.baseOffset, leaderEpoch: header.leaderEpoch)
+        if header.attributes.endsCopy {
+            RecordBatchPatch.rewrite(&frame, batchAt: start, header: &header)
+        }
         guard configuration.messageTimestampType == .logAppendTime else { return }
         RecordBatchPatch.stamp(
             &frame, batchAt: start, header: &header, logAppendTime: header.maxTimestamp)

@@ -35,6 +35,11 @@ extension PartitionLog {
         producers.advanced(highWatermark: highWatermark)
     }
 
+    /// Forgets the producers without an open transaction, before a batch is checked that ends a copy.
+    package func forgetIdleProducers() {
+        producers.forgetIdle()
+    }
+
     /// Voids all guards: another leader may have appended.
     package func forgetVerifications() {
         verifications.removeAll()

@@ -80,7 +80,14 @@ extension ProducerStates {
     package mutating func takeIn(
         _ header: RecordBatchHeader, _ marker: TransactionMarker?, now: Timestamp
     ) -> AbortedTransaction? {
-        if let marker { return appended(marker, header, at: header.baseOffset, now: now) }
+        if let marker {
+            let aborted: AbortedTransaction? = appended(
+                marker, header, at: header.baseOffset, now: now)
+            // The producer whose transaction it has ended is a copied one too.
+            if header.attributes.endsCopy { forgetIdle() }
+            return aborted
+        }
+        if header.attributes.endsCopy { forgetIdle() }
         guard !header.isControl else {
             end = header.nextOffset
             return nil

@@ -117,6 +117,11 @@ package struct ProducerStates: Equatable, Sendable {
         }
     }
 
+    /// Forgets all producers that have no transaction open.
+    mutating func forgetIdle() {
+        producers = producers.filter { $0.value.transactionStart != nil }
+    }
+
     /// Makes room: an eighth of the producers go, those without a transaction that wrote longest ago.
     mutating func forgetTheOldest() {
         let idle = producers.filter { $0.value.transactionStart == nil }

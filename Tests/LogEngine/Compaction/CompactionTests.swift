@@ -162,6 +162,21 @@ struct CompactionTests {
         #expect(!next.isDuplicate)
     }
 
+    @Test func `MI1: a compacted log that is read anew does not know its copied producers`() throws
+    {
+        let world = try CompactionWorld()
+        try world.put("a1", from: .init(id: 7, sequence: 0))
+        try world.put("b1", from: .init(endsCopy: true))
+        try world.put("b2")
+        try world.roll()
+        try world.compact()
+        #expect(try world.shown() == "0:a1 2:b2")
+        try world.test.sync()
+        try world.test.disk.remove("orders-0/00000000000000000003.snapshot")
+        try world.test.reopen()
+        #expect(try !world.put("c1", from: .init(id: 7, sequence: 0)).isDuplicate)
+    }
+
     /// A batch of records that the power takes, and a marker with an epoch of its own.
     @Test(arguments: [true, false])
     func `What a producer wrote last stays while what follows it may be lost`(

@@ -37,6 +37,7 @@ final class CompactionWorld: LogHolder {
         var epoch: Int16 = 0
         var sequence: Int32 = -1
         var isTransactional = false
+        var endsCopy = false
     }
 
     /// Appends the records as one batch.
@@ -57,6 +58,7 @@ final class CompactionWorld: LogHolder {
         builder.header.producerEpoch = ProducerEpoch(rawValue: writer.id < 0 ? -1 : writer.epoch)
         builder.header.baseSequence = writer.sequence
         builder.header.attributes.isTransactional = writer.isTransactional
+        builder.header.attributes.endsCopy = writer.endsCopy
         return try append(builder.finish(), origin: .client)
     }
 

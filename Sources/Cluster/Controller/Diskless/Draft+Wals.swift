@@ -125,8 +125,7 @@ extension Draft {
     /// It may do so at any time from now on, so the request is never taken back.
     mutating func handOver(_ key: PartitionKey, to successor: Int32) {
         guard var partition = image.partition(key), let state = partition.diskless else { return }
-        partition.diskless = DisklessImage(
-            wal: state.wal, spans: state.spans, successor: successor, lostObject: state.lostObject)
+        partition.diskless = state.handingOver(to: successor)
         change(key, to: partition)
     }
 
@@ -136,5 +135,12 @@ extension Draft {
                 from: old, to: new, of: key.partition, topic: key.topic)
         else { return }
         add(.partitionChange(record))
+    }
+}
+
+extension DisklessImage {
+    /// The state in which the leader is asked to resign.
+    func handingOver(to successor: Int32) -> DisklessImage {
+        DisklessImage(wal: wal, spans: spans, successor: successor, lostObject: lostObject)
     }
 }

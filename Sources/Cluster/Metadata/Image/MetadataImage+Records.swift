@@ -111,6 +111,7 @@ extension PartitionRecord {
         missingDirs = partition.missingDirectories
         tierPointer = partition.tier?.bytes
         diskless = partition.diskless?.bytes
+        openedEpoch = partition.openedEpoch.rawValue
     }
 }
 

@@ -220,6 +220,7 @@ extension PartitionImage {
             disputedLeader: record.disputedLeader, missingDirectories: record.missingDirs,
             tier: record.tierPointer.flatMap { TierPointer($0) })
         diskless = record.diskless.map { DisklessImage($0) }
+        openedEpoch = LeaderEpoch(rawValue: record.openedEpoch)
     }
 
     fileprivate var hasEligibleLeaders: Bool {
@@ -241,6 +242,7 @@ extension PartitionImage {
         lastKnownEligibleLeaders = record.lastKnownElr ?? lastKnownEligibleLeaders
         formerMembers = record.formerMembers ?? formerMembers
         if record.uncleanEpoch >= 0 { uncleanEpoch = LeaderEpoch(rawValue: record.uncleanEpoch) }
+        if record.openedEpoch >= 0 { openedEpoch = LeaderEpoch(rawValue: record.openedEpoch) }
         if record.lossCount >= 0 { lossCount = record.lossCount }
         if record.disputedLeader != Self.sameLeader { disputedLeader = record.disputedLeader }
         missingDirectories = record.missingDirs ?? missingDirectories

@@ -6,8 +6,9 @@ internal import LogEngine
 extension PartitionChangeRecord {
     /// What turns one state of a partition into another; nil where they are the same.
     ///
-    /// The record names a leader only if the leader epoch must rise: after a change of leader, after a loss, and after
-    /// the removal of a replica, whose fetches are then refused.
+    /// The record names a leader only if the leader epoch must rise: after a change of leader, after a loss, after
+    /// the removal of a replica, whose fetches are then refused, and when a mirror is opened. A diskless leader ends
+    /// its epoch by a handover instead.
     package init?(from old: PartitionImage, to new: PartitionImage, of index: Int32, topic: Uuid) {
         guard old != new else { return nil }
         self.init()
@@ -26,6 +27,7 @@ extension PartitionChangeRecord {
         }
         if old.formerMembers != new.formerMembers { formerMembers = new.formerMembers }
         if old.uncleanEpoch != new.uncleanEpoch { uncleanEpoch = new.uncleanEpoch.rawValue }
+        if old.openedEpoch != new.openedEpoch { openedEpoch = new.openedEpoch.rawValue }
         if old.lossCount != new.lossCount { lossCount = new.lossCount }
         if old.disputedLeader != new.disputedLeader { disputedLeader = new.disputedLeader }
         if old.missingDirectories != new.missingDirectories { missingDirs = new.missingDirectories }
@@ -35,7 +37,9 @@ extension PartitionChangeRecord {
             leaderRecoveryState = new.leaderRecoveryState
         }
         let isLeft = old.replicas.allSatisfy(new.replicas.contains)
-        let keepsEpoch = old.leader == new.leader && isLeft && old.lossCount == new.lossCount
+        let isOpened: Bool = old.openedEpoch != new.openedEpoch && new.diskless == nil
+        let keepsEpoch =
+            old.leader == new.leader && isLeft && old.lossCount == new.lossCount && !isOpened
         leader = keepsEpoch ? PartitionImage.sameLeader : new.leader
     }
 }

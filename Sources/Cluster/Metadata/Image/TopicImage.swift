@@ -57,6 +57,8 @@ package struct PartitionImage: Sendable, Equatable {
     package var tier: TierPointer?
     /// Nil unless its topic is diskless.
     package var diskless: DisklessImage?
+    /// The first epoch after the topic was a mirror; the batches of earlier epochs are another cluster's.
+    package var openedEpoch: LeaderEpoch = LeaderEpoch.none
 
     package init(
         replicas: [Int32], isr: [Int32], removing: [Int32] = [], adding: [Int32] = [],

@@ -30,7 +30,7 @@ extension RecordBatch {
             frame.bytes.extracting(range), by: rules, of: schemas, now: now, taking: memory,
             rewriteInto: &rewritten)
         if isRepaired, rewritten.isEmpty {
-            RecordBatchPatch.writeTimestamps(&frame, batchAt: range.lowerBound, header: &header)
+            RecordBatchPatch.rewrite(&frame, batchAt: range.lowerBound, header: &header)
         }
         return header
     }

@@ -14,6 +14,8 @@ package struct RecordBatchAttributes: RawRepresentable, Hashable, Sendable {
     @usableFromInline static let transactionalBit: Int16 = 1 << 4
     @usableFromInline static let controlBit: Int16 = 1 << 5
     @usableFromInline static let deleteHorizonBit: Int16 = 1 << 6
+    /// Strom's own; Kafka gives out the bits from the other end.
+    @usableFromInline static let endsCopyBit: Int16 = 1 << 14
 
     /// How the records are compressed; nil for a number that no codec has.
     package var compression: Codec? {
@@ -52,6 +54,12 @@ package struct RecordBatchAttributes: RawRepresentable, Hashable, Sendable {
     @inlinable package var hasDeleteHorizon: Bool {
         get { rawValue & Self.deleteHorizonBit != 0 }
         set { set(Self.deleteHorizonBit, to: newValue) }
+    }
+
+    /// Whether the records before the batch were copied from another cluster, so that the log forgets their producers.
+    @inlinable package var endsCopy: Bool {
+        get { rawValue & Self.endsCopyBit != 0 }
+        set { set(Self.endsCopyBit, to: newValue) }
     }
 
     @usableFromInline mutating func set(_ bit: Int16, to isSet: Bool) {

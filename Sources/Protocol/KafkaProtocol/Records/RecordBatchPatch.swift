@@ -31,11 +31,11 @@ package enum RecordBatchPatch {
     ) {
         header.attributes.usesLogAppendTime = true
         header.maxTimestamp = time
-        writeTimestamps(&bytes, batchAt: start, header: &header)
+        rewrite(&bytes, batchAt: start, header: &header)
     }
 
     /// Writes the attributes and the maximum timestamp of `header` into the batch, and recomputes the checksum.
-    static func writeTimestamps(
+    package static func rewrite(
         _ bytes: inout MutableRawSpan, batchAt start: Int, header: inout RecordBatchHeader
     ) {
         bytes.store(header.attributes.rawValue, at: start + RecordBatchHeader.Field.attributes)

@@ -29,6 +29,7 @@ package struct PartitionChangeRecord: TypedMessage {
     package var missingDirs: [Uuid]? = nil
     package var lossCount: Int32 = -1
     package var diskless: [UInt8]? = nil
+    package var openedEpoch: Int32 = -1
 
     package init() {}
 
@@ -54,6 +55,7 @@ package struct PartitionChangeRecord: TypedMessage {
             case 10023: missingDirs = reader.optionalUuids(true, nullable: true)
             case 10024: lossCount = reader.int32()
             case 10025: diskless = reader.optionalBytes(true, nullable: true)
+            case 10030: openedEpoch = reader.int32()
             default: break
             }
         }
@@ -141,6 +143,11 @@ package struct PartitionChangeRecord: TypedMessage {
         if diskless != nil {
             writer.begin(10025, &tags)
             writer.optionalBytes(diskless, true, nullable: true)
+            writer.end(&tags)
+        }
+        if openedEpoch != -1 {
+            writer.begin(10030, &tags)
+            writer.int32(openedEpoch)
             writer.end(&tags)
         }
     }

@@ -31,6 +31,7 @@ package struct PartitionRecord: TypedMessage {
     package var missingDirs: [Uuid] = []
     package var lossCount: Int32 = 0
     package var diskless: [UInt8]? = nil
+    package var openedEpoch: Int32 = -1
 
     package init() {}
 
@@ -60,6 +61,7 @@ package struct PartitionRecord: TypedMessage {
             case 10023: missingDirs = reader.uuids(true)
             case 10024: lossCount = reader.int32()
             case 10025: diskless = reader.optionalBytes(true, nullable: true)
+            case 10030: openedEpoch = reader.int32()
             default: break
             }
         }
@@ -127,6 +129,11 @@ package struct PartitionRecord: TypedMessage {
         if diskless != nil {
             writer.begin(10025, &tags)
             writer.optionalBytes(diskless, true, nullable: true)
+            writer.end(&tags)
+        }
+        if openedEpoch != -1 {
+            writer.begin(10030, &tags)
+            writer.int32(openedEpoch)
             writer.end(&tags)
         }
     }
