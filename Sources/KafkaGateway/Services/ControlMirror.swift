@@ -1,11 +1,14 @@
 import Bytes
 import ClusterBroker
+import ClusterMetadata
+import ClusterReplication
 import KafkaGateway
 import KafkaMessages
 import KafkaProtocol
 import Mirroring
 
-/// DescribeProducers with the tagged field by which `strom mirror` makes a broker copy another cluster (decision 9).
+/// DescribeProducers with the tagged fields by which `strom mirror` makes a broker copy another cluster (decision 9),
+/// and `strom mirror finish` asks whether its partitions are open (decision 26).
 enum ControlMirror: Api {
     static let key = DescribeProducers.key
     static let versions = DescribeProducers.versions
@@ -24,6 +27,27 @@ enum ControlMirror: Api {
         if !request.mirror.id.isZero, let mirror = broker.service(MirrorService.self) {
             response.mirror = mirror.answer(request.mirror, on: broker)
         }
-        return DescribeProducers.complete(response, to: request, in: context)
+        guard request.describesCopies else {
+            return DescribeProducers.complete(response, to: request, in: context)
+        }
+        response.topics = request.topics.map { copyStates(of: $0, in: context) }
+        return .reply(context.reply(response))
+    }
+
+    private static func copyStates(
+        of asked: DescribeProducersRequest.Topics, in context: RequestContext
+    ) -> DescribeProducersResponse.Topics {
+        let id: Uuid = context.loop.broker.image.topics[asked.name]?.id ?? .zero
+        var topic: DescribeProducersResponse.Topics = DescribeProducersResponse.Topics()
+        topic.name = asked.name
+        topic.partitions = asked.partitionIndexes.map { index in
+            var entry = DescribeProducersResponse.Topics.Partitions()
+            entry.partitionIndex = index
+            if let isClosed = context.loop.broker.replica(of: id, index)?.isClosedAsCopy() {
+                entry.copyState = (isClosed ? CopyState.closed : .open).rawValue
+            }
+            return entry
+        }
+        return topic
     }
 }

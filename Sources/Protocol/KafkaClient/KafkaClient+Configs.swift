@@ -53,9 +53,9 @@ package enum ConfigResource: Equatable, Sendable {
 }
 
 extension KafkaClient {
-    /// The settings of a resource, sorted by name; all for nil.
+    /// The settings of a resource, sorted by name; all for nil, and with `broker` as that one knows them.
     package func configs(
-        of resource: ConfigResource, keys: [String]? = nil
+        of resource: ConfigResource, keys: [String]? = nil, at broker: Int32? = nil
     ) throws(ClientError) -> [DescribeConfigsResponse.Results.Configs] {
         var wanted = DescribeConfigsRequest.Resources()
         wanted.resourceType = resource.type
@@ -66,9 +66,8 @@ extension KafkaClient {
         request.includeSynonyms = true
         request.includeDocumentation = true
         return try retrying { () throws(ClientError) in
-            guard let result = try ask(request, of: resource.destination).results.first else {
-                return []
-            }
+            let destination: Destination = broker.map { .broker($0) } ?? resource.destination
+            guard let result = try ask(request, of: destination).results.first else { return [] }
             try checkResource(result.errorCode, resource, result.errorMessage)
             return result.configs.sorted { $0.name < $1.name }
         }
@@ -101,8 +100,15 @@ extension KafkaClient {
         onlyValidating: Bool = false
     ) throws(ClientError) {
         try alter(
-            resource, changes.map { ($0.key, $0.value == nil ? .delete : .set, $0.value) },
+            [resource], changes.map { ($0.key, $0.value == nil ? .delete : .set, $0.value) },
             onlyValidating: onlyValidating)
+    }
+
+    /// Resets a setting of several topics; those of one request change together.
+    package func reset(_ key: String, ofTopics topics: [String]) throws(ClientError) {
+        for batch in topics.batches {
+            try alter(batch.map { .topic($0) }, [(key, .delete, nil)], onlyValidating: false)
+        }
     }
 
     /// Adds items to a setting that is a list, or takes them from it; other clients' items stay.
@@ -110,7 +116,7 @@ extension KafkaClient {
         _ resource: ConfigResource, list key: String, adding isAdding: Bool, _ items: [String]
     ) throws(ClientError) {
         try alter(
-            resource, [(key, isAdding ? .append : .subtract, items.joined(separator: ","))],
+            [resource], [(key, isAdding ? .append : .subtract, items.joined(separator: ","))],
             onlyValidating: false)
     }
 
@@ -118,22 +124,26 @@ extension KafkaClient {
         case set, delete, append, subtract
     }
 
+    /// Makes the same changes to resources that have the same destination.
     private func alter(
-        _ resource: ConfigResource, _ changes: [(String, ConfigOperation, String?)],
+        _ resources: [ConfigResource], _ changes: [(String, ConfigOperation, String?)],
         onlyValidating: Bool
     ) throws(ClientError) {
-        var target = IncrementalAlterConfigsRequest.Resources()
-        target.resourceType = resource.type
-        target.resourceName = resource.name
-        target.configs = changes.map { key, operation, value in
-            var config = IncrementalAlterConfigsRequest.Resources.Configs()
-            config.name = key
-            config.configOperation = operation.rawValue
-            config.value = value
-            return config
-        }
+        guard let resource = resources.first else { return }
         var request = IncrementalAlterConfigsRequest()
-        request.resources = [target]
+        request.resources = resources.map { resource in
+            var target = IncrementalAlterConfigsRequest.Resources()
+            target.resourceType = resource.type
+            target.resourceName = resource.name
+            target.configs = changes.map { key, operation, value in
+                var config = IncrementalAlterConfigsRequest.Resources.Configs()
+                config.name = key
+                config.configOperation = operation.rawValue
+                config.value = value
+                return config
+            }
+            return target
+        }
         request.validateOnly = onlyValidating
         var destination = resource.destination
         // If the node is down, the request goes to the active controller instead.
@@ -143,7 +153,8 @@ extension KafkaClient {
         }
         try retrying { () throws(ClientError) in
             for result in try ask(request, of: destination).responses {
-                try checkResource(result.errorCode, resource, result.errorMessage)
+                let named: ConfigResource? = resources.first { $0.name == result.resourceName }
+                try checkResource(result.errorCode, named ?? resource, result.errorMessage)
             }
         }
     }

@@ -1,4 +1,4 @@
-import KafkaMessages
+package import KafkaMessages
 package import KafkaProtocol
 
 /// What a partition's leader knows of a producer (DescribeProducers, KIP-664).
@@ -22,11 +22,7 @@ extension KafkaClient {
     package func producers(
         topic name: String, partition index: Int32
     ) throws(ClientError) -> [ActiveProducer] {
-        var topic = DescribeProducersRequest.Topics()
-        topic.name = name
-        topic.partitionIndexes = [index]
-        var request = DescribeProducersRequest()
-        request.topics = [topic]
+        let request = DescribeProducersRequest([PartitionName(name, index)])
         return try withLeader(of: index, topic: name) { broker, _ throws(ClientError) in
             guard let told = try broker.ask(request).topics.first?.partitions.first else {
                 throw .malformedAnswer(
@@ -42,13 +38,7 @@ extension KafkaClient {
     package func openTransactions(
         in partitions: [PartitionName], at broker: Int32
     ) throws(ClientError) -> [ActiveProducer] {
-        var request = DescribeProducersRequest()
-        request.topics = partitions.byTopic().map { group in
-            var topic = DescribeProducersRequest.Topics()
-            topic.name = group.topic
-            topic.partitionIndexes = group.partitions
-            return topic
-        }
+        let request = DescribeProducersRequest(partitions)
         var open: [ActiveProducer] = []
         for topic in try ask(request, of: .broker(broker)).topics {
             for partition in topic.partitions {
@@ -87,6 +77,19 @@ extension KafkaClient {
                 throw .malformedAnswer(address: broker.address.description, api: .writeTxnMarkers)
             }
             try check(answer.errorCode, subject, nil)
+        }
+    }
+}
+
+extension DescribeProducersRequest {
+    /// Asks about these partitions.
+    package init(_ partitions: [PartitionName]) {
+        self.init()
+        topics = partitions.byTopic().map { group in
+            var topic: Topics = Topics()
+            topic.name = group.topic
+            topic.partitionIndexes = group.partitions
+            return topic
         }
     }
 }

@@ -75,5 +75,6 @@ extension [ClusterFeature] {
     /// Whether these features come from a Strom node whose cluster can still go back to Apache Kafka.
     package var showOpenMigration: Bool { level(of: SupportedFeature.migration.name) > 0 }
 
-    func level(of name: String) -> Int16 { first { $0.name == name }?.finalized ?? 0 }
+    /// The level at which a feature is finalized; 0 if it is unknown.
+    package func level(of name: String) -> Int16 { first { $0.name == name }?.finalized ?? 0 }
 }

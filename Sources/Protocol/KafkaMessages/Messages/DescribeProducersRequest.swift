@@ -11,6 +11,7 @@ package struct DescribeProducersRequest: RequestMessage {
 
     package var topics: [Topics] = []
     package var mirror: Mirror = Mirror()
+    package var describesCopies: Bool = false
 
     package init() {}
 
@@ -20,6 +21,7 @@ package struct DescribeProducersRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 10000: mirror = Mirror(fieldsFrom: &reader, version: version)
+            case 10001: describesCopies = reader.bool()
             default: break
             }
         }
@@ -31,6 +33,11 @@ package struct DescribeProducersRequest: RequestMessage {
         if !mirror.holdsDefaults {
             writer.begin(10000, &tags)
             mirror.encode(to: &writer, version: version)
+            writer.end(&tags)
+        }
+        if describesCopies {
+            writer.begin(10001, &tags)
+            writer.bool(describesCopies)
             writer.end(&tags)
         }
     }

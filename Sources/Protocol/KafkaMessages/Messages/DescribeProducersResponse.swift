@@ -62,6 +62,7 @@ package struct DescribeProducersResponse: ResponseMessage {
             package var errorCode: Int16 = 0
             package var errorMessage: String? = nil
             package var activeProducers: [ActiveProducers] = []
+            package var copyState: Int8 = 0
 
             package init() {}
 
@@ -70,7 +71,13 @@ package struct DescribeProducersResponse: ResponseMessage {
                 errorCode = reader.int16()
                 errorMessage = reader.optionalString(true, nullable: true)
                 activeProducers = reader.structs(true, version)
-                reader.skipTags(true)
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: copyState = reader.int8()
+                    default: break
+                    }
+                }
             }
 
             @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -78,7 +85,12 @@ package struct DescribeProducersResponse: ResponseMessage {
                 writer.errorCode(errorCode)
                 writer.optionalString(errorMessage, true, nullable: true)
                 writer.structs(activeProducers, true, version)
-                writer.noTags(true)
+                var tags = writer.tags()
+                if copyState != 0 {
+                    writer.begin(10000, &tags)
+                    writer.int8(copyState)
+                    writer.end(&tags)
+                }
             }
 
             /// What one of `activeProducers` holds.

@@ -1,7 +1,6 @@
 import Administration
 internal import ArgumentParser
 import Commands
-import Configuration
 internal import Encoding
 import KafkaClient
 import KafkaMessages
@@ -19,6 +18,9 @@ struct MirrorFinish: ParsableCommand {
             to the topics, and says what to change in the clients, and which protections
             of the other cluster this one lacks. With --strict it opens nothing then.
 
+            It ends when every leader takes writes, and has aborted the transactions that
+            were copied while open. If it is interrupted, run it again.
+
             EXAMPLES
               strom mirror finish --from kafka:9092
               strom mirror finish --from kafka:9092 orders --force
@@ -35,43 +37,39 @@ struct MirrorFinish: ParsableCommand {
 
     func run() throws {
         let target = try options.client()
-        let topics = try copies(target)
-        guard !topics.isEmpty else {
+        let copies = try copies(target)
+        guard !copies.isEmpty else {
             throw Failure(
                 "there is no copied topic",
                 advice: "Either all are open already, `strom mirror --from` has not run, or the "
                     + "user lacks DESCRIBE on the topics.")
         }
-        let partitions = topics.flatMap { topic in
-            topic.partitions.map { PartitionName(topic.name ?? "", $0.partitionIndex) }
-        }
+        // An interrupted run has compared the topics that it has opened, and they may have new records.
+        let closed = copies.filter(\.mark.isClosed)
         let access = try mirror.source(timeoutMs: Int32(options.timeout.milliseconds))
-        let source = force ? try? access.connected() : try access.connected()
-        if let source, !force {
+        let compares = !force && !closed.isEmpty
+        let source = compares ? try access.connected() : try? access.connected()
+        if let source, compares {
             try checkTopics(source, target)
-            try check(partitions, source, target)
+            try check(closed.flatMap(\.partitions), source, target)
         }
-        let names = topics.compactMap(\.name)
+        let names = closed.map(\.name)
         let validation = source.map { MirroredValidation(of: names, source: $0, target: target) }
         var gaps =
-            source.map { MirroredProtections(source: $0, target: target).gaps(of: names) }
-            ?? [
+            source.map {
+                MirroredProtections(source: $0, target: target).gaps(of: copies.map(\.name))
+            } ?? [
                 "the old cluster does not answer, so its ACLs, quotas and schema validation are not compared"
             ]
         gaps += validation?.gaps ?? []
         let losses = source.map { compareQueues(of: names, $0, target) } ?? []
-        try mirror.check(gaps: gaps + losses)
-        try reserveProducerIDs(partitions, target)
-        for name in names {
-            // In one change, so that no record gets in unchecked.
-            var changes = validation?.settings[name] ?? []
-            for key in MirrorMark.keys { changes.append((key, nil)) }
-            try MirrorSide.new.needing("ALTER_CONFIGS on topic \(name)") { () throws(ClientError) in
-                try target.change(.topic(name), changes)
-            }
-        }
-        let aborted = try abortOpenTransactions(partitions, target)
-        try report(names, aborted: aborted, gaps: gaps, losses: losses, users: try? source?.users())
+        if !closed.isEmpty { try mirror.check(gaps: gaps + losses) }
+        for warning in try MirrorOpener.warnings(about: target) { Notice.print(warning) }
+        let aborted = try MirrorOpener(target, timeoutMs: Int64(options.timeout.milliseconds))
+            .open(copies, with: validation?.settings ?? [:])
+        try report(
+            copies.map(\.name), aborted: aborted, gaps: gaps,
+            losses: losses, users: try? source?.users())
     }
 
     /// What the share groups of these topics lack.
@@ -89,11 +87,14 @@ struct MirrorFinish: ParsableCommand {
     }
 
     /// The copied topics that are to be opened.
-    private func copies(_ target: KafkaClient) throws(ClientError) -> [MetadataResponse.Topics] {
-        var found: [MetadataResponse.Topics] = []
+    private func copies(_ target: KafkaClient) throws(ClientError) -> [MirrorOpener.Copy] {
+        var found: [MirrorOpener.Copy] = []
         for topic in try target.metadata(of: nil).topics {
-            guard let name = topic.name, mirror.includes(name) else { continue }
-            if try MirrorMark(of: name, in: target) != nil { found.append(topic) }
+            guard let name = topic.name, mirror.includes(name),
+                let mark = try MirrorMark(of: name, in: target)
+            else { continue }
+            let partitions = topic.partitions.map { PartitionName(name, $0.partitionIndex) }
+            found.append(MirrorOpener.Copy(name: name, partitions: partitions, mark: mark))
         }
         return found
     }
@@ -162,45 +163,6 @@ struct MirrorFinish: ParsableCommand {
                 "\(what) of the other cluster \(missing > 1 ? "are" : "is") not copied",
                 advice: "Stop its producers, and run \(Self.copying).")
         }
-    }
-
-    /// Makes new producers get ids that no copied record has.
-    private func reserveProducerIDs(
-        _ partitions: [PartitionName], _ target: KafkaClient
-    ) throws(ClientError) {
-        var largest: Int64 = -1
-        for partition in partitions {
-            let producers = try MirrorSide.new.needing("READ on topic \(partition.topic)") {
-                () throws(ClientError) in
-                try target.producers(topic: partition.topic, partition: partition.index)
-            }
-            largest = max(largest, producers.map(\.id.rawValue).max() ?? -1)
-        }
-        let name = TransactionConfiguration.firstProducerID
-        try MirrorSide.new.needing("ALTER_CONFIGS on the cluster") { () throws(ClientError) in
-            let present = try target.configs(of: .allBrokers, keys: [name]).first?.value
-            guard largest >= (present.flatMap { Int64($0) } ?? 0) else { return }
-            try target.change(.allBrokers, [(name, "\(largest + 1)")])
-        }
-    }
-
-    /// Aborts the transactions that were copied while open.
-    ///
-    /// No coordinator would ever end them, and readers of committed records would wait for them.
-    private func abortOpenTransactions(
-        _ partitions: [PartitionName], _ target: KafkaClient
-    ) throws(ClientError) -> Int {
-        var count = 0
-        for partition in partitions {
-            let producers = try target.producers(topic: partition.topic, partition: partition.index)
-            for producer in producers where producer.transactionStart != nil {
-                try MirrorSide.new.needing("CLUSTER_ACTION on the cluster") {
-                    () throws(ClientError) in try target.abort(producer)
-                }
-                count += 1
-            }
-        }
-        return count
     }
 
     private func report(

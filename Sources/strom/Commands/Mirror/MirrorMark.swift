@@ -3,23 +3,27 @@ import KafkaClient
 import KafkaMessages
 
 /// The settings that make a topic a copy: one keeps other writers out, one names the original.
+///
+/// `strom mirror finish` removes the first, and the second only when all its work is done. So a later run knows the
+/// topics that an interrupted one has left.
 struct MirrorMark {
-    /// Empty if the other cluster has no topic ids, as Kafka before 2.8.
+    /// Whether producers are kept out.
+    let isClosed: Bool
+    /// Empty or zero if the other cluster has no topic ids, as Kafka before 2.8.
     private let originalID: String
 
-    private static let flag = "strom.mirror"
-    private static let id = "strom.mirror.topic.id"
-    static let keys = [flag, id]
+    static let flag: String = "strom.mirror"
+    static let id: String = "strom.mirror.topic.id"
 
-    /// Nil if the topic is no copy.
-    init?(of topic: String, in target: KafkaClient) throws(ClientError) {
+    /// Nil if the topic is no copy; with `broker`, as far as that one knows.
+    init?(of topic: String, in target: KafkaClient, at broker: Int32? = nil) throws(ClientError) {
         let configs = try MirrorSide.new.needing("ALTER_CONFIGS on topic \(topic)") {
-            () throws(ClientError) in try target.configs(of: .topic(topic), keys: Self.keys)
+            () throws(ClientError) in
+            try target.configs(of: .topic(topic), keys: [Self.flag, Self.id], at: broker)
         }
-        guard configs.contains(where: { $0.name == Self.flag && $0.value == "true" }) else {
-            return nil
-        }
+        isClosed = configs.contains { $0.name == Self.flag && $0.value == "true" }
         originalID = configs.first { $0.name == Self.id }?.value ?? ""
+        guard isClosed || !originalID.isEmpty else { return nil }
     }
 
     /// The settings for a new copy.
@@ -27,8 +31,13 @@ struct MirrorMark {
         [(flag, "true")] + (original.isZero ? [] : [(id, "\(original)")])
     }
 
+    /// The changes that let producers in.
+    var opening: [(key: String, value: String?)] {
+        [(Self.flag, nil), (Self.id, originalID.isEmpty ? "\(Uuid.zero)" : originalID)]
+    }
+
     /// False if the copy is known to be that of another topic.
     func isOf(_ original: Uuid) -> Bool {
-        originalID.isEmpty || original.isZero || originalID == "\(original)"
+        original.isZero || ["", "\(Uuid.zero)", "\(original)"].contains(originalID)
     }
 }

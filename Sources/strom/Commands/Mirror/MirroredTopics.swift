@@ -44,7 +44,7 @@ struct MirroredTopics {
             entry.originalId = topic.topicId
             entry.partitionCount = count
             if let copy = present[name] {
-                guard let mark = try MirrorMark(of: name, in: target) else {
+                guard let mark = try MirrorMark(of: name, in: target), mark.isClosed else {
                     notify("topic \(name) exists, and is no copy; --exclude \(name) leaves it out")
                     leftOut.append(name)
                     continue

@@ -1,0 +1,137 @@
+import Administration
+import ClusterMetadata
+import Commands
+import Configuration
+import KafkaClient
+import KafkaMessages
+import KafkaProtocol
+import Mirroring
+import Syscalls
+
+/// Opens copied topics for producers, and waits until their leaders take writes.
+///
+/// The leaders abort the copied transactions and forget the copied producers by themselves (decision 26). In a cluster
+/// below level 3 of `strom.cluster.version` they do neither, and this command aborts the transactions.
+struct MirrorOpener {
+    /// A topic of the new cluster that has a mark.
+    struct Copy {
+        let name: String
+        let partitions: [PartitionName]
+        let mark: MirrorMark
+    }
+
+    private let target: KafkaClient
+    private let timeoutMs: Int64
+    private let leadersEndCopies: Bool
+
+    init(_ target: KafkaClient, timeoutMs: Int64) throws(ClientError) {
+        self.target = target
+        self.timeoutMs = timeoutMs
+        leadersEndCopies = try Self.warnings(about: target).isEmpty
+    }
+
+    /// What can go wrong when topics of this cluster are opened.
+    static func warnings(about target: KafkaClient) throws(ClientError) -> [String] {
+        guard try target.features().level(of: SupportedFeature.clusterVersion) < 3 else {
+            return []
+        }
+        return [
+            "below level 3 of \(SupportedFeature.clusterVersion), a producer that runs in the new cluster before a "
+                + "topic is opened can lose records in it, and an interrupted finish can leave a copied transaction "
+                + "open; run `strom cluster upgrade` first, or restart such producers"
+        ]
+    }
+
+    /// Opens the copies, each together with its further `settings`.
+    ///
+    /// - Returns: how many copied transactions were open, and are aborted.
+    func open(
+        _ copies: [Copy], with settings: [String: [(key: String, value: String?)]]
+    ) throws -> Int {
+        let closed: [Copy] = copies.filter(\.mark.isClosed)
+        let copied: [ActiveProducer] = try producers(in: closed.flatMap(\.partitions))
+        try reserveProducerIDs(above: copied)
+        for copy in closed {
+            // In one change, so that no record gets in unchecked.
+            let changes = (settings[copy.name] ?? []) + copy.mark.opening
+            try MirrorSide.new.needing("ALTER_CONFIGS on topic \(copy.name)") {
+                () throws(ClientError) in try target.change(.topic(copy.name), changes)
+            }
+        }
+        try awaitLeaders(of: copies)
+        let open: [ActiveProducer] = copied.filter { $0.transactionStart != nil }
+        if !leadersEndCopies { try abort(open) }
+        try target.reset(MirrorMark.id, ofTopics: copies.map(\.name))
+        return open.count
+    }
+
+    /// The producers with an open transaction, and of each partition the one with the largest id.
+    private func producers(in partitions: [PartitionName]) throws(ClientError) -> [ActiveProducer] {
+        var found: [ActiveProducer] = []
+        for partition in partitions {
+            let all = try MirrorSide.new.needing("READ on topic \(partition.topic)") {
+                () throws(ClientError) in
+                try target.producers(topic: partition.topic, partition: partition.index)
+            }
+            found += all.filter { $0.transactionStart != nil || $0 == all.last }
+        }
+        return found
+    }
+
+    /// Makes new producers get ids that no copied record has.
+    private func reserveProducerIDs(above copied: [ActiveProducer]) throws(ClientError) {
+        guard let largest = copied.map(\.id.rawValue).max() else { return }
+        let name: String = TransactionConfiguration.firstProducerID
+        try MirrorSide.new.needing("ALTER_CONFIGS on the cluster") { () throws(ClientError) in
+            let present = try target.configs(of: .allBrokers, keys: [name]).first?.value
+            guard largest >= (present.flatMap { Int64($0) } ?? 0) else { return }
+            try target.change(.allBrokers, [(name, "\(largest + 1)")])
+        }
+    }
+
+    private func awaitLeaders(of copies: [Copy]) throws {
+        let deadline: Instant = Instant.now().advanced(byMilliseconds: timeoutMs)
+        while let closed = try firstClosed(among: copies) {
+            guard Instant.now() < deadline else {
+                throw Failure(
+                    "the topics are opened, but \(closed) does not take records yet",
+                    advice: "`strom cluster status` names brokers that are down or behind. "
+                        + "Then run this command again.")
+            }
+            Thread.sleep(milliseconds: 50)
+        }
+    }
+
+    /// Asks all brokers once; one that does not answer counts only by the partitions that lack a leader.
+    private func firstClosed(among copies: [Copy]) throws(ClientError) -> String? {
+        let brokers: [Int32] = try target.metadata(of: []).brokers.map(\.nodeId)
+        guard leadersEndCopies else {
+            return copies.first { copy in
+                brokers.contains {
+                    (try? MirrorMark(of: copy.name, in: target, at: $0))?.isClosed == true
+                }
+            }.map { "topic \($0.name)" }
+        }
+        var opening: MirrorOpening = MirrorOpening(of: copies.flatMap(\.partitions))
+        let request: DescribeProducersRequest = opening.request
+        for broker in brokers {
+            let response: DescribeProducersResponse? = try? target.using(.broker(broker)) {
+                connection throws(ClientError) in try connection.ask(request)
+            }
+            if let response { opening.note(response) }
+        }
+        return opening.firstClosed.map { "partition \($0)" }
+    }
+
+    /// Aborts copied transactions, but no later one of a producer with the same id.
+    private func abort(_ copied: [ActiveProducer]) throws(ClientError) {
+        for each in copied {
+            let present = try target.producers(topic: each.topic, partition: each.partition)
+            for producer in present where producer.transactionStart == each.transactionStart {
+                try MirrorSide.new.needing("CLUSTER_ACTION on the cluster") {
+                    () throws(ClientError) in try target.abort(producer)
+                }
+            }
+        }
+    }
+}

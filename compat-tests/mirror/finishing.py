@@ -1,0 +1,82 @@
+"""`strom mirror finish` beside producers that already run in the new cluster."""
+
+import json
+import signal
+
+from confluent_kafka import Producer
+from lib.cluster import until
+from lib.strom import Broker
+
+from mirror.changes import catch_up, setting, strom
+from mirror.rights import PROTECTED, RESOURCES, admin, mirror, protected_source, rights_of_the_manual
+
+SMALL = ["offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1"]
+
+
+def producer(broker, transactional_id=None):
+    kind = {"transactional.id": transactional_id} if transactional_id else {"enable.idempotence": True}
+    made = Producer({"bootstrap.servers": broker.bootstrap, "reconnect.backoff.max.ms": 100, "log_level": 0} | kind)
+    if transactional_id:
+        made.init_transactions(60)
+        made.begin_transaction()
+    return made
+
+
+def send(sender, topic, value):
+    """Returns the offset at which a record is acknowledged."""
+    results = []
+    sender.produce(topic, value, partition=0, on_delivery=lambda error, message: results.append(error or message.offset()))
+    sender.flush(60)
+    return results[0]
+
+
+def committed(broker):
+    return strom("consume", "t", "--isolation-level", "read_committed", "--from", "beginning", "--to", "end", to=broker.bootstrap).split()
+
+
+def finish(source, target):
+    return strom("mirror", "finish", "--from", source.bootstrap, to=target.bootstrap)
+
+
+def with_the_id_of_a_copied_producer():
+    """A producer that has the id of a copied one loses no record, also if the broker is killed after the first."""
+    with Broker() as source, Broker() as target:
+        former, running = producer(source), producer(target)
+        assert [send(former, "t", f"old{number}") for number in range(3)] == [0, 1, 2]
+        send(running, "other", "it has its id")
+        catch_up(source.bootstrap, target.bootstrap)
+        finish(source, target)
+        assert send(running, "t", "new0") == 3
+        target.restart(signal.SIGKILL)
+        assert [send(running, "t", f"new{number}") for number in (1, 2)] == [4, 5]
+        assert committed(target) == ["old0", "old1", "old2", "new0", "new1", "new2"]
+
+
+def after_an_interruption():
+    """A finish that was interrupted runs again. It ends the copied transaction, but not a new one with the same producer id."""
+    with Broker(SMALL) as source, Broker(SMALL) as target:
+        former, running = producer(source, "till"), producer(target, "till")
+        send(former, "t", "abandoned")
+        catch_up(source.bootstrap, target.bootstrap)
+        # The first step of the command.
+        strom("config", "delete", "--topic", "t", "strom.mirror", to=target.bootstrap)
+        assert send(running, "t", "paid") == 2
+        assert "1 topic can be written to" in finish(source, target)
+        assert not setting(target.bootstrap, "strom.mirror.topic.id")
+        running.commit_transaction(60)
+        until(lambda: committed(target) == ["paid"], "the committed record")
+
+
+def before_the_upgrade():
+    """In a cluster below the feature level the command warns, and aborts the copied transactions itself."""
+    with Broker(SMALL) as source, Broker(["strom.feature.upgrade.enable=false"]) as target:
+        former = producer(source, "till")
+        send(former, "t", "abandoned")
+        assert "strom cluster upgrade" in catch_up(source.bootstrap, target.bootstrap)
+        told = finish(source, target)
+        assert "strom cluster upgrade" in told and "1 open transaction aborted" in told, told
+        send(producer(target), "t", "new")
+        assert committed(target) == ["new"]
+
+
+CASES = [with_the_id_of_a_copied_producer, after_an_interruption, before_the_upgrade]
