@@ -2,6 +2,7 @@
 
 import json
 
+from conformance.lib.broker import Connection
 from lib.members import share_member, streams_member
 from lib.strom import Broker
 from mirror.rights import PROTECTED, RESOURCES, admin, mirror, protected_source, rights_of_the_manual, run
@@ -63,6 +64,21 @@ def with_a_queue_that_has_stored_no_start():
             assert deliveries(target) == [(1, 1)]
 
 
+def with_a_partition_without_a_start():
+    """A partition in which a share group has stored no start, as in Kafka, is named but does not fail --strict."""
+    with Broker() as source, Broker() as target:
+        admin(source, "produce", "jobs", text="job\n")
+        with share_member(source, "workers", "jobs"):
+            pass
+        topics = [{"TopicName": "jobs", "Partitions": [{"PartitionIndex": 0, "StartOffset": -1}]}]
+        with Connection(source.bootstrap) as link:
+            assert link.call("AlterShareGroupOffsets", 0, {"GroupId": "workers", "Topics": topics})["ErrorCode"] == 0
+        options = "jobs", "--from", source.bootstrap, "--strict"
+        assert "no start offset in jobs:0" in run(target, "mirror", "--until-caught-up", *options).stderr
+        (doubt,) = json.loads(admin(target, "mirror", "finish", "--json", *options))["missingInShareGroups"]
+        assert "no start offset in jobs:0" in doubt, doubt
+
+
 def with_deleted_start_offsets():
     """Start offsets that were deleted in the old cluster are named until they are deleted in the new one."""
     with Broker() as source, Broker() as target:
@@ -101,4 +117,4 @@ def with_a_streams_group():
 
 
 CASES = [with_a_share_group, without_the_right_to_read_state, with_a_queue_that_has_stored_no_start, with_deleted_start_offsets,
-         with_a_refused_setting, with_a_streams_group]
+         with_a_partition_without_a_start, with_a_refused_setting, with_a_streams_group]

@@ -62,19 +62,20 @@ struct MirrorFinish: ParsableCommand {
                 "the old cluster does not answer, so its ACLs, quotas and schema validation are not compared"
             ]
         gaps += validation?.gaps ?? []
-        let losses = source.map { compareQueues(of: names, $0, target) } ?? []
-        if !closed.isEmpty { try mirror.check(gaps: gaps + losses) }
-        for warning in try MirrorOpener.warnings(about: target) { Notice.print(warning) }
+        let queues = source.map { compareQueues(of: names, $0, target) } ?? MirroredQueues.Gaps()
+        let hidden = try source.map(mirror.hiddenTopics) ?? []
+        if !closed.isEmpty { try mirror.check(gaps: gaps + queues.losses + hidden) }
+        for warning in try hidden + MirrorOpener.warnings(about: target) { Notice.print(warning) }
         let aborted = try MirrorOpener(target, timeoutMs: Int64(options.timeout.milliseconds))
             .open(copies, with: validation?.settings ?? [:])
         try report(
             copies.map(\.name), aborted: aborted, gaps: gaps,
-            losses: losses, users: try? source?.users())
+            losses: queues.losses + queues.doubts, users: try? source?.users())
     }
 
     /// What the share groups of these topics lack.
     private func compareQueues(of topics: [String], _ source: KafkaClient, _ target: KafkaClient)
-        -> [String]
+        -> MirroredQueues.Gaps
     {
         do {
             return MirroredQueues(
@@ -82,7 +83,7 @@ struct MirrorFinish: ParsableCommand {
             )
             .update(try source.groups())
         } catch {
-            return ["share groups are not compared: \(error.message)"]
+            return .init(losses: ["share groups are not compared: \(error.message)"])
         }
     }
 

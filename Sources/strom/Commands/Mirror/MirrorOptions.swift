@@ -1,5 +1,7 @@
+import Administration
 internal import ArgumentParser
 import Commands
+import KafkaClient
 import Syscalls
 
 /// The other cluster, and what is copied from it.
@@ -23,7 +25,7 @@ struct MirrorOptions: ParsableArguments {
 
     @Flag(
         help:
-            "Fail if this cluster lacks a protection of the other one, such as an ACL, or state of a share group."
+            "Fail if this cluster lacks a protection of the other one, such as an ACL, or state of a share group, or if topics may be hidden from the user."
     )
     var strict = false
 
@@ -32,6 +34,15 @@ struct MirrorOptions: ParsableArguments {
         guard strict, !gaps.isEmpty else { return }
         throw Failure(
             gaps.joined(separator: "; "), advice: "Without --strict this is only a warning.")
+    }
+
+    /// A warning if all topics are to be copied, and the other cluster may not list all of them to this user.
+    func hiddenTopics(in source: KafkaClient) throws(ClientError) -> [String] {
+        guard topics.isEmpty, try source.mayHideTopics(except: exclude) else { return [] }
+        return [
+            "the old cluster may have topics that are not copied, because the user lacks DESCRIBE on some names; "
+                + "allow it on all topics, or name the topics to copy"
+        ]
     }
 
     /// How to reach the other cluster.

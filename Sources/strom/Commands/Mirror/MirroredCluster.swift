@@ -38,7 +38,7 @@ final class MirroredCluster {
     /// Copies what has changed.
     func update() throws {
         overview.copy(try topics.update(options, notify))
-        gaps = copyGroups() + protections.copy() + otherGaps
+        gaps = try copyGroups() + protections.copy() + otherGaps + options.hiddenTopics(in: source)
         gaps.forEach(notify)
     }
 
@@ -55,7 +55,9 @@ final class MirroredCluster {
                 queues.updateSettings(of: group.id).forEach(notify)
             }
         }
-        return queues.update(groups)
+        let found: MirroredQueues.Gaps = queues.update(groups)
+        found.doubts.forEach(notify)
+        return found.losses
     }
 
     /// Copies a group's offsets, capped at the end of the copy so that no consumer starts beyond it.

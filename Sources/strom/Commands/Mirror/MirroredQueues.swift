@@ -17,15 +17,24 @@ struct MirroredQueues {
     /// How far the records are copied; nil to compare, and change nothing.
     let overview: MirrorOverview?
 
-    /// Returns a sentence for each thing that the new cluster lacks afterwards.
-    func update(_ groups: [GroupListing]) -> [String] {
+    /// A sentence for each thing that the new cluster lacks.
+    struct Gaps {
         var losses: [String] = []
+        /// What the old cluster has not stored, so that no run can copy it.
+        var doubts: [String] = []
+    }
+
+    /// Returns what the new cluster lacks afterwards.
+    func update(_ groups: [GroupListing]) -> Gaps {
+        var losses: [String] = []
+        var doubts: [String] = []
         for group in groups where group.isShare {
             do throws(ClientError) {
                 let starts = try MirrorSide.old.needing("DESCRIBE on group \(group.id)") {
                     () throws(ClientError) in try source.startOffsets(of: group.id)
                 }.filter { topics.contains($0.topic) }
                 let ends = try unstoredStarts(of: group.id, starts)
+                doubts += try skippedRecords(of: group.id, before: ends)
                 let begun = starts.filter { $0.offset.rawValue >= 0 || ends[$0.place] != nil }
                 losses += leftovers(of: group.id, beside: Set(begun.map(\.place)))
                 guard !starts.isEmpty else { continue }
@@ -36,7 +45,7 @@ struct MirroredQueues {
                     "the state of share group \(group.id) is not copied: \(error.message)")
             }
         }
-        return losses
+        return Gaps(losses: losses, doubts: doubts)
     }
 
     /// Copies or compares the dynamic settings of a group of any type, and returns a sentence for each one not copied.
@@ -101,6 +110,21 @@ struct MirroredQueues {
             settings.first?.value == "latest"
         else { return [:] }
         return try source.offsets(.end, of: places)
+    }
+
+    /// Names the partitions without a stored start that have records, which the copied group will not get.
+    private func skippedRecords(
+        of group: String, before ends: [PartitionName: FoundOffset]
+    ) throws(ClientError) -> [String] {
+        guard !ends.isEmpty else { return [] }
+        let starts = try source.offsets(.beginning, of: Array(ends.keys))
+        let places: [String] = ends.filter { starts[$0.key]?.offset != $0.value.offset }.keys
+            .sorted().map(\.description)
+        guard !places.isEmpty else { return [] }
+        return [
+            "share group \(group) has no start offset in \(places.joined(separator: ", ")), so its copy starts at "
+                + "the end there, and skips any record that its consumers have not acknowledged"
+        ]
     }
 
     /// Names start offsets that only the new cluster has, as after they were deleted in the old one.
