@@ -112,7 +112,7 @@ let table: [Row] = [
     .support("QuorumSimulation", in: "Simulation/Quorum", [optimized], imports: "Raft SimulationCore"),
     .support("StorageSimulation", in: "Simulation/Storage", [optimized], imports: "Syscalls KafkaProtocol ObjectStorage LogEngine KeyStores SimulationCore"),
     .support("BrokerSimulation", in: "Simulation/Broker", imports: "Bytes Syscalls Configuration KafkaMessages Parquet ObjectStorage Iceberg LogEngine Cluster/* StorageSimulation"),
-    .support("Simulation", in: "Simulation/Worlds", imports: "Encoding Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop ObjectStorage Formats/Tables/* LogEngine/* Cluster/* Services/* KafkaGateway ServiceApis Server SimulationCore QuorumSimulation StorageSimulation BrokerSimulation ServiceMessages"),
+    .support("Simulation", in: "Simulation/Worlds", imports: "Encoding Bytes Syscalls Telemetry Configuration KafkaProtocol KafkaMessages EventLoop ObjectStorage Formats/Tables/* LogEngine/* Cluster/* Services/* KafkaGateway ServiceApis Server SimulationCore QuorumSimulation StorageSimulation BrokerSimulation ServiceMessages KafkaClient"),
 
     // Programs for developers.
     .program("MessageCompiler", in: "Tools/MessageCompiler", imports: "Syscalls"),

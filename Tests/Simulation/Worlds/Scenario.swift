@@ -62,6 +62,7 @@ package struct Scenario: Sendable, CustomStringConvertible {
                 hasQueues: seed % 10 == 6, isSmall: true, isDiskless: true)
         },
         Scenario("keyed", seeds: 25, steps: 20) { try KeyedWorld(seed: $0) },
+        Scenario("mirror", seeds: 30, steps: 16) { try MirrorWorld(seed: $0) },
         Scenario("damage", seeds: 12, steps: 24) { DamageWorld(seed: $0) },
         Scenario("tier", seeds: 300, steps: 250) { try TierWorld(seed: $0) },
         Scenario("topic", seeds: 300, steps: 150) { try TopicWorld(seed: $0) },
