@@ -46,6 +46,11 @@ import Testing
         let found = try test.log.view().offsetOfMaxTimestamp(upTo: test.log.endOffset)
         #expect(found?.offset.rawValue == times.firstIndex(of: largest).map { Int64($0) })
         #expect(found?.timestamp.rawValue == largest)
+        for end in 1..<times.count {
+            let seen = times.prefix(end)
+            let best = try test.log.view().offsetOfMaxTimestamp(upTo: Offset(rawValue: Int64(end)))
+            #expect(best?.offset.rawValue == seen.max().flatMap(seen.firstIndex).map { Int64($0) })
+        }
     }
 
     @Test func `an empty log has no largest timestamp, and no record at a time`() throws {

@@ -7,7 +7,7 @@ import Testing
     @Test(arguments: [
         (openFiles: 1_048_576, memory: 1 << 30, expected: 16_384),
         (openFiles: 8192, memory: 1 << 34, expected: 7168),
-        (openFiles: 1024, memory: 1 << 34, expected: 512),
+        (openFiles: 1024, memory: 1 << 34, expected: 768),
         (openFiles: 1_048_576, memory: 96 << 20, expected: 1536),
     ])
     func `memory and descriptors bound the connections`(

@@ -36,6 +36,18 @@ struct NodeSettingsReviewTests {
         #expect(kinds([name: value]) == ["warning settings"])
     }
 
+    @Test func `all conflicts of a node are shown, also several of one listener`() {
+        let settings: [String: String?] = [
+            "listeners": "SASL_PLAINTEXT://a:9092", "sasl.enabled.mechanisms": "PLAIN,OAUTHBEARER",
+            "sasl.oauthbearer.jwks.endpoint.url": "https://a/keys",
+            "group.coordinator.rebalance.protocols": "consumer",
+            "group.min.session.timeout.ms": "2000000",
+            "listener.name.sasl_plaintext.ssl.client.auth": "required",
+        ]
+        // Passwords without TLS, no issuer, no classic groups, the sessions, and certificates without TLS.
+        #expect(kinds(settings) == Array(repeating: "warning settings", count: 5))
+    }
+
     @Test(arguments: ["PLAIN", "SCRAM-SHA-512", "GSSAPI", "OAUTHBEARER"])
     func `hidden secrets are no finding, but what a start refuses is`(mechanism: String) {
         var settings: [String: String?] = [
