@@ -271,6 +271,11 @@ extension Startup {
         for name in NodeMode.settings where !value(name, given).isEmpty {
             surprises.append("\(name) has no effect here: `strom cluster` sets it for all brokers")
         }
+        if !configuration.transactions.allowsTwoPhaseCommit {
+            surprises.append(
+                "transaction.two.phase.commit.enable=false: this broker prepares no transactions, so Flink's "
+                    + "exactly-once sink fails. Transactions that are prepared can still commit")
+        }
         if let warning = configuration.kerberosWarning { surprises.append(warning) }
         return surprises
             + ReadablePasswords.warnings(settingsFile: sources.configFile, jaasFile: given.jaasFile)

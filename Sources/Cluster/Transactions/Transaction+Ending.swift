@@ -21,14 +21,18 @@ extension Transaction {
     /// From `transaction.version` 2 on, every EndTxn raises the epoch, so that a delayed write cannot enter the next
     /// transaction. A retry is then recognized by the previous epoch, but only if the outcome was decided under version
     /// 2: under older versions, the previous epoch belongs to a fenced producer.
+    ///
+    /// A prepared transaction is known to its committer only by its producer id and epoch. Its commit therefore raises
+    /// the epoch under every version, so that a late commit cannot reach the next transaction.
     mutating func end(
         by producer: ProducerIdentity, commits: Bool, clientVersion: Int16, fresh: ProducerID?,
         now: Timestamp
     ) throws(TransactionError) -> Ending {
         let hasEpochs = clientVersion >= Self.versionWithEpochs
-        let hadEpochs = self.clientVersion >= Self.versionWithEpochs
-        let isRepeated =
-            hasOutcome && (hasEpochs ? hadEpochs && isBefore(producer) : producer == identity)
+        let hasRaised: Bool = self.clientVersion >= Self.versionWithEpochs && isBefore(producer)
+        let isRepeated: Bool =
+            hasOutcome
+            && (hasEpochs ? hasRaised : producer == identity || hasRaised && commits && isCommit)
         try check(producer, hasEpochs: hasEpochs, isRepeated: isRepeated)
         if isRepeated {
             guard commits == isCommit else { throw .invalidState }
@@ -40,9 +44,10 @@ extension Transaction {
             guard hasEpochs, !commits else { throw .invalidState }
             startTime = now
         }
+        guard commits || !isPrepared else { throw .prepared }
         try decide(
-            commits: commits, clientVersion: clientVersion, raisesEpoch: hasEpochs, fresh: fresh,
-            now: now)
+            commits: commits, clientVersion: isPrepared ? Self.versionWithEpochs : clientVersion,
+            raisesEpoch: hasEpochs || isPrepared, fresh: fresh, now: now)
         return .decided(identityAfter)
     }
 
@@ -79,7 +84,7 @@ extension Transaction {
 
     /// Whether the open transaction has exceeded its timeout.
     func isOverdue(_ now: Instant) -> Bool {
-        guard state == .ongoing, preparedTime == nil, let deadline else { return false }
+        guard state == .ongoing, !isPrepared, let deadline else { return false }
         return now > deadline
     }
 

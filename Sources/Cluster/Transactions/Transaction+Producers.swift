@@ -24,6 +24,8 @@ extension Transaction {
         guard expected.map(isKnown) ?? true else { throw .fenced }
         guard state != .ongoing else {
             guard expected.map({ $0 == identity }) ?? true else { throw .fenced }
+            // A producer that asks for its own next epoch aborts its own transaction.
+            guard expected == nil || !isPrepared else { throw .prepared }
             try fence(version: version, fresh: fresh, now: now)
             return .aborting
         }

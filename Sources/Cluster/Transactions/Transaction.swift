@@ -28,7 +28,7 @@ package struct Transaction: Sendable, Equatable {
     package internal(set) var startTime: Timestamp?
     /// When the open transaction times out; it is not stored in the log.
     var deadline: Instant?
-    /// When the open transaction was prepared for a two-phase commit, after which it never times out.
+    /// When the open transaction was prepared for a two-phase commit.
     package internal(set) var preparedTime: Timestamp?
     /// When anything changed last: an idle id is forgotten after a while.
     package internal(set) var updateTime: Timestamp
@@ -49,6 +49,11 @@ package struct Transaction: Sendable, Equatable {
 
     /// Whether the outcome is decided, but the markers are not all written yet.
     package var isEnding: Bool { state == .prepareCommit || state == .prepareAbort }
+
+    /// Whether the open transaction is prepared, so that neither its timeout nor its own producer aborts it.
+    ///
+    /// The other system of the two-phase commit may have committed, and clients abort unasked, as Java's does in `close`.
+    var isPrepared: Bool { preparedTime != nil }
 
     /// From which `transaction.version` on the epoch rises with each transaction (KIP-890).
     static let versionWithEpochs: Int16 = 2

@@ -14,6 +14,10 @@ package enum TransactionError: Error, Equatable {
     case fenced
     /// The transaction is in no state for this.
     case invalidState
+    /// The transaction is prepared, so its own producer cannot abort it.
+    case prepared
+    /// No transaction may be prepared (`transaction.two.phase.commit.enable`).
+    case twoPhaseCommitDisabled
     /// The partition is not in the transaction; the producer can abort and continue (KIP-890).
     case abortable
     /// The timeout is not above zero, or above `transaction.max.timeout.ms`.

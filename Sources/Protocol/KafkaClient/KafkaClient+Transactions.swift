@@ -8,6 +8,8 @@ package struct TransactionListing: Equatable, Sendable {
     package let state: String
     /// The broker that coordinates it.
     package let coordinator: Int32
+    /// When its open transaction was prepared, in milliseconds since 1970; nil if it is not prepared.
+    package let preparedTimeMs: Int64?
 }
 
 /// A transactional id and its open transaction, as DescribeTransactions returns them.
@@ -20,13 +22,15 @@ package struct TransactionDescription: Equatable, Sendable {
     package let timeoutMs: Int32
     /// When the open or the most recent transaction began, in milliseconds since 1970; nil if none is reported.
     package let startTimeMs: Int64?
+    /// When the open transaction was prepared; nil if it is not prepared.
+    package let preparedTimeMs: Int64?
     /// The partitions of the open transaction or, while it ends, those that still lack their marker.
     package let partitions: [GroupPartitions]
 
     package init(
         id: String, coordinator: Int32, state: String, producerID: ProducerID,
         producerEpoch: ProducerEpoch, timeoutMs: Int32, startTimeMs: Int64?,
-        partitions: [GroupPartitions]
+        preparedTimeMs: Int64?, partitions: [GroupPartitions]
     ) {
         self.id = id
         self.coordinator = coordinator
@@ -35,6 +39,7 @@ package struct TransactionDescription: Equatable, Sendable {
         self.producerEpoch = producerEpoch
         self.timeoutMs = timeoutMs
         self.startTimeMs = startTimeMs
+        self.preparedTimeMs = preparedTimeMs
         self.partitions = partitions
     }
 }
@@ -98,7 +103,8 @@ extension KafkaClient {
                 TransactionListing(
                     id: listed.transactionalId,
                     producerID: ProducerID(rawValue: listed.producerId),
-                    state: listed.transactionState, coordinator: broker)
+                    state: listed.transactionState, coordinator: broker,
+                    preparedTimeMs: listed.preparedTimeMs < 0 ? nil : listed.preparedTimeMs)
             }
         }
     }
@@ -122,6 +128,7 @@ extension KafkaClient {
                 producerEpoch: ProducerEpoch(rawValue: told.producerEpoch),
                 timeoutMs: told.transactionTimeoutMs,
                 startTimeMs: told.transactionStartTimeMs < 0 ? nil : told.transactionStartTimeMs,
+                preparedTimeMs: told.preparedTimeMs < 0 ? nil : told.preparedTimeMs,
                 partitions: told.topics.map { topic in
                     GroupPartitions(topic: topic.topic, partitions: topic.partitions)
                 })

@@ -44,8 +44,9 @@ extension BrokerSettings {
             in: .atLeast(1),
             "Interval in milliseconds at which the broker looks for idle transactional ids."),
         Setting(
-            "transaction.two.phase.commit.enable", .boolean, "false",
-            "No effect yet. If true, clients can start transactions without a timeout (KIP-939)."),
+            "transaction.two.phase.commit.enable", .boolean, "true",
+            "If false, the broker refuses to prepare the transactions that it coordinates, so Flink's exactly-once sink "
+                + "fails. Those that are prepared can still commit. Kafka's default is false."),
         Setting(
             "add.partitions.to.txn.retry.backoff.max.ms", .int, "100", in: .atLeast(0),
             "Maximum time in milliseconds for which the broker repeats the request to add a partition to a transaction."

@@ -2,7 +2,8 @@
 ///
 /// Names, types, defaults and ranges are Kafka 4.2's; what begins with `strom.` is only ours. The
 /// defaults of `log.dir` and `listeners` differ: data lies in `strom-data` under the directory in
-/// which the broker was started, and only this machine can connect. A range is narrower where Kafka takes
+/// which the broker was started, and only this machine can connect. `transaction.two.phase.commit.enable`
+/// is true, because Flink's sink needs it. A range is narrower where Kafka takes
 /// values with which its own topics could not be made.
 package enum BrokerSettings {
     /// All rows, section by section.

@@ -10,6 +10,8 @@ package struct TransactionConfiguration: Sendable, Equatable {
     package var abortCheckIntervalMs: Int64
     /// The maximum number of partitions of one transaction.
     package var maxPartitions: Int
+    /// Whether transactions can be prepared.
+    package var allowsTwoPhaseCommit: Bool
     package var isVerificationEnabled: Bool
     package var verificationBackoffMs: Int64
     package var verificationBackoffMaxMs: Int64
@@ -33,6 +35,7 @@ package struct TransactionConfiguration: Sendable, Equatable {
         abortCheckIntervalMs = values.number(
             "transaction.abort.timed.out.transaction.cleanup.interval.ms")
         maxPartitions = values.number("strom.transaction.max.partitions")
+        allowsTwoPhaseCommit = values.flag("transaction.two.phase.commit.enable")
         isVerificationEnabled = values.flag("transaction.partition.verification.enable")
         verificationBackoffMs = values.number("add.partitions.to.txn.retry.backoff.ms")
         verificationBackoffMaxMs = values.number("add.partitions.to.txn.retry.backoff.max.ms")

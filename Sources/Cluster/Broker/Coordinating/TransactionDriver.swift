@@ -89,8 +89,8 @@ package final class TransactionDriver: Sendable {
     /// Raises an alert for each transaction that was prepared over 15 minutes ago, since nothing else will end it.
     private func reportForgotten(at now: Timestamp) {
         let latest: Int64 = now.rawValue - 900_000
-        let found = core.transactions.all.flatMap { partition in
-            (try? partition.list { $1.preparedTime?.rawValue ?? .max < latest }) ?? []
+        let found: [TransactionListing] = core.transactions.prepared.filter {
+            $0.preparedTime?.rawValue ?? .max < latest
         }
         let alerts: [NodeAlert] = found.map { transaction in
             NodeAlert(

@@ -41,6 +41,11 @@ package final class TransactionCoordinator: Coordinator {
     /// All partitions that are coordinated here.
     package var all: [TransactionsPartition] { partitions.all }
 
+    /// The prepared transactions of the partitions that are loaded.
+    package var prepared: [TransactionListing] {
+        all.flatMap { partition in (try? partition.list { $1.isPrepared }) ?? [] }
+    }
+
     /// The transactions of some partitions whose outcome is decided, but whose markers may be missing.
     package func ending(in indexes: [Int32]) throws(TransactionError) -> [TransactionListing] {
         var ending: [TransactionListing] = []

@@ -30,7 +30,7 @@ extension TransactionRecord {
         }
         var value = ByteWriter(capacity: 128)
         let isFlexible =
-            version > 0 || transaction.clientVersion > 0 || transaction.preparedTime != nil
+            version > 0 || transaction.clientVersion > 0 || transaction.isPrepared
         value.writeVersioned(transaction.logValue, version: isFlexible ? 1 : 0)
         batch.append(timestamp: now.rawValue, key: key.buffer.bytes, value: value.buffer.bytes)
     }

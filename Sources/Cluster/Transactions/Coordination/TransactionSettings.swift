@@ -6,6 +6,7 @@ package struct TransactionSettings: Sendable {
     var idExpirationMs: Int64 = 604_800_000
     /// The most partitions of one transaction: each change of it writes them all.
     var maxPartitions = 20_000
+    var allowsTwoPhaseCommit: Bool = true
 
     init() {}
 
@@ -14,5 +15,6 @@ package struct TransactionSettings: Sendable {
         maxTimeoutMs = configuration.transactions.maxTimeoutMs
         idExpirationMs = configuration.transactions.idExpirationMs
         maxPartitions = configuration.transactions.maxPartitions
+        allowsTwoPhaseCommit = configuration.transactions.allowsTwoPhaseCommit
     }
 }

@@ -1,13 +1,14 @@
 import ClusterCoordination
 package import KafkaProtocol
 import LogEngine
-import Syscalls
+package import Syscalls
 
 /// A transactional id in a list.
 package struct TransactionListing: Sendable {
     package let id: String
     package let producerID: ProducerID
     package let state: Transaction.State
+    package var preparedTime: Timestamp?
 }
 
 extension TransactionsPartition {
@@ -46,7 +47,8 @@ extension TransactionsPartition {
             let transaction = known.transaction
             guard isWanted(id, transaction) else { return nil }
             return TransactionListing(
-                id: id, producerID: transaction.producerID, state: transaction.state)
+                id: id, producerID: transaction.producerID, state: transaction.state,
+                preparedTime: transaction.preparedTime)
         }
     }
 }

@@ -84,7 +84,8 @@ extension TransactionsPartition {
             var known: Known = try state.transaction(of: id)
             guard known.transaction.identity == producer else { throw .fenced }
             guard known.transaction.state == .ongoing else { throw .invalidState }
-            if known.transaction.preparedTime == nil {
+            if !known.transaction.isPrepared {
+                guard settings.allowsTwoPhaseCommit else { throw .twoPhaseCommitDisabled }
                 known.transaction.preparedTime = now
                 known.goal = try put(known.transaction, of: id, in: &state, now: now)
             }

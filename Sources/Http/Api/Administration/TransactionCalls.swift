@@ -85,6 +85,12 @@ enum TransactionCalls {
             .invalidTxnState, .producerFenced, .invalidProducerEpoch, .invalidProducerIdMapping,
         ]
         do { _ = try call.client.ask(request, ofCoordinatorOf: id, code: code) } catch {
+            guard error.answeredCode != .policyViolation else {
+                throw ApiError(
+                    409,
+                    "the transaction of \(id) cannot be prepared: its coordinator has transaction.two.phase.commit.enable=false",
+                    advice: "Remove that setting from the brokers, and restart them.")
+            }
             guard gone.contains(error.answeredCode) else { throw error }
             throw ApiError(
                 410,

@@ -11,13 +11,13 @@ extension TransactionError {
         case .concurrent: .concurrentTransactions
         case .invalidMapping: .invalidProducerIdMapping
         case .fenced: .producerFenced
-        case .invalidState: .invalidTxnState
+        case .invalidState, .prepared: .invalidTxnState
         case .abortable: .transactionAbortable
         case .invalidTimeout: .invalidTransactionTimeout
         case .invalidRequest: .invalidRequest
         case .notFound: .transactionalIdNotFound
         case .tooManyPartitions: .unknownServerError
-        case .memoryFull: .policyViolation
+        case .memoryFull, .twoPhaseCommitDisabled: .policyViolation
         }
     }
 

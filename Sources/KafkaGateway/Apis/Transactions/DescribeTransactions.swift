@@ -35,6 +35,7 @@ package enum DescribeTransactions: Api {
         row.transactionState = transaction.state.name
         row.transactionTimeoutMs = transaction.timeoutMs
         row.transactionStartTimeMs = transaction.startTime?.rawValue ?? -1
+        row.preparedTimeMs = transaction.preparedTime?.rawValue ?? -1
         row.producerId = transaction.producerID.rawValue
         row.producerEpoch = transaction.epoch.rawValue
         for partition in transaction.partitions.sorted() {

@@ -32,6 +32,9 @@ package enum EndTxn: Api {
                 response, after: ended.goal, in: transactions.replica,
                 late: refused(.coordinatorNotAvailable), context)
         } catch {
+            if error == .prepared {
+                context.warnOfRefusedAbort(of: request.transactionalId, by: request.producerId)
+            }
             return .reply(context.reply(refused(error.code(knowsFencing: context.version >= 2))))
         }
     }

@@ -52,7 +52,10 @@ package enum InitProducerId: Api {
                 answer(begun.value), after: begun.goal, in: transactions.replica,
                 late: refused(.coordinatorNotAvailable), context)
         } catch {
-            let code = error.code(knowsFencing: context.version >= 4)
+            if error == .prepared { context.warnOfRefusedAbort(of: id, by: request.producerId) }
+            // librdkafka would repeat the request for ever after INVALID_TXN_STATE.
+            let told: TransactionError = error == .prepared ? .fenced : error
+            let code: ErrorCode = told.code(knowsFencing: context.version >= 4)
             return .reply(context.reply(refused(code)))
         }
     }

@@ -58,6 +58,7 @@ package enum ListTransactions: Api {
         row.transactionalId = listing.id
         row.producerId = listing.producerID.rawValue
         row.transactionState = listing.state.name
+        row.preparedTimeMs = listing.preparedTime?.rawValue ?? -1
         return row
     }
 }

@@ -6,8 +6,8 @@ import KafkaProtocol
 
 /// PrepareTxn (key 10071, Strom's own): the first phase of a two-phase commit.
 ///
-/// The open transaction no longer times out. Whoever knows its producer and its epoch can end it with
-/// EndTxn, also after the producer is gone.
+/// A prepared transaction has no timeout. Whoever knows its producer and its epoch can commit it with EndTxn, also
+/// after the producer is gone. Only an InitProducerId without a producer id aborts it.
 enum PrepareTxn: Api {
     static let key: ApiKey = .prepareTxn
     static let versions: ClosedRange<Int16> = 0...0

@@ -4,6 +4,7 @@ import ClusterGroups
 import ClusterMetadata
 import ClusterTransactions
 import Configuration
+import Encoding
 import KafkaProtocol
 import LogEngine
 
@@ -21,6 +22,19 @@ extension RequestContext {
     /// not coordinated here.
     func transactions(of id: String) throws(TransactionError) -> TransactionsPartition {
         try loop.transactions(of: id)
+    }
+
+    /// Logs that a producer has tried to abort its prepared transaction, since the response has no room for a reason.
+    func warnOfRefusedAbort(of id: String, by producerID: Int64) {
+        loop.warnings.warn(
+            about: "abort by \(producerID)", now: loop.now,
+            "a producer cannot abort its prepared transaction",
+            [
+                "id": id,
+                "advice":
+                    "It stays open until POST /api/v1/transactions/ID/commit commits it, or until "
+                    + "`\(commandLine("txn abort", id))` or a new producer with its id aborts it.",
+            ])
     }
 
     /// Gives a new producer id; nil where none is at hand yet.

@@ -35,6 +35,7 @@ package struct DescribeTransactionsResponse: ResponseMessage {
         package var producerId: Int64 = 0
         package var producerEpoch: Int16 = 0
         package var topics: [Topics] = []
+        package var preparedTimeMs: Int64 = -1
 
         package init() {}
 
@@ -47,7 +48,13 @@ package struct DescribeTransactionsResponse: ResponseMessage {
             producerId = reader.int64()
             producerEpoch = reader.int16()
             topics = reader.structs(true, version)
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10000: preparedTimeMs = reader.int64()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -59,7 +66,12 @@ package struct DescribeTransactionsResponse: ResponseMessage {
             writer.int64(producerId)
             writer.int16(producerEpoch)
             writer.structs(topics, true, version)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if preparedTimeMs != -1 {
+                writer.begin(10000, &tags)
+                writer.int64(preparedTimeMs)
+                writer.end(&tags)
+            }
         }
 
         /// What one of `topics` holds.

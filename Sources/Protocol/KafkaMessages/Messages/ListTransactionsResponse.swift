@@ -36,6 +36,7 @@ package struct ListTransactionsResponse: ResponseMessage {
         package var transactionalId: String = ""
         package var producerId: Int64 = 0
         package var transactionState: String = ""
+        package var preparedTimeMs: Int64 = -1
 
         package init() {}
 
@@ -43,14 +44,25 @@ package struct ListTransactionsResponse: ResponseMessage {
             transactionalId = reader.string(true)
             producerId = reader.int64()
             transactionState = reader.string(true)
-            reader.skipTags(true)
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10000: preparedTimeMs = reader.int64()
+                default: break
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
             writer.string(transactionalId, true)
             writer.int64(producerId)
             writer.string(transactionState, true)
-            writer.noTags(true)
+            var tags = writer.tags()
+            if preparedTimeMs != -1 {
+                writer.begin(10000, &tags)
+                writer.int64(preparedTimeMs)
+                writer.end(&tags)
+            }
         }
     }
 }

@@ -1,6 +1,7 @@
 import ClusterBroker
 import KafkaMessages
 import KafkaProtocol
+import Syscalls
 import Telemetry
 import Testing
 
@@ -53,6 +54,32 @@ import Testing
         #expect(try world.write(["y"], to: "t", by: producer) == 0)
         #expect(pass(minutes: 2) == [])
         #expect(try world.describe("x").transactionState == "CompleteAbort")
+    }
+
+    @Test(arguments: [Int16(3), 5])
+    func `only a new producer aborts a prepared transaction`(version: Int16) throws {
+        #expect(try world.write(["x"], to: "t", by: producer) == 0)
+        #expect(try prepare().errorCode == 0)
+        let ended = try world.endTransaction(of: producer, commits: false, version: version)
+        #expect(ended.errorCode == ErrorCode.invalidTxnState.rawValue)
+        let raised = try world.initialize("x", id: producer.id, epoch: producer.epoch)
+        #expect(raised.errorCode == ErrorCode.producerFenced.rawValue)
+        #expect(try world.describe("x").preparedTimeMs == world.context.wallTime.rawValue)
+        _ = try world.producer("x")
+        #expect(try world.describe("x").preparedTimeMs == -1)
+        let late = try world.endTransaction(of: producer, commits: true)
+        #expect(late.errorCode == ErrorCode.producerFenced.rawValue)
+    }
+
+    @Test func `a commit of the older protocol can be repeated, and ends the epoch`() throws {
+        #expect(try world.add([0], of: "t", to: producer) == [0])
+        #expect(try prepare().errorCode == 0)
+        for version: Int16 in [3, 3, 5] {
+            let ended = try world.endTransaction(of: producer, commits: true, version: version)
+            #expect(ended.errorCode == 0)
+            world.end()
+        }
+        #expect(try world.add([0], of: "t", to: producer) == [ErrorCode.producerFenced.rawValue])
     }
 
     @Test func `only the producer's own open transaction is prepared`() throws {

@@ -29,7 +29,7 @@ struct TxnDescribeTests {
         TransactionDescription(
             id: "x", coordinator: 1, state: "Ongoing", producerID: ProducerID(rawValue: 7),
             producerEpoch: ProducerEpoch(rawValue: 2), timeoutMs: 60_000,
-            startTimeMs: startTimeMs,
+            startTimeMs: startTimeMs, preparedTimeMs: nil,
             partitions: topics.map { GroupPartitions(topic: $0.key, partitions: $0.value) })
     }
 }
