@@ -207,6 +207,27 @@ def a_transaction_is_aborted_and_its_records_do_not_count(site, tab):
     tab.sees("4 2 counted")
 
 
+def a_prepared_transaction_is_shown_and_aborted_only_by_its_name(site, tab):
+    site.create("sunk", "ab")
+    producer = Producer(site.client | {"transactional.id": "sink", "transaction.timeout.ms": 900_000})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    producer.produce("sunk", "c")
+    producer.flush(60)
+    tab.open("transactions/all/sink")
+    tab.click("Abort")
+    site.prepare("sink")
+    tab.click("Abort")
+    expect(tab.dialog).to_contain_text("has changed meanwhile")
+    tab.click("Cancel")
+    tab.sees(re.compile(r"Time-out\s+None"))
+    tab.open("transactions")
+    expect(tab.main.get_by_role("row").filter(has_text="sink")).to_contain_text("Prepared")
+    tab.open("transactions/all/sink")
+    tab.submit("Abort", {"Type sink to confirm": "sink"}, "Abort")
+    tab.sees("Empty")
+
+
 def a_table_is_committed_and_a_quota_is_set(site, tab):
     site.create("rows", "abc", configs={"strom.lake": "iceberg", "strom.lake.commit.interval.ms": "3600000"})
     tab.open("tables/rows")

@@ -42,6 +42,7 @@ TOUR = [
     ("schema", "schemas/orders-value", "Compared with"),
     ("transactions", "transactions", "checkout-1"),
     ("transaction", "transactions/all/checkout-1", "payments"),
+    ("prepared", "transactions/all/invoices-0-1", "waits for the commit"),
     ("hanging", "transactions/hanging", "No transaction hangs"),
     ("tables", "tables", "iceberg"),
     ("table", "tables/orders", 'lake.live."orders"'),
@@ -90,11 +91,13 @@ class Shop:
             site.commit(group, topic, offsets)
         site.queue("label-printers", "shipments")
         self.add_access()
-        checkout = Producer(site.client | {"transactional.id": "checkout-1", "transaction.timeout.ms": 900_000})
-        checkout.init_transactions(120)
-        checkout.begin_transaction()
-        checkout.produce("payments", '{"amount":12.50}')
-        checkout.flush(120)
+        for name in "checkout-1", "invoices-0-1":
+            producer = Producer(site.client | {"transactional.id": name, "transaction.timeout.ms": 900_000})
+            producer.init_transactions(120)
+            producer.begin_transaction()
+            producer.produce("payments", '{"amount":12.50}')
+            producer.flush(120)
+        site.prepare("invoices-0-1")
 
     def add_access(self):
         for name, operation in ("billing", "READ"), ("checkout", "WRITE"):

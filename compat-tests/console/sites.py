@@ -80,6 +80,11 @@ class Site(contextlib.ExitStack):
         words = ["group", "reset", group, "--share", "-t", topic, "--to-earliest", "--execute", "-b", self.cluster.bootstrap]
         subprocess.run([binary(), *words, *login], check=True, stdout=subprocess.DEVNULL, timeout=120)
 
+    def prepare(self, name):
+        """Prepares the open transaction of an id."""
+        known = self.call("GET", f"transactions/{name}")
+        self.call("POST", f"transactions/{name}/prepare", {each: known[each] for each in ("producer", "producerEpoch")})
+
     def commit(self, group, topic, offsets):
         with self.consumer(group) as consumer:
             places = [TopicPartition(topic, *place) for place in enumerate(offsets)]

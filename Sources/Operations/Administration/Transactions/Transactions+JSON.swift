@@ -8,7 +8,7 @@ extension TransactionListing {
         .object([
             ("transactionalId", .string(id)),
             ("producer", JSON(producerID.rawValue)), ("state", .string(state)),
-            ("coordinator", JSON(coordinator)),
+            ("prepared", .bool(preparedTimeMs != nil)), ("coordinator", JSON(coordinator)),
         ])
     }
 }
@@ -18,9 +18,11 @@ extension TransactionDescription {
     package var json: JSON {
         .object([
             ("transactionalId", .string(id)), ("state", .string(state)),
+            ("prepared", .bool(preparedTimeMs != nil)),
             ("producer", JSON(producerID.rawValue)),
             ("producerEpoch", JSON(producerEpoch.rawValue)), ("timeoutMs", JSON(timeoutMs)),
             ("startTimeMs", startTimeMs.map { JSON($0) } ?? .null),
+            ("preparedTimeMs", preparedTimeMs.map { JSON($0) } ?? .null),
             ("coordinator", JSON(coordinator)),
             (
                 "topics",

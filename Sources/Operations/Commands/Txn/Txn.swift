@@ -7,4 +7,9 @@ struct Txn: ParsableCommand {
         subcommands: [
             TxnList.self, TxnDescribe.self, TxnProducers.self, TxnFindHanging.self, TxnAbort.self,
         ])
+
+    /// The state of a transaction for people; to Kafka's protocol a prepared one is only Ongoing.
+    static func state(_ name: String, _ preparedTimeMs: Int64?) -> String {
+        preparedTimeMs == nil ? name : "\(name) (prepared)"
+    }
 }

@@ -37,15 +37,22 @@ struct TxnDescribe: ParsableCommand {
 extension TransactionDescription {
     /// For people.
     func lines(at now: Timestamp) -> [String] {
+        let timeout: String =
+            preparedTimeMs == nil
+            ? "\(PartitionLag.seconds(Int64(timeoutMs))) seconds" : "none: it waits for its commit"
         var lines = [
-            "id           \(id)", "state        \(state)",
+            "id           \(id)", "state        \(Txn.state(state, preparedTimeMs))",
             "producer     \(producerID.rawValue), epoch \(producerEpoch.rawValue)",
-            "timeout      \(PartitionLag.seconds(Int64(timeoutMs))) seconds",
+            "timeout      \(timeout)",
         ]
         // Without an open transaction, `startTimeMs` is the start of the previous one.
         if let startTimeMs, !partitions.isEmpty {
             let open = PartitionLag.seconds(max(0, now.rawValue - startTimeMs))
             lines.append("open for     \(open) seconds")
+        }
+        if let preparedTimeMs {
+            let waiting: String = PartitionLag.seconds(max(0, now.rawValue - preparedTimeMs))
+            lines.append("prepared     \(waiting) seconds ago")
         }
         lines.append("coordinator  \(coordinator)")
         guard !partitions.isEmpty else { return lines + ["no partitions"] }

@@ -13,6 +13,7 @@ struct TxnList: ParsableCommand {
             EXAMPLES
               strom txn list
               strom txn list --state Ongoing --longer-than 60
+              strom txn list --prepared
               strom txn list --matching 'billing-.*' --json
             """)
 
@@ -20,6 +21,9 @@ struct TxnList: ParsableCommand {
         help: ArgumentHelp(
             "List only IDs in this state; can be repeated.", valueName: "state"))
     var state: [TransactionState] = []
+
+    @Flag(help: "List only prepared transactions, which wait for their commit and have no timeout.")
+    var prepared: Bool = false
 
     @Option(
         help: ArgumentHelp("List only the ID of this producer; can be repeated.", valueName: "id"))
@@ -45,13 +49,16 @@ struct TxnList: ParsableCommand {
         filter.producerIDs = producer.map { ProducerID(rawValue: $0) }
         filter.longerThanMs = longerThan?.milliseconds
         filter.pattern = matching
-        let found = try options.client().transactions(filter)
+        let found: [TransactionListing] = try options.client().transactions(filter).filter {
+            !prepared || $0.preparedTimeMs != nil
+        }
         guard !options.json else { return try Output.print(.array(found.map(\.json))) }
         guard !found.isEmpty else { return }
         var table = Table("TRANSACTIONAL ID", "PRODUCER", "STATE", "COORDINATOR")
         for listed in found {
             table.add(
-                listed.id, "\(listed.producerID.rawValue)", listed.state, "\(listed.coordinator)")
+                listed.id, "\(listed.producerID.rawValue)",
+                Txn.state(listed.state, listed.preparedTimeMs), "\(listed.coordinator)")
         }
         try Output.print(table.lines)
     }

@@ -2,23 +2,52 @@
 import { call, path } from "../lib/api.js";
 import { count, duration } from "../lib/format.js";
 import { confirmLoss } from "../ui/dialog.js";
-import { action, badge, empty, facts, heading, incomplete, link, since } from "../ui/parts.js";
+import { action, badge, empty, facts, heading, incomplete, link, notice, since } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { showTabs } from "../ui/tabs.js";
 
-/** @param {{state: string}} transaction */
-const stateOf = ({ state }) =>
-    badge(state, /Abort/.test(state) ? "warn" : /Commit/.test(state) ? "good" : state === "Ongoing" ? "info" : "");
+/** @param {{state: string, prepared: boolean}} transaction */
+const nameOf = ({ state, prepared }) => prepared ? "Prepared" : state;
 
-/** @param {View} view @param {string} loses @param {string} route @param {unknown} [body] */
-function abortButton(view, loses, route, body) {
-    const act = async () =>
-        (await call("POST", route, { body })).aborted ? "Aborted" : "The transaction had ended already";
+/** @param {{state: string, prepared: boolean}} t */
+const stateOf = (t) =>
+    badge(
+        nameOf(t),
+        /Abort/.test(t.state) ? "warn" : /Commit/.test(t.state) ? "good" : t.state === "Ongoing" ? "info" : "",
+    );
+
+/** @param {View} view @param {{loses: string, typed?: string}} question @param {() => Promise<{aborted: unknown}>} abort */
+function abortButton(view, question, abort) {
+    const act = async () => (await abort()).aborted ? "Aborted" : "The transaction had ended already";
     return action(
         "Abort",
-        () => confirmLoss(view, { title: "Abort the transaction", verb: "Abort", loses, act }),
+        () => confirmLoss(view, { title: "Abort the transaction", verb: "Abort", ...question, act }),
         "bad",
     );
+}
+
+/** @param {View} view @param {string} id @param {{prepared: boolean, producer: number, producerEpoch: number}} shown */
+function abortOf(view, id, shown) {
+    const question = shown.prepared
+        ? {
+            loses:
+                `The transaction of ${id} is prepared, and its job counts on its records. This discards them for good.`,
+            typed: id,
+        }
+        : { loses: `This discards the records of the open transaction of ${id}, and fences its producer.` };
+    return abortButton(view, question, async () => {
+        // While the question was open, the job may have prepared this transaction or begun another.
+        const now = await view.get("transactions/{id}", [id]);
+        const isSame = now.prepared === shown.prepared && now.producer === shown.producer &&
+            now.producerEpoch === shown.producerEpoch;
+        if (now.state === "Ongoing" && !isSame) {
+            view.refresh();
+            throw new Error(
+                "The transaction has changed meanwhile, so nothing was aborted. Close this, and look again.",
+            );
+        }
+        return call("POST", path`transactions/${id}/abort`);
+    });
 }
 
 /** @param {View} view */
@@ -32,7 +61,7 @@ async function all(view) {
                 value: (t) => t.transactionalId,
                 cell: (t) => link("transactions/all", t.transactionalId),
             },
-            { title: "State", value: (t) => t.state, cell: stateOf },
+            { title: "State", value: nameOf, cell: stateOf },
             { title: "Producer", value: (t) => t.producer, format: String, classes: "minor" },
             { title: "Coordinator", value: (t) => t.coordinator, format: String, classes: "minor" },
         ], { none: empty("No transactions yet", "Producers with a `transactional.id` appear here.") }),
@@ -46,7 +75,8 @@ async function hanging(view) {
     function abort({ topic, partition, openSince, producer }) {
         const loses =
             `This discards what producer ${producer} has written to ${topic}:${partition} from offset ${openSince} on.`;
-        return abortButton(view, loses, "hanging-transactions/abort", { topic, partition, openSince });
+        const body = { topic, partition, openSince };
+        return abortButton(view, { loses }, () => call("POST", "hanging-transactions/abort", { body }));
     }
     return () => [
         incomplete(unreachable),
@@ -73,16 +103,21 @@ export function show(view, tab = "all", id = "") {
             Hanging: hanging,
         });
     }
-    const loses = `This discards the records of the open transaction of ${id}, and fences its producer.`;
     return view.show(() => view.get("transactions/{id}", [id]), (t) => [
         heading(id, {
             under: "Transactions",
             badges: stateOf(t),
-            actions: t.state === "Ongoing" && abortButton(view, loses, path`transactions/${id}/abort`),
+            actions: t.state === "Ongoing" && abortOf(view, id, t),
         }),
+        t.prepared && notice(
+            "info",
+            "This transaction waits for the commit of its job",
+            "It does not time out. If the job has stopped, restore it from its last checkpoint.",
+        ),
         facts({
             Begun: since(t.startTimeMs),
-            "Time-out": duration(t.timeoutMs),
+            Prepared: t.prepared && since(t.preparedTimeMs),
+            "Time-out": t.prepared ? "None" : duration(t.timeoutMs),
             Producer: t.producer,
             Epoch: t.producerEpoch,
         }),
