@@ -137,7 +137,7 @@ extension ApiTable {
         """
         # Protocol
 
-        The broker supports these APIs, in the versions of Kafka 4.2. As in Kafka, a request for any
+        The broker supports these APIs, in the versions of Kafka 4.3; ApiVersions has those of 4.4. As in Kafka, a request for any
         other API or version ends the connection. [Kafka's semantics](../internals/kafka-semantics.md) describes
         what the APIs do, and `Sources/Protocol/KafkaMessages/Schema` their fields. This page is generated from
         `Sources/KafkaGateway/ApiTable+Answered.swift` (`make docs`).

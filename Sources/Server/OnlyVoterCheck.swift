@@ -18,7 +18,7 @@ enum OnlyVoterCheck {
         var request = ApiVersionsRequest()
         request.clientSoftwareName = "strom"
         request.clientSoftwareVersion = Version.number
-        request.clusterId = properties.clusterID
+        request.senderClusterId = properties.clusterID
         guard
             let answer = startup.host.ask(request, at: address, startup.configuration.quorumAccess),
             answer.nodeId == properties.nodeID, !answer.isOtherCluster

@@ -5,7 +5,7 @@ import KafkaProtocol
 import ServiceApis
 import Testing
 
-/// The table of what is answered, against the schema and Kafka 4.2.
+/// The table of what is answered, against the schema.
 @Suite struct AnsweredApisTests {
     @Test func `the keys ascend, and each API is found by its key`() {
         let keys = ApiTable.withServices.rows.map(\.key)
@@ -25,7 +25,7 @@ import Testing
         #expect(try String(contentsOf: page, encoding: .utf8) == rendered, "`make docs` renders it")
     }
 
-    @Test func `what is announced is what Kafka 4.2 announces`() throws {
+    @Test func `what is announced is what the schema advertises`() throws {
         for row in ApiTable.withServices.rows {
             let facts = try #require(ApiFacts.of(key: row.key.rawValue))
             #expect(row.announced == facts.advertised, "\(row.key)")

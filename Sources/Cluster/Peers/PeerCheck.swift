@@ -25,7 +25,7 @@ package struct PeerCheck: Sendable {
     /// The first request of the connection.
     package var request: ApiVersionsRequest {
         var request = ApiVersionsRequest.ofStrom
-        request.clusterId = clusterID
+        request.senderClusterId = clusterID
         return request
     }
 

@@ -11,7 +11,7 @@ package struct ApiFacts: Sendable {
     /// The versions that there are.
     package let versions: ClosedRange<Int16>
 
-    /// The versions that Kafka 4.2 names in ApiVersions.
+    /// The versions that a broker names in ApiVersions.
     package let advertised: ClosedRange<Int16>
 
     /// The first version with compact lengths and tagged fields; `Int16.max` if none has them.

@@ -1,6 +1,6 @@
 /// What a request asks for: the first number of its header.
 ///
-/// Any number can stand in a header; the ones that Kafka 4.2 knows have a name, and so do Strom's own.
+/// Any number can stand in a header; the ones that Kafka 4.3 knows have a name, and so do Strom's own.
 @usableFromInline package struct ApiKey: RawRepresentable, Hashable, Comparable, Sendable {
     /// The number on the wire.
     @usableFromInline package let rawValue: Int16

@@ -9,18 +9,19 @@ package import KafkaProtocol
 /// - v0: also the answer to an unknown version, so that a client can start over (C-4)
 /// - v3: who the client is; features; flexible versions, but not the reply's header (C-5)
 /// - v4: features whose lowest level is 0
+/// - v5: the cluster and the node that the client means; any other one sends it back to its bootstrap servers (KIP-1242)
 ///
 /// For Strom's nodes and commands, tagged fields say which node answers, and whether it serves clients.
 package enum ApiVersions: Api {
     package static let key = ApiKey.apiVersions
-    package static let versions: ClosedRange<Int16> = 0...4
+    package static let versions: ClosedRange<Int16> = 0...5
 
     package static func begin(
         _ request: ApiVersionsRequest, frame: inout MutableRawSpan, in context: RequestContext
     ) -> Outcome {
-        guard context.version < 3 || isValid(request) else {
+        if let refusal = refusal(of: request, in: context) {
             var response = ApiVersionsResponse()
-            response.errorCode = ErrorCode.invalidRequest.rawValue
+            response.errorCode = refusal.rawValue
             return .reply(context.reply(response))
         }
         context.connection.clientSoftwareName = kept(request.clientSoftwareName)
@@ -29,10 +30,23 @@ package enum ApiVersions: Api {
         if context.connection.isFromStrom {
             response.nodeId = context.broker.nodeID
             response.isOtherCluster =
-                !request.clusterId.isEmpty && request.clusterId != context.broker.clusterID
+                !request.senderClusterId.isEmpty
+                && request.senderClusterId != context.broker.clusterID
             response.isWaiting = !context.loop.isServing
         }
         return .reply(context.reply(response))
+    }
+
+    /// As in Kafka, a listener for controllers does not compare the ids.
+    private static func refusal(of request: ApiVersionsRequest, in context: RequestContext)
+        -> ErrorCode?
+    {
+        guard context.version < 3 || isValid(request) else { return .invalidRequest }
+        guard let cluster = request.clusterId, !context.connection.isForControllers else {
+            return nil
+        }
+        return cluster == context.broker.clusterID && request.nodeId == context.broker.nodeID
+            ? nil : .rebootstrapRequired
     }
 
     /// Truncates a client's software name or version, which stays in memory as long as the connection.
@@ -72,9 +86,10 @@ package enum ApiVersions: Api {
         return response
     }
 
-    /// Whether both names fit `[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?` (KIP-511).
+    /// Whether both names fit `[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?` (KIP-511), and the request has both ids or neither.
     private static func isValid(_ request: ApiVersionsRequest) -> Bool {
         isValid(request.clientSoftwareName) && isValid(request.clientSoftwareVersion)
+            && (request.clusterId == nil) == (request.nodeId == -1)
     }
 
     private static func isValid(_ name: String) -> Bool {

@@ -6,15 +6,19 @@ package import Bytes
 package struct ApiVersionsRequest: RequestMessage {
     package typealias Response = ApiVersionsResponse
     package static var apiKey: Int16 { 18 }
-    package static var versions: ClosedRange<Int16> { 0...4 }
+    package static var versions: ClosedRange<Int16> { 0...5 }
     package static var flexibleFrom: Int16 { 3 }
 
     /// In versions 3+.
     package var clientSoftwareName: String = ""
     /// In versions 3+.
     package var clientSoftwareVersion: String = ""
+    /// In versions 5+.
+    package var clusterId: String? = nil
+    /// In versions 5+.
+    package var nodeId: Int32 = -1
     /// In versions 3+.
-    package var clusterId: String = ""
+    package var senderClusterId: String = ""
 
     package init() {}
 
@@ -24,11 +28,15 @@ package struct ApiVersionsRequest: RequestMessage {
             clientSoftwareName = reader.string(true)
             clientSoftwareVersion = reader.string(true)
         }
+        if version >= 5 {
+            clusterId = reader.optionalString(true, nullable: true)
+            nodeId = reader.int32()
+        }
         if flexible {
             var tags = reader.tags()
             while let tag = reader.next(&tags) {
                 switch tag {
-                case 10040: clusterId = reader.string(true)
+                case 10040: senderClusterId = reader.string(true)
                 default: break
                 }
             }
@@ -41,11 +49,15 @@ package struct ApiVersionsRequest: RequestMessage {
             writer.string(clientSoftwareName, true)
             writer.string(clientSoftwareVersion, true)
         }
+        if version >= 5 {
+            writer.optionalString(clusterId, true, nullable: true)
+            writer.int32(nodeId)
+        }
         if flexible {
             var tags = writer.tags()
-            if !clusterId.isEmpty {
+            if !senderClusterId.isEmpty {
                 writer.begin(10040, &tags)
-                writer.string(clusterId, true)
+                writer.string(senderClusterId, true)
                 writer.end(&tags)
             }
         }

@@ -5,7 +5,7 @@ package import Bytes
 /// The response of ApiVersions.
 package struct ApiVersionsResponse: ResponseMessage {
     package static var apiKey: Int16 { 18 }
-    package static var versions: ClosedRange<Int16> { 0...4 }
+    package static var versions: ClosedRange<Int16> { 0...5 }
     package static var flexibleFrom: Int16 { 3 }
 
     package var errorCode: Int16 = 0

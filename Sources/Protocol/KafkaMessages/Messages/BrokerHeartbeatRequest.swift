@@ -6,7 +6,7 @@ package import Bytes
 package struct BrokerHeartbeatRequest: RequestMessage {
     package typealias Response = BrokerHeartbeatResponse
     package static var apiKey: Int16 { 63 }
-    package static var versions: ClosedRange<Int16> { 0...1 }
+    package static var versions: ClosedRange<Int16> { 0...2 }
     package static var flexibleFrom: Int16 { 0 }
 
     package var brokerId: Int32 = 0
@@ -16,6 +16,8 @@ package struct BrokerHeartbeatRequest: RequestMessage {
     package var wantShutDown: Bool = false
     /// In versions 1+.
     package var offlineLogDirs: [Uuid] = []
+    /// In versions 2+.
+    package var cordonedLogDirs: [Uuid]? = nil
     /// In versions 1+.
     package var troubledLogDirs: [Uuid] = []
     /// In versions 1+.
@@ -37,6 +39,7 @@ package struct BrokerHeartbeatRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0 where version >= 1: offlineLogDirs = reader.uuids(true)
+            case 1 where version >= 2: cordonedLogDirs = reader.optionalUuids(true, nullable: true)
             case 10050 where version >= 1: troubledLogDirs = reader.uuids(true)
             case 10051 where version >= 1: doubtfulLogDirs = reader.uuids(true)
             case 10052 where version >= 1: failedReplicas = reader.structs(true, version)
@@ -56,6 +59,11 @@ package struct BrokerHeartbeatRequest: RequestMessage {
         if version >= 1, !offlineLogDirs.isEmpty {
             writer.begin(0, &tags)
             writer.uuids(offlineLogDirs, true)
+            writer.end(&tags)
+        }
+        if version >= 2, cordonedLogDirs != nil {
+            writer.begin(1, &tags)
+            writer.optionalUuids(cordonedLogDirs, true, nullable: true)
             writer.end(&tags)
         }
         if version >= 1, !troubledLogDirs.isEmpty {

@@ -5,7 +5,7 @@ package import Bytes
 /// The response of BrokerHeartbeat.
 package struct BrokerHeartbeatResponse: ResponseMessage {
     package static var apiKey: Int16 { 63 }
-    package static var versions: ClosedRange<Int16> { 0...1 }
+    package static var versions: ClosedRange<Int16> { 0...2 }
     package static var flexibleFrom: Int16 { 0 }
 
     package var throttleTimeMs: Int32 = 0

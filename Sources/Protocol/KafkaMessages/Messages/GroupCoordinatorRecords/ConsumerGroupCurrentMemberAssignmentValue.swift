@@ -11,8 +11,8 @@ package struct ConsumerGroupCurrentMemberAssignmentValue: TypedMessage {
     package var memberEpoch: Int32 = 0
     package var previousMemberEpoch: Int32 = 0
     package var state: Int8 = 0
-    package var assignedPartitions: [AssignedPartitions] = []
-    package var partitionsPendingRevocation: [PartitionsPendingRevocation] = []
+    package var assignedPartitions: [ConsumerPartitionEpochs] = []
+    package var partitionsPendingRevocation: [ConsumerPartitionEpochs] = []
 
     package init() {}
 
@@ -32,45 +32,5 @@ package struct ConsumerGroupCurrentMemberAssignmentValue: TypedMessage {
         writer.structs(assignedPartitions, true, version)
         writer.structs(partitionsPendingRevocation, true, version)
         writer.noTags(true)
-    }
-
-    /// What one of `assignedPartitions` holds.
-    package struct AssignedPartitions: Fields {
-        package var topicId: Uuid = .zero
-        package var partitions: [Int32] = []
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            topicId = reader.uuid()
-            partitions = reader.int32s(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.uuid(topicId)
-            writer.int32s(partitions, true)
-            writer.noTags(true)
-        }
-    }
-
-    /// What one of `partitionsPendingRevocation` holds.
-    package struct PartitionsPendingRevocation: Fields {
-        package var topicId: Uuid = .zero
-        package var partitions: [Int32] = []
-
-        package init() {}
-
-        @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
-            topicId = reader.uuid()
-            partitions = reader.int32s(true)
-            reader.skipTags(true)
-        }
-
-        @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
-            writer.uuid(topicId)
-            writer.int32s(partitions, true)
-            writer.noTags(true)
-        }
     }
 }

@@ -9,16 +9,28 @@ package struct StreamsGroupTargetAssignmentMetadataValue: TypedMessage {
     package static var flexibleFrom: Int16 { 0 }
 
     package var assignmentEpoch: Int32 = 0
+    package var assignmentTimestamp: Int64 = 0
 
     package init() {}
 
     @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
         assignmentEpoch = reader.int32()
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: assignmentTimestamp = reader.int64()
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
         writer.int32(assignmentEpoch)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if assignmentTimestamp != 0 {
+            writer.begin(0, &tags)
+            writer.int64(assignmentTimestamp)
+            writer.end(&tags)
+        }
     }
 }

@@ -5,7 +5,7 @@ package import Bytes
 /// A message of records_kraft_metadata.txt.
 package struct BrokerRegistrationChangeRecord: TypedMessage {
     package static var recordType: Int16 { 17 }
-    package static var versions: ClosedRange<Int16> { 0...2 }
+    package static var versions: ClosedRange<Int16> { 0...3 }
     package static var flexibleFrom: Int16 { 0 }
 
     package var brokerId: Int32 = 0
@@ -15,6 +15,8 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
     package var inControlledShutdown: Int8 = 0
     /// In versions 2+.
     package var logDirs: [Uuid] = []
+    /// In versions 3+.
+    package var cordonedLogDirs: [Uuid]? = nil
 
     package init() {}
 
@@ -27,6 +29,7 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
             case 0: fenced = reader.int8()
             case 1 where version >= 1: inControlledShutdown = reader.int8()
             case 2 where version >= 2: logDirs = reader.uuids(true)
+            case 3 where version >= 3: cordonedLogDirs = reader.optionalUuids(true, nullable: true)
             default: break
             }
         }
@@ -49,6 +52,11 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
         if version >= 2, !logDirs.isEmpty {
             writer.begin(2, &tags)
             writer.uuids(logDirs, true)
+            writer.end(&tags)
+        }
+        if version >= 3, cordonedLogDirs != nil {
+            writer.begin(3, &tags)
+            writer.optionalUuids(cordonedLogDirs, true, nullable: true)
             writer.end(&tags)
         }
     }

@@ -5,7 +5,7 @@ package import Bytes
 /// A message of records_kraft_metadata.txt.
 package struct RegisterBrokerRecord: TypedMessage {
     package static var recordType: Int16 { 0 }
-    package static var versions: ClosedRange<Int16> { 0...3 }
+    package static var versions: ClosedRange<Int16> { 0...4 }
     package static var flexibleFrom: Int16 { 0 }
 
     package var brokerId: Int32 = 0
@@ -21,6 +21,8 @@ package struct RegisterBrokerRecord: TypedMessage {
     package var inControlledShutdown: Bool = false
     /// In versions 3+.
     package var logDirs: [Uuid] = []
+    /// In versions 4+.
+    package var cordonedLogDirs: [Uuid]? = nil
     package var servedEpoch: Int64 = -1
     package var servedDirs: [Uuid] = []
 
@@ -44,6 +46,7 @@ package struct RegisterBrokerRecord: TypedMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 0 where version >= 3: logDirs = reader.uuids(true)
+            case 1 where version >= 4: cordonedLogDirs = reader.optionalUuids(true, nullable: true)
             case 10020: servedEpoch = reader.int64()
             case 10021: servedDirs = reader.uuids(true)
             default: break
@@ -69,6 +72,11 @@ package struct RegisterBrokerRecord: TypedMessage {
         if version >= 3, !logDirs.isEmpty {
             writer.begin(0, &tags)
             writer.uuids(logDirs, true)
+            writer.end(&tags)
+        }
+        if version >= 4, cordonedLogDirs != nil {
+            writer.begin(1, &tags)
+            writer.optionalUuids(cordonedLogDirs, true, nullable: true)
             writer.end(&tags)
         }
         if servedEpoch != -1 {

@@ -146,7 +146,7 @@ final class SimulatedConnection: @unchecked Sendable {
         if served == nil, let process, let check {
             var response = ApiVersionsResponse()
             response.nodeId = process.broker.nodeID
-            response.isOtherCluster = check.request.clusterId != process.broker.clusterID
+            response.isOtherCluster = check.request.senderClusterId != process.broker.clusterID
             if case .wrong(let failure) = check.verdict(on: response) { return reset(failure) }
         }
         guard let process, let connection = accepted(by: process) else {

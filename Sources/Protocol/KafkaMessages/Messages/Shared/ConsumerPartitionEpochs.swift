@@ -1,0 +1,35 @@
+// swift-format-ignore-file
+// Written by MessageCompiler from Schema/.
+package import Bytes
+
+/// What the fields with `as=ConsumerPartitionEpochs` hold.
+package struct ConsumerPartitionEpochs: Fields, Equatable {
+    package var topicId: Uuid = .zero
+    package var partitions: [Int32] = []
+    package var assignmentEpochs: [Int32]? = nil
+
+    package init() {}
+
+    @inline(never) package init(fieldsFrom reader: inout ByteReader, version: Int16) {
+        topicId = reader.uuid()
+        partitions = reader.int32s(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 0: assignmentEpochs = reader.optionalInt32s(true, nullable: true)
+            default: break
+            }
+        }
+    }
+
+    @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
+        writer.uuid(topicId)
+        writer.int32s(partitions, true)
+        var tags = writer.tags()
+        if assignmentEpochs != nil {
+            writer.begin(0, &tags)
+            writer.optionalInt32s(assignmentEpochs, true, nullable: true)
+            writer.end(&tags)
+        }
+    }
+}
