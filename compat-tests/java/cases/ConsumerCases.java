@@ -1,5 +1,7 @@
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.TopicPartition;
 
@@ -46,6 +48,37 @@ final class ConsumerCases {
                             member.poll(Expect.TURN).isEmpty()
                                     && member.assignment().equals(matching));
         }
+    }
+
+    static void testAnOlderEpochCommitsWhatItStillHas(Brokers brokers) throws Exception {
+        TopicPartition kept = brokers.createTopic("kept", 1).get(0);
+        TopicPartition later = brokers.createTopic("later", 1).get(0);
+        try (var member = member(brokers, "consumer");
+                var producer = brokers.producer("transactional.id=copier")) {
+            member.subscribe(List.of("kept"));
+            awaitPartitions(member, 1);
+            var older = member.groupMetadata();
+            member.subscribe(List.of("kept", "later"));
+            awaitPartitions(member, 2);
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(Map.of(kept, new OffsetAndMetadata(7)), older);
+            producer.commitTransaction();
+            Expect.equal(7L, member.committed(Set.of(kept)).get(kept).offset(), "the offset");
+            producer.beginTransaction();
+            var offsets = Map.of(later, new OffsetAndMetadata(7));
+            Expect.failure(
+                    CommitFailedException.class,
+                    () -> producer.sendOffsetsToTransaction(offsets, older));
+            producer.abortTransaction();
+        }
+    }
+
+    private static void awaitPartitions(KafkaConsumer<String, String> member, int count)
+            throws Exception {
+        Expect.eventually(
+                "it has " + count + " partitions",
+                () -> member.poll(Expect.TURN).isEmpty() && member.assignment().size() == count);
     }
 
     private static void shareAndHandOver(Brokers brokers, String protocol) throws Exception {

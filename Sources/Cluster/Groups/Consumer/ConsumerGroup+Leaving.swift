@@ -54,6 +54,8 @@ extension ConsumerGroup {
         disown(members[place])
         members[place].epoch = Member.leftStatically
         members[place].pendingRevocation = .init()
+        // The member returns in epoch 0.
+        members[place].assignmentEpochs = AssignmentEpochs(of: members[place].assigned, since: 0)
         members[place].rebalanceDeadline = .distantFuture
         own(members[place])
         touch(place, now)

@@ -108,6 +108,7 @@ extension ConsumerGroup.Member {
         epoch = group.generation
         previousEpoch = group.generation
         self.assigned = assigned
+        assignmentEpochs = AssignmentEpochs(of: assigned, since: group.generation)
     }
 }
 

@@ -53,6 +53,8 @@ extension ConsumerGroup {
         member.previousEpoch = member.epoch
         member.epoch = assignmentEpoch
         member.assigned = kept.union(free)
+        member.assignmentEpochs = AssignmentEpochs(
+            of: member.assigned, since: assignmentEpoch, keeping: member.assignmentEpochs, of: kept)
         member.pendingRevocation = PartitionSet()
         member.state = waits ? .unreleasedPartitions : .stable
     }

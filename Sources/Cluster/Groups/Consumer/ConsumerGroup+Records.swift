@@ -63,6 +63,7 @@ extension ConsumerGroup.Member {
         state = other.state
         assigned = other.assigned
         pendingRevocation = other.pendingRevocation
+        assignmentEpochs = other.assignmentEpochs
     }
 }
 
@@ -120,18 +121,8 @@ extension ConsumerGroup.Member {
         value.memberEpoch = epoch
         value.previousMemberEpoch = previousEpoch
         value.state = state.rawValue
-        value.assignedPartitions = assigned.sorted.map { topicID, partitions in
-            var topic = ConsumerGroupCurrentMemberAssignmentValue.AssignedPartitions()
-            topic.topicId = topicID
-            topic.partitions = partitions
-            return topic
-        }
-        value.partitionsPendingRevocation = pendingRevocation.sorted.map { topicID, partitions in
-            var topic = ConsumerGroupCurrentMemberAssignmentValue.PartitionsPendingRevocation()
-            topic.topicId = topicID
-            topic.partitions = partitions
-            return topic
-        }
+        value.assignedPartitions = assignmentEpochs.entries(for: assigned)
+        value.partitionsPendingRevocation = assignmentEpochs.entries(for: pendingRevocation)
         return value
     }
 
@@ -144,6 +135,8 @@ extension ConsumerGroup.Member {
         assigned = PartitionSet(value.assignedPartitions.map { ($0.topicId, $0.partitions) })
         pendingRevocation = PartitionSet(
             value.partitionsPendingRevocation.map { ($0.topicId, $0.partitions) })
+        assignmentEpochs = AssignmentEpochs(
+            value.assignedPartitions + value.partitionsPendingRevocation, memberEpoch: epoch)
     }
 }
 

@@ -12,7 +12,7 @@ package import Syscalls
 /// expressions come in as arguments. Members of the classic protocol may be in it too (online
 /// migration): for them the member epoch is the generation.
 ///
-/// Source: KIP-848; `ConsumerGroup`, `CurrentAssignmentBuilder`, `GroupMetadataManager` of Kafka 4.2.
+/// Source: KIP-848, KIP-1251; `ConsumerGroup`, `CurrentAssignmentBuilder`, `GroupMetadataManager` of Kafka 4.3.
 package struct ConsumerGroup: Sendable {
     package let id: String
     package internal(set) var settings: Settings
@@ -110,6 +110,8 @@ extension ConsumerGroup {
         package var assigned = PartitionSet()
         /// What it has yet to let go of.
         package var pendingRevocation = PartitionSet()
+        /// Since when it has the partitions of ``assigned`` and ``pendingRevocation``.
+        package var assignmentEpochs: AssignmentEpochs = AssignmentEpochs()
 
         /// When it is taken for dead.
         var deadline = Instant.distantFuture

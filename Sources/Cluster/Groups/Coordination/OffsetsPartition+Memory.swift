@@ -133,6 +133,7 @@ extension ConsumerGroup.Member {
         var sum = 640 + id.keptByteCount + clientID.keptByteCount + clientHost.keptByteCount
         for text in [instanceID, rackID, topicRegex, assignor] { sum += text?.keptByteCount ?? 0 }
         sum += topicNamesByteCount + assigned.byteCount + pendingRevocation.byteCount
+        sum += assignmentEpochs.byteCount
         for known in classic?.protocols ?? [] {
             sum += 64 + known.name.keptByteCount + known.metadata.count
         }

@@ -178,7 +178,7 @@ extension OffsetsPartition.State {
 }
 
 extension ConsumerGroup {
-    /// Checks that the sender may commit offsets.
+    /// Checks that the sender may commit offsets: in its present epoch, or in one since it has had these partitions.
     fileprivate func admitCommit(
         _ request: CommitRequest, isTransactional: Bool
     ) throws(GroupError) {
@@ -186,11 +186,15 @@ extension ConsumerGroup {
         // A transaction need not name a member.
         if isTransactional, request.namesNobody { return }
         guard let member = member(request.memberID) else { throw .unknownMember }
-        if member.classic != nil || isTransactional {
-            guard member.epoch == request.generation else { throw .illegalGeneration }
-        } else {
-            guard request.version >= 9 else { throw .unsupportedVersion }
-            guard member.epoch == request.generation else { throw .staleMemberEpoch }
+        let hasGenerations: Bool = member.classic != nil || isTransactional
+        guard hasGenerations || request.version >= 9 else { throw .unsupportedVersion }
+        guard request.generation != member.epoch else { return }
+        let stale: GroupError = hasGenerations ? .illegalGeneration : .staleMemberEpoch
+        guard request.generation < member.epoch else { throw stale }
+        for (place, committed) in request.offsets {
+            guard let since = member.assignmentEpochs[committed.topicID, place.partition.rawValue],
+                since <= request.generation
+            else { throw stale }
         }
     }
 }
