@@ -1,4 +1,18 @@
 extension BrokerSettings {
+    /// The pauses between two assignments of a group, and their bounds (KIP-1263).
+    static let assignmentIntervals: [Setting] = ["consumer", "share", "streams"].flatMap { kind in
+        let summary: String = "No effect. The broker computes each assignment at once."
+        return [
+            Setting(
+                "group.\(kind).assignment.interval.ms", .int, "1000", in: .atLeast(0),
+                update: .clusterWide, summary),
+            Setting(
+                "group.\(kind).min.assignment.interval.ms", .int, "0", in: .atLeast(0), summary),
+            Setting(
+                "group.\(kind).max.assignment.interval.ms", .int, "15000", in: .atLeast(0), summary),
+        ]
+    }
+
     /// Groups and committed offsets.
     static let groups: [Setting] = [
         Setting(
@@ -9,6 +23,12 @@ extension BrokerSettings {
         Setting(
             "group.coordinator.threads", .int, "4", in: .atLeast(1),
             "No effect. The event loops serve groups."),
+        Setting(
+            "group.coordinator.background.threads", .int, "2", in: .atLeast(1),
+            "No effect. The event loops serve groups."),
+        Setting(
+            "group.coordinator.cached.buffer.max.bytes", .int, "1048588", in: .atLeast(524_288),
+            update: .clusterWide, "No effect. The coordinator keeps no buffer for its records."),
         Setting(
             "group.coordinator.append.linger.ms", .int, "-1", in: .atLeast(-1),
             "No effect. The broker writes records of several groups together without a delay."),

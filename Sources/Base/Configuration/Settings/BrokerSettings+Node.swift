@@ -49,6 +49,12 @@ extension BrokerSettings {
             "Time in milliseconds without a leader after which a voter starts an election."
         ),
         Setting(
+            "controller.quorum.fetch.max.bytes", .int, "1048576", in: .atLeast(1),
+            "No effect. Maximum size in bytes of one fetch from the metadata log."),
+        Setting(
+            "controller.quorum.fetch.snapshot.max.bytes", .int, "1048576", in: .atLeast(1),
+            "No effect. Maximum size in bytes of one fetch from a snapshot of the metadata."),
+        Setting(
             "controller.quorum.fetch.timeout.ms", .int, "2000", in: .atLeast(0),
             "Time in milliseconds without a successful fetch after which a voter starts an election, and a leader resigns."
         ),

@@ -63,6 +63,9 @@ extension BrokerSettings {
             "share.coordinator.threads", .int, "1", in: .atLeast(1),
             "No effect. The event loops serve share groups."),
         Setting(
+            "share.coordinator.cached.buffer.max.bytes", .int, "1048588", in: .atLeast(524_288),
+            update: .clusterWide, "No effect. The coordinator keeps no buffer for its records."),
+        Setting(
             "share.coordinator.snapshot.update.records.per.snapshot", .int, "500", in: .atLeast(0),
             "Number of updates of a share group's state between two snapshots."),
         Setting(

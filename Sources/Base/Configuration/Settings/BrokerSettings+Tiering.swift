@@ -29,6 +29,10 @@ extension BrokerSettings {
             "remote.log.metadata.manager.listener.name", .string, nil, in: .nonEmpty,
             "No effect. Listener for the metadata plugin."),
         Setting(
+            "follower.fetch.last.tiered.offset.enable", .boolean, "false", update: .clusterWide,
+            "No effect. Whether a new follower in Kafka skips all records that the object store has."
+        ),
+        Setting(
             "remote.log.metadata.custom.metadata.max.bytes", .int, "128", in: .atLeast(0),
             "No effect. Maximum size in bytes of an object store's metadata about a segment."),
         Setting(

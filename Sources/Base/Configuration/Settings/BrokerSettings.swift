@@ -1,6 +1,6 @@
 /// The settings of a broker: the one table of them.
 ///
-/// Names, types, defaults and ranges are Kafka 4.2's; what begins with `strom.` is only ours. The
+/// Names, types, defaults and ranges are Kafka 4.3's; what begins with `strom.` is only ours. The
 /// defaults of `log.dir` and `listeners` differ: data lies in `strom-data` under the directory in
 /// which the broker was started, and only this machine can connect. `transaction.two.phase.commit.enable`
 /// is true, because Flink's sink needs it. A range is narrower where Kafka takes
@@ -18,7 +18,7 @@ package enum BrokerSettings {
         ("Logs", logs),
         ("Replication", replication),
         ("Balancing", balance),
-        ("Groups and offsets", groups),
+        ("Groups and offsets", groups + assignmentIntervals),
         ("Share groups", shareGroups),
         ("Transactions and producers", transactions),
         ("Quotas and metrics", quotas),

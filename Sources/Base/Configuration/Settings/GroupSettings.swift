@@ -3,7 +3,15 @@
 /// Each falls back to the broker's setting of the name in ``Setting/synonyms``.
 package enum GroupSettings {
     /// All rows that this broker keeps.
-    package static let all: [Setting] = consumers + shares + streams
+    package static let all: [Setting] = consumers + shares + streams + assignmentIntervals
+
+    private static let assignmentIntervals: [Setting] = ["consumer", "share", "streams"].map {
+        kind in
+        Setting(
+            "\(kind).assignment.interval.ms", .int, "1000", in: .atLeast(0), update: .clusterWide,
+            synonyms: [Setting.Synonym("group.\(kind).assignment.interval.ms")],
+            "No effect. The broker computes each assignment at once.")
+    }
 
     private static let consumers: [Setting] = [
         Setting(

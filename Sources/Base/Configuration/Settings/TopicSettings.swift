@@ -1,6 +1,6 @@
 /// The settings that a topic may override: the one table of them.
 ///
-/// Names, types, defaults and ranges are Kafka 4.2's; what begins with `strom.` is only ours, and `confluent.` is Confluent's.
+/// Names, types, defaults and ranges are Kafka 4.3's; what begins with `strom.` is only ours, and `confluent.` is Confluent's.
 package enum TopicSettings {
     /// All rows, in Kafka's order.
     package static let all: [Setting] =
