@@ -83,9 +83,11 @@ package struct MetadataBatches: ~Copyable {
 
     /// Shows what the batches hold, in order.
     ///
+    /// `unknown` gets the type and version of a record that cannot be read, before the error is thrown.
+    ///
     /// - Returns: the offset after the last record; nil where there is no batch.
     package static func forEach(
-        in all: RawSpan, _ body: (Item) -> Void
+        in all: RawSpan, unknown: (MetadataRecordHead) -> Void = { _ in }, _ body: (Item) -> Void
     ) throws(MalformedMessage) -> Offset? {
         var position = 0
         var end: Offset?
@@ -94,7 +96,7 @@ package struct MetadataBatches: ~Copyable {
                 let batch = try RecordBatch(
                     atFrontOf: all.extracting(position..<all.byteCount))
                 try batch.validate()
-                try show(batch, body)
+                try show(batch, unknown, body)
                 position += batch.header.byteCount
                 end = batch.header.nextOffset
             } catch {
@@ -105,12 +107,13 @@ package struct MetadataBatches: ~Copyable {
     }
 
     private static func show(
-        _ batch: borrowing RecordBatch, _ body: (Item) -> Void
+        _ batch: borrowing RecordBatch, _ unknown: (MetadataRecordHead) -> Void,
+        _ body: (Item) -> Void
     ) throws(RecordBatchError) {
         let header = batch.header
         var isUnderstood = true
         try batch.forEachRecord { record in
-            guard let item = item(record, header) else {
+            guard let item = item(record, header, unknown) else {
                 isUnderstood = false
                 return false
             }
@@ -121,7 +124,8 @@ package struct MetadataBatches: ~Copyable {
     }
 
     private static func item(
-        _ record: borrowing Record, _ header: RecordBatchHeader
+        _ record: borrowing Record, _ header: RecordBatchHeader,
+        _ unknown: (MetadataRecordHead) -> Void
     ) -> Item? {
         guard !header.isControl else {
             return control(record, header)
@@ -129,7 +133,11 @@ package struct MetadataBatches: ~Copyable {
         guard let value = record.value else { return nil }
         var reader = ByteReader(
             value, budget: ByteReader.budget(forFrameOf: value.byteCount))
-        guard let fact = try? MetadataRecord(from: &reader) else { return nil }
+        guard let head = try? MetadataRecordHead(from: &reader) else { return nil }
+        guard let fact = try? MetadataRecord(behind: head, from: &reader) else {
+            unknown(head)
+            return nil
+        }
         return .record(
             fact, header.baseOffset.advanced(by: record.offsetDelta), header.leaderEpoch)
     }

@@ -152,8 +152,13 @@ extension MetadataLog {
         _ slice: FileSlice, from start: Offset, _ body: (MetadataBatches.Item) -> Void
     ) throws(ClusterError) -> Offset {
         let bytes = try contents(of: slice)
+        var what: String = ""
+        func name(_ head: MetadataRecordHead) {
+            what = ": a record of type \(head.type) in version \(head.version)"
+        }
         do throws(MalformedMessage) {
-            let end = try MetadataBatches.forEach(in: unsafe bytes.span.bytes) { item in
+            let end = try MetadataBatches.forEach(in: unsafe bytes.span.bytes, unknown: name) {
+                item in
                 if case .record(_, let offset, _) = item, offset < start { return }
                 body(item)
             }
@@ -161,7 +166,7 @@ extension MetadataLog {
         } catch {
             throw .storage(
                 "The metadata log holds what this version does not know, at or after offset "
-                    + "\(start)")
+                    + "\(start)\(what)")
         }
     }
 
