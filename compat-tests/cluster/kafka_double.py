@@ -29,7 +29,7 @@ class KafkaDouble(socketserver.ThreadingTCPServer):
     def __init__(self, node: int, controller: Node):
         super().__init__(("127.0.0.1", 0), Answers)
         self.node, self.controller, self.epoch, self.directory = node, controller, -1, uuid.uuid4()
-        self.listener = "PLAINTEXT"
+        self.listener, self.features = "PLAINTEXT", FEATURES
         self.fetched: set[int] = set()
         self.ended = threading.Event()
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
@@ -50,15 +50,15 @@ class KafkaDouble(socketserver.ThreadingTCPServer):
             Listeners=[{"Name": self.listener, "Host": "127.0.0.1", "Port": self.server_address[1]}],
             Features=[
                 {"Name": name, "MinSupportedVersion": low, "MaxSupportedVersion": high}
-                for name, (low, high) in FEATURES.items()
+                for name, (low, high) in self.features.items()
             ],
             LogDirs=[self.directory], PreviousBrokerEpoch=self.epoch if is_clean else -1,
         )
         self.epoch = answer["BrokerEpoch"]
         return answer["ErrorCode"]
 
-    def beat(self, **fields) -> dict:
-        return self.ask("BrokerHeartbeat", 1, BrokerEpoch=self.epoch, CurrentMetadataOffset=1 << 40, **fields)
+    def beat(self, version: int = 1, **fields) -> dict:
+        return self.ask("BrokerHeartbeat", version, BrokerEpoch=self.epoch, CurrentMetadataOffset=1 << 40, **fields)
 
     def start(self, is_clean: bool = True) -> None:
         assert self.register(is_clean) == 0

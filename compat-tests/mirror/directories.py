@@ -1,4 +1,4 @@
-"""Data directories with what Apache Kafka 4.2.1 writes and Strom does not."""
+"""Data directories with what Apache Kafka 4.2.1 and later write and Strom does not."""
 
 import base64
 import shutil
@@ -19,8 +19,8 @@ def sized(data):
     return wire.uvarint(len(data) + 1) + data
 
 
-def metadata_record(kind, fields):
-    return bytes([1, kind, 0]) + fields + b"\0"
+def metadata_record(kind, fields, version=0, tags=b"\0"):
+    return bytes([1, kind, version]) + fields + tags
 
 
 def feature(name, level):
@@ -91,6 +91,45 @@ def grows():
         cluster.join()
 
 
+def of_4_3():
+    """A directory of Kafka 4.3 is taken over, with the records of cordons; so is one that it has only formatted."""
+    def uuids(tag, *ids):
+        return bytes([tag, 1 + 16 * len(ids), 1 + len(ids)]) + b"".join(ids)
+
+    with Broker(["strom.feature.upgrade.enable=false"]) as broker:
+        assert "orders" in says("topic", "create", "orders", "-b", broker.bootstrap)
+        broker.end()
+        text = Path(broker.data, "meta.properties").read_text()
+        own = base64.urlsafe_b64decode(text.split("directory.id=")[1].split()[0] + "==")
+        registration = struct.pack(">i?16sq", 1, False, DIRECTORY_ID, 1000) + b"\1\1\0\0\0"
+        change = struct.pack(">iq", 1, 1000)
+        as_kafka(broker.data, [
+            feature("metadata.version", 30), metadata_record(0, registration, 4, b"\2" + uuids(0, own) + uuids(1)),
+            metadata_record(17, change, 3, b"\1" + uuids(3, own)),
+            metadata_record(4, b"\4" + sized(b"1") + sized(b"cordoned.log.dirs") + sized(b"*")),
+        ])
+        broker.start()
+        assert "orders" in says("topic", "list", "-b", broker.bootstrap)
+        assert "cordoned" in says("topic", "create", "more", "-b", broker.bootstrap)
+    first = Node([])
+    format_as_kafka(first.data, metadata_version=30)
+    with Cluster([first.start()]) as cluster:
+        assert "4.3-IV0" in says("cluster", "features", "-b", cluster.join().bootstrap)
+
+
+def newer_record():
+    """A record of Kafka 4.4 is refused by its type, and the levels that 4.4 formats into the first snapshot by name."""
+    with Broker() as broker:
+        broker.end()
+        as_kafka(broker.data, [metadata_record(29, struct.pack(">i", 2))])
+        assert "type 29 in version 0" in says("serve", "--port", "0", "--data-dir", broker.data)
+        new = Path(broker.home, "new")
+        format_as_kafka(new, metadata_version=33)
+        (new / "__cluster_metadata-0").mkdir()
+        (new / "bootstrap.checkpoint").rename(new / "__cluster_metadata-0" / f"{0:020}-{0:010}.checkpoint")
+        assert "metadata.version 33" in says("serve", "--port", "0", "--data-dir", new)
+
+
 def newer_format():
     """The directory of a newer Kafka is refused, used or only formatted."""
     with Broker() as broker:
@@ -126,4 +165,4 @@ def left_alone():
             assert state() == before, (data, metadata)
 
 
-CASES = [formatted_users, grows, newer_format, left_alone]
+CASES = [formatted_users, grows, of_4_3, newer_record, newer_format, left_alone]

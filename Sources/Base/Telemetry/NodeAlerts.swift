@@ -18,6 +18,8 @@ package struct NodeAlert: Sendable, Equatable {
         case overruledSetting
         /// A follower catches up under the throttle of a move that has ended.
         case forgottenThrottle
+        /// A data directory is cordoned, or `cordoned.log.dirs` cannot be followed.
+        case cordonedDirectory
         /// A follower had stopped asking for a partition, and has begun again.
         case neglectedReplica
         /// The object store lacks objects of a partition, or has damaged them.
@@ -90,7 +92,7 @@ extension NodeAlert.Kind {
     package var isSuggestion: Bool {
         [
             .openControllers, .maskedTables, .looseTrust, .unlistedSuites, .ineffectiveAcl,
-            .replacedDirectory,
+            .replacedDirectory, .cordonedDirectory,
         ].contains(self)
     }
 }

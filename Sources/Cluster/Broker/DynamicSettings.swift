@@ -59,6 +59,15 @@ package final class DynamicSettings: Sendable {
                 changes, to: replacingAll ? [:] : before.broker, reach: .thisBroker,
                 given: before.given)
         else { return nil }
+        do throws(SettingError) {
+            try CordonedPaths(values[CordonedPaths.setting]).check(
+                among: configuration.dataDirectories,
+                before: CordonedPaths(before.broker[CordonedPaths.setting]))
+        } catch {
+            if values[CordonedPaths.setting] != before.broker[CordonedPaths.setting] {
+                return .invalidRequest(error.message)
+            }
+        }
         var layers = before
         layers.broker = values
         let named = Set(changes.map(\.name))

@@ -64,6 +64,7 @@ extension LocalBroker {
         let opened = try RaftQuorum.open(
             dependencies, files,
             seed: random.next(), adding: &replacements, now: now)
+        if environment.isOfKafka { try opened.image.refuseUnknownLevels() }
         if !environment.isNew, opened.image.features.isEmpty {
             // The first start has ended before a controller has appended them.
             formatted = try KafkaBootstrap.records(on: environment.disk)
@@ -100,6 +101,7 @@ extension LocalBroker {
             try broker.register(environment, incarnation, now: now)
             broker.assignments.report(now: now)
             try broker.takePart(placing: &replacements, &environment, now: now)
+            CordonReporter.report(for: core, now: now)
             // The start changes nothing of a partition that another broker leads and this one is not in sync with.
             if broker.image.brokers.count > 1 { reconciler.followOthers(in: broker.image) }
         } else {

@@ -161,6 +161,7 @@ package final class LocalBroker: Sendable {
             elections.tasks, OverruledSettings.tasks(of: core), ForgottenThrottles.tasks(of: core),
             NeglectedReplicas(core).tasks, ControllerTasks.forClosings(core),
             MissingLogin.tasks(of: core), shareStates.tasks, shareGroups.tasks, commits.tasks,
+            CordonReporter.tasks(of: core),
         ]
         scheduler = TaskScheduler(
             core, trustedClock: trustedClock, files: Array(files.joined()),

@@ -39,7 +39,12 @@ extension Draft {
         guard image.features.isEmpty else { return }
         for (name, level) in SupportedFeature.finalizedAtBirth
         where !isHeldBack(name) {
-            setLevel(of: name, to: level)
+            // The previous version of Strom knows the levels of Kafka 4.2.
+            let isCapped: Bool =
+                name == SupportedFeature.metadataVersion
+                && !configuration.membership.upgradesFeatures
+            setLevel(
+                of: name, to: isCapped ? SupportedFeature.metadataVersionWithCordons - 1 : level)
         }
     }
 

@@ -131,12 +131,15 @@ extension Draft {
         let before = image.brokers[broker.id]
         let isRepeated = before?.incarnation == broker.incarnation
         let epoch = isRepeated ? before?.epoch : nil
+        // Cordons hold until the first heartbeat of the new incarnation says otherwise.
+        let cordoned: [Uuid] = before?.cordonedDirectories.filter(broker.directories.contains) ?? []
         let next = BrokerImage(
             id: broker.id, incarnation: broker.incarnation,
             epoch: epoch ?? offsetOfNextRecord.rawValue, endpoints: broker.endpoints,
             rack: broker.rack, directories: broker.directories, features: features,
             isFenced: isRepeated ? before?.isFenced ?? true : true,
-            isInControlledShutdown: isRepeated && before?.isInControlledShutdown == true)
+            isInControlledShutdown: isRepeated && before?.isInControlledShutdown == true,
+            cordonedDirectories: cordoned)
         if next != before { add(.registerBroker(RegisterBrokerRecord(next))) }
         return next.epoch
     }

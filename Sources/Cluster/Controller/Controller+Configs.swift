@@ -113,6 +113,7 @@ extension Draft {
         } catch {
             throw ClusterError(error, of: resource.kind)
         }
+        try checkCordon(values, of: resource)
         try checkRoom(for: values, of: resource)
         return changes.map { ($0.name, values[$0.name]) }
     }

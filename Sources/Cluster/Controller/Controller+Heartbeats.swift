@@ -29,6 +29,10 @@ extension Controller {
                 heartbeat.offlineDirectories, of: id, epoch: epoch, now: now)
             offset = change ?? offset
         }
+        if let cordoned = heartbeat.cordonedDirectories, before.cordonChange(after: cordoned) != nil
+        {
+            offset = try cordon(cordoned, of: id, epoch: epoch, now: now) ?? offset
+        }
         note(disksIn: heartbeat)
         if heartbeat.disks.hasUnwritableReplicas, next == .serving {
             offset = try decideInPieces(now: now) { draft in draft.withdrawUnwritable(of: id) }

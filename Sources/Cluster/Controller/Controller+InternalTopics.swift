@@ -27,9 +27,7 @@ extension Draft {
     /// - Returns: whether the topic lacked replicas.
     fileprivate mutating func replicate(_ name: String, times wanted: Int) -> Bool {
         guard let topic = image.topics[name], !topic.isDiskless else { return false }
-        let brokers = image.brokers.values.filter {
-            $0.isUsable && image.mode(of: $0.id) != .leaving
-        }
+        let brokers = image.brokers.values.filter { $0.isUsable && image.takesReplicas($0.id) }
         let settings = TopicConfigurations(image, on: configuration.nodeID, given: configuration)
         let replication = InternalReplication(
             wanted: wanted, minInSync: settings[topic].minInsyncReplicas)

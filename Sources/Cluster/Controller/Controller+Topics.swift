@@ -209,18 +209,22 @@ extension Draft {
     /// One that is down gets replicas if there are too few others, and copies them when it is back.
     mutating func place(_ partitions: Int, factor: Int) throws(ClusterError) -> [[Int32]] {
         let brokers = image.brokers.values.filter { $0.isFenced || $0.isUsable }
-            .filter { image.mode(of: $0.id) != .leaving }
+            .filter { image.takesReplicas($0.id) }
+        let hasCordons: Bool = image.brokers.values.contains(where: \.isCordoned)
         guard brokers.contains(where: \.isUsable) else {
             throw .invalidReplicationFactor(
                 "Unable to replicate the partition \(factor) time(s): All brokers are currently "
-                    + "fenced.")
+                    + (hasCordons
+                        ? "fenced, or have all their log directories cordoned." : "fenced."))
         }
         guard factor <= brokers.count else {
             throw .invalidReplicationFactor(
                 "Unable to replicate the partition \(factor) time(s): The target replication "
                     + "factor of \(factor) cannot be reached because only "
                     + "\(brokers.count) broker(s) are registered"
-                    + (image.stayingBrokerCount < image.brokers.count ? " and not leaving." : "."))
+                    + (image.nodes(listedBy: NodeMode.leavingSetting).isEmpty
+                        ? "" : " and not leaving")
+                    + (hasCordons ? " and not cordoned." : "."))
         }
         var placement = StripedPlacement(
             over: brokers, avoided: unwritableBrokers.union(image.demotedNodes), using: &random)

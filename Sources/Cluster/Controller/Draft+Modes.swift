@@ -50,10 +50,14 @@ extension Draft {
             for: IndexedField.setting, to: fields.contains { $0.path[0] == "key" } ? 2 : 1)
     }
 
-    /// Refuses new replicas on a broker that is leaving.
+    /// Refuses new replicas on a broker that is leaving or cordoned.
     func checkStaying(_ brokers: [Int32]) throws(ClusterError) {
-        guard let leaving = brokers.first(where: { image.mode(of: $0) == .leaving }) else { return }
-        throw .invalidReplicaAssignment("Broker \(leaving) is being decommissioned.")
+        guard let closed = brokers.first(where: { !image.takesReplicas($0) }) else { return }
+        throw .invalidReplicaAssignment(
+            image.mode(of: closed) == .leaving
+                ? "Broker \(closed) is being decommissioned."
+                : "The manual partition assignment includes broker \(closed), but all its log "
+                    + "directories are cordoned.")
     }
 
     /// Whether a broker has a replica.

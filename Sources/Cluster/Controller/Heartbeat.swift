@@ -12,11 +12,14 @@ package struct Heartbeat: Sendable {
     package let wantsShutdown: Bool
     /// Data directories that have failed since the broker was started.
     package let offlineDirectories: [Uuid]
+    /// Data directories that are cordoned; nil if the broker does not say.
+    package let cordonedDirectories: [Uuid]?
     package let disks: DiskReport
 
     package init(
         broker: Int32, epoch: Int64, metadataOffset: Offset, wantsFence: Bool = false,
-        wantsShutdown: Bool = false, offlineDirectories: [Uuid] = [], disks: DiskReport = .sound
+        wantsShutdown: Bool = false, offlineDirectories: [Uuid] = [],
+        cordonedDirectories: [Uuid]? = nil, disks: DiskReport = .sound
     ) {
         self.broker = broker
         self.epoch = epoch
@@ -24,6 +27,7 @@ package struct Heartbeat: Sendable {
         self.wantsFence = wantsFence
         self.wantsShutdown = wantsShutdown
         self.offlineDirectories = offlineDirectories
+        self.cordonedDirectories = cordonedDirectories
         self.disks = disks
     }
 

@@ -3,7 +3,7 @@ package import KafkaMessages
 
 /// A record of the metadata log: one fact about the cluster.
 ///
-/// Kafka's schemas and numbers: all that Kafka 4.2 writes, and ours for tables and WALs. A type that came later is refused when it
+/// Kafka's schemas and numbers: all that Kafka 4.3 writes, and ours for tables and WALs. A type that came later is refused when it
 /// is read, so that no fact is lost in the next snapshot. A new type therefore needs a feature level.
 ///
 /// Begin a new type in `records_kraft_metadata.txt`, with a number from 10000 on, and with a case here. The compiler
@@ -44,9 +44,11 @@ package enum MetadataRecord: Sendable {
 
 extension MetadataRecord {
     /// The record's fields, and the version in which this build writes them.
+    ///
+    /// A record without the fields of a later version is written in the earlier one, which older nodes read.
     package var message: (fields: any TypedMessage, version: Int16) {
         switch self {
-        case .registerBroker(let record): (record, 3)
+        case .registerBroker(let record): (record, record.cordonedLogDirs == nil ? 3 : 4)
         case .unregisterBroker(let record): (record, 0)
         case .topic(let record): (record, 0)
         case .partition(let record):
@@ -60,7 +62,8 @@ extension MetadataRecord {
         case .featureLevel(let record): (record, 0)
         case .clientQuota(let record): (record, 0)
         case .producerIDs(let record): (record, 0)
-        case .brokerRegistrationChange(let record): (record, 2)
+        case .brokerRegistrationChange(let record):
+            (record, record.cordonedLogDirs == nil ? 2 : 3)
         case .registerController(let record): (record, 0)
         case .accessControlEntry(let record): (record, 0)
         case .removeAccessControlEntry(let record): (record, 0)

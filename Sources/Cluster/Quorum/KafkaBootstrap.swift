@@ -36,8 +36,8 @@ extension MetadataImage {
         for (name, level) in features.sorted(by: { $0.key < $1.key })
         where !SupportedFeature.ofThisBuild.versions(of: name).contains(level) {
             throw .storage(
-                "Apache Kafka has written the directory with \(name) \(level), which this version "
-                    + "does not know. `strom mirror` copies its topics")
+                "Apache Kafka has finalized \(name) \(level), but this version knows only the levels "
+                    + "of Kafka 4.3. `strom mirror` copies its topics")
         }
     }
 }

@@ -166,6 +166,10 @@ package struct AdminPages: Sendable {
                 page.sample(path, kind.rawValue, value: Int64(kind == fault ? 1 : 0))
             }
         }
+        page.begin(Metrics.diskCordoned)
+        for (path, isCordoned) in broker.directories.cordons {
+            page.sample(path, value: Int64(isCordoned ? 1 : 0))
+        }
         // Asking a hanging disk for its free space could hang too.
         guard !faults.contains(where: { $0.fault == .hanging }),
             let space = try? broker.directories.diskSpace()

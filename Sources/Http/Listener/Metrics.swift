@@ -94,6 +94,11 @@ package enum Metrics {
     static let diskFault = Metric(
         "strom_disk_trouble", .gauge, by: "directory", "trouble",
         help: "1 while a data directory is `full`, is `hanging` or has `failed`; otherwise 0.")
+    static let diskCordoned: Metric = Metric(
+        "strom_disk_cordoned", .gauge, by: "directory",
+        help:
+            "1 while `cordoned.log.dirs` keeps new partitions out of a data directory; otherwise 0."
+    )
     static let quorumLeader = Metric(
         "strom_quorum_leader", .gauge,
         help: "Node that leads the metadata quorum, as this node knows it; -1 for none.")
@@ -203,7 +208,7 @@ package enum Metrics {
             connections, connectionsOpened,
             memory, memoryCeiling, memoryStateCeiling, memoryInFlight, memoryLimit, residentMemory,
             processorSeconds, startTime, openFiles, maxOpenFiles, syncSeconds, journalSyncs,
-            journalBytes, diskFault, diskTotal,
+            journalBytes, diskFault, diskCordoned, diskTotal,
             diskAvailable, quorumLeader, quorumEpoch, quorumElections, quorumVoters, quorumLag,
             fencedBrokers, topics, offlinePartitions, underReplicatedPartitions,
             underMinInSyncPartitions, inSyncShrinks, inSyncExpansions, followerLag, repairedBatches,

@@ -10,6 +10,8 @@ package struct LogDirectory: Sendable {
     /// The size of the disk and its free space; nil if the broker does not tell (before Kafka 3.3).
     package let totalBytes: Int64?
     package let usableBytes: Int64?
+    /// Whether it gets no new replicas (KIP-1066).
+    package let isCordoned: Bool
     package let replicas: [Replica]
 
     /// The copy of a partition.
@@ -66,9 +68,12 @@ extension KafkaClient {
         return try retrying { () throws(ClientError) in
             try ask(request, of: .broker(broker)).results.flatMap { topic in
                 topic.partitions.map { result in
-                    PartitionOutcome(
+                    let code: ErrorCode = ErrorCode(rawValue: result.errorCode)
+                    return PartitionOutcome(
                         topic: topic.topicName, partition: result.partitionIndex,
-                        code: ErrorCode(rawValue: result.errorCode), message: nil)
+                        code: code,
+                        message: code == .invalidReplicaAssignment
+                            ? "The data directory \(directory) is cordoned." : nil)
                 }
             }
         }
@@ -82,6 +87,7 @@ extension LogDirectory {
         error = ErrorCode(rawValue: told.errorCode)
         totalBytes = told.totalBytes < 0 ? nil : told.totalBytes
         usableBytes = told.usableBytes < 0 ? nil : told.usableBytes
+        isCordoned = told.isCordoned
         replicas = told.topics.flatMap { topic in
             topic.partitions.map { partition in
                 Replica(

@@ -37,6 +37,7 @@ struct ClusterHealth {
             var entry = ClusterLayout.Broker(
                 id: broker.id, rack: broker.rack, capacity: report.capacity)
             entry.mode = image.mode(of: broker.id)
+            entry.isCordoned = broker.isCordoned
             if let disks = disks[broker.id], disks != .sound {
                 degradation = degradation ?? "node \(broker.id) has trouble with a disk"
             }

@@ -62,9 +62,10 @@ final class LoadReporter: Sendable {
         head.brokerEpoch = broker.image.brokers[broker.nodeID]?.epoch ?? -1
         let spaces = broker.partitionSpaces
         head.capacityBytes = spaces.reduce(0) { $0 + min($1.total, .max - $0) }
-        // A new replica may be placed in any directory, so the one with the least room counts.
+        // A new replica may be placed in any directory that is not cordoned, so the one with the least room counts.
+        let isCordoned: Bool = spaces.allSatisfy(\.isCordoned)
         head.roomBytes =
-            spaces.map {
+            spaces.filter { isCordoned || !$0.isCordoned }.map {
                 DiskRoom.bytes(
                     available: $0.available, of: $0.total, upToPercent: settings.maxDiskPercent)
             }.min() ?? -1

@@ -74,7 +74,7 @@ struct MoveQueue: Sendable {
             let size = reports.partitions[move.key]?.size ?? 0
             func hasRoom(_ id: Int32) -> Bool {
                 image.brokers[id]?.isUsable == true && image.mode(of: id) == .active
-                    && rooms[id]?.fits(size) == true
+                    && image.takesReplicas(id) && rooms[id]?.fits(size) == true
             }
             guard let partition = image.topics[partition: move.key], partition.staying == move.from,
                 !partition.isMoving || own.isRunning(move.key, partition),

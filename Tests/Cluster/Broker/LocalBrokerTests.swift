@@ -19,7 +19,7 @@ import Testing
         let image = world.broker.image
         #expect(image.controllerID == 1)
         #expect(image.liveBrokers.map(\.id) == [1])
-        #expect(image.features["metadata.version"] == 29)
+        #expect(image.features["metadata.version"] == 30)
         #expect(image.brokers[1]?.epoch == world.broker.epoch)
         #expect(image.topics.count == 0)
     }

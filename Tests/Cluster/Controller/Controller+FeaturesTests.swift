@@ -36,8 +36,8 @@ import Testing
         (FeatureUpdate("group.version", to: -1, .unsafeDowngrade), "cannot be less than 0."),
         (FeatureUpdate("group.version", to: 0, .upgrade), "either safe or unsafe downgrade."),
         (FeatureUpdate("group.version", to: 1, nil), "does not support the given upgrade type."),
-        (FeatureUpdate("metadata.version", to: 30, .upgrade), "only supports versions 7-29."),
-        (FeatureUpdate("metadata.version", to: 0, .safeDowngrade), "only supports versions 7-29."),
+        (FeatureUpdate("metadata.version", to: 31, .upgrade), "only supports versions 7-30."),
+        (FeatureUpdate("metadata.version", to: 0, .safeDowngrade), "only supports versions 7-30."),
         (FeatureUpdate("metadata.version", to: 28, .safeDowngrade), "might delete metadata"),
         (FeatureUpdate("metadata.version", to: 28, .unsafeDowngrade), "Unsafe metadata downgrade"),
         (FeatureUpdate("strom.cluster.version", to: 0, .safeDowngrade), "could not read"),
@@ -94,7 +94,7 @@ import Testing
         try world.crash(.powerLoss)
         #expect(
             world.broker.image.features == [
-                "metadata.version": 29, "transaction.version": 2,
+                "metadata.version": 30, "transaction.version": 2,
                 "eligible.leader.replicas.version": 1, "strom.cluster.version": 3,
                 "share.version": 1, "streams.version": 1,
             ])

@@ -92,7 +92,7 @@ import Testing
 
     @Test func `a broker must do what the cluster has finalized`() throws {
         let world = try MemberWorld()
-        let metadata = SupportedFeature(name: "metadata.version", versions: 7...29)
+        let metadata = SupportedFeature(name: "metadata.version", versions: 7...30)
         let groups = SupportedFeature(name: "group.version", versions: 0...1)
         let transactions = SupportedFeature(name: "transaction.version", versions: 0...2)
         let eligible = SupportedFeature(name: SupportedFeature.eligibleLeaders, versions: 0...1)
@@ -106,7 +106,7 @@ import Testing
             [metadata, groups, eligible, own], [metadata, groups, transactions, eligible],
             [metadata, groups, transactions, eligible, own, later],
             [
-                SupportedFeature(name: "metadata.version", versions: 7...28), groups, transactions,
+                SupportedFeature(name: "metadata.version", versions: 7...29), groups, transactions,
                 eligible, own,
             ],
         ] {

@@ -12,6 +12,10 @@ extension BrokerSettings {
             "Data directories, separated by commas. A new partition goes to the one with the fewest partitions."
         ),
         Setting(
+            CordonedPaths.setting, .list, "", update: .perBroker,
+            "Data directories that get no new partitions, or * for all. The partitions in them stay."
+        ),
+        Setting(
             "log.segment.bytes", .int, "1073741824", in: .atLeast(1048576), update: .clusterWide,
             "Maximum size in bytes of a segment."),
         Setting(

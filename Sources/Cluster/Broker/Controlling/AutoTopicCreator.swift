@@ -149,8 +149,7 @@ extension NewTopic {
             ?? TopicConfigurations(image, on: configuration.nodeID, given: configuration)
             .common.minInsyncReplicas
         let replication = InternalReplication(wanted: wanted, minInSync: minInSync)
-        if let onlyVoter, image.brokers[onlyVoter] != nil, image.mode(of: onlyVoter) != .leaving,
-            brokers > 1,
+        if let onlyVoter, image.takesReplicas(onlyVoter), brokers > 1,
             replication.factor(brokers: brokers) == nil
         {
             assignments = (0..<partitionCount).map { ($0, [onlyVoter]) }

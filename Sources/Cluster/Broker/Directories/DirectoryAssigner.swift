@@ -154,14 +154,19 @@ final class DirectoryAssigner {
         return (id, known.first)
     }
 
-    /// The directory with the fewest replicas, as in Kafka; one with a disk fault only if there is no other.
+    /// The directory with the fewest replicas, as in Kafka.
+    ///
+    /// A cordoned one is chosen only if all others have a disk fault, and one with a fault only if there is no other.
     private var emptiest: Int {
         let usable = directories.indices.filter {
             directories[$0].takesPartitions && directories[$0].isOnline
         }
-        let sound = usable.filter { storage.disks.health(of: directories[$0]).fault == nil }
-        return (sound.isEmpty ? usable : sound)
-            .min { directories[$0].replicaCount < directories[$1].replicaCount } ?? 0
+        func rank(_ number: Int) -> (Int, Int, Int) {
+            let directory: HostedDirectory = directories[number]
+            let isSound: Bool = storage.disks.health(of: directory).fault == nil
+            return (isSound ? 0 : 1, directory.isCordoned ? 1 : 0, directory.replicaCount)
+        }
+        return usable.min { rank($0) < rank($1) } ?? 0
     }
 
     private func take(_ number: Int) -> HostedDirectory {

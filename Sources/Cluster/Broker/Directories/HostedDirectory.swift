@@ -31,6 +31,7 @@ final class HostedDirectory: Sendable {
         /// The ids that it had before.
         var formerIDs: [Uuid]
         var replicaCount = 0
+        var isCordoned: Bool = false
         /// Whether ``findRemoval()`` has seen `meta.properties`.
         var wasSeen = false
         var failure: (error: Errno, since: Instant)?
@@ -75,6 +76,12 @@ final class HostedDirectory: Sendable {
     var replicaCount: Int { state.withLock { $0.replicaCount } }
 
     func count(_ change: Int) { state.withLock { $0.replicaCount += change } }
+
+    /// Whether it gets no new replicas (KIP-1066).
+    var isCordoned: Bool {
+        get { state.withLock { $0.isCordoned } }
+        set { state.withLock { $0.isCordoned = newValue } }
+    }
 
     /// Frees the partition's folder name if an unadopted copy, or the log of another topic with that name, occupies it.
     func clearPlace(for partition: TopicPartition, of topic: Uuid) throws(Errno) {

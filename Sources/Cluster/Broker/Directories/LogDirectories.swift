@@ -17,6 +17,7 @@ package final class LogDirectories: Sendable {
     package struct DirectoryStatus: Sendable {
         package let path: String
         package let isOnline: Bool
+        package let isCordoned: Bool
         /// The bytes of its file system; nil if they are not known.
         package let space: (total: Int64, available: Int64)?
         package let replicas: [Replica]
@@ -44,6 +45,17 @@ package final class LogDirectories: Sendable {
 
     package var journals: [Journal] { core.storage.directories.compactMap(\.files.journal) }
 
+    /// Whether each usable directory for partitions is cordoned; this asks no disk.
+    package var cordons: [(path: String, isCordoned: Bool)] {
+        core.storage.directories.filter(\.takesPartitions).map { ($0.path, $0.isCordoned) }
+    }
+
+    /// Whether a cordon keeps a replica out of a directory; a request for its present one only cancels a move.
+    package func isCordoned(_ path: String, for replica: Replica?) -> Bool {
+        cordons.contains { $0 == (path, true) }
+            && replica.flatMap(core.storage.directory(of:))?.path != path
+    }
+
     /// All directories for partitions, in the order of the settings.
     package var statuses: [DirectoryStatus] {
         let replicas = core.replicas.all
@@ -51,6 +63,7 @@ package final class LogDirectories: Sendable {
         let usable = core.storage.directories.filter(\.takesPartitions).map { directory in
             DirectoryStatus(
                 path: directory.path, isOnline: directory.isOnline,
+                isCordoned: directory.isCordoned,
                 space: try? directory.files.disk.space(),
                 replicas: core.storage.share(of: directory, in: replicas),
                 incoming: moves.filter { $0.target === directory }.compactMap { move in
@@ -58,7 +71,9 @@ package final class LogDirectories: Sendable {
                 })
         }
         let unusable = core.storage.unusable.map {
-            DirectoryStatus(path: $0, isOnline: false, space: nil, replicas: [], incoming: [])
+            DirectoryStatus(
+                path: $0, isOnline: false, isCordoned: false, space: nil, replicas: [], incoming: []
+            )
         }
         let order = core.configuration.dataDirectories
         func place(_ status: DirectoryStatus) -> Int { order.firstIndex(of: status.path) ?? -1 }
@@ -67,9 +82,13 @@ package final class LogDirectories: Sendable {
 }
 
 extension BrokerCore {
-    /// The bytes of the file system of each directory that can take a new replica.
-    package var partitionSpaces: [(total: Int64, available: Int64)] {
+    /// The bytes of the file system of each working directory for partitions.
+    package var partitionSpaces: [(total: Int64, available: Int64, isCordoned: Bool)] {
         storage.directories.filter { $0.takesPartitions && $0.isOnline }
-            .map { (try? $0.files.disk.space()) ?? (0, 0) }
+            .map { directory in
+                let (total, available): (Int64, Int64) =
+                    (try? directory.files.disk.space()) ?? (0, 0)
+                return (total, available, directory.isCordoned)
+            }
     }
 }

@@ -1,6 +1,7 @@
 import ClusterMetadata
 import ClusterRaft
 import ClusterReplication
+import Configuration
 import KafkaProtocol
 import LogEngine
 import Syscalls
@@ -55,6 +56,14 @@ final class NodeStorage: Sendable {
     func share(of directory: HostedDirectory, in replicas: [Replica]) -> [Replica] {
         directories.count == 1 && unusable.isEmpty
             ? replicas : replicas.filter { $0.files === directory.files }
+    }
+
+    /// Marks the directories that `cordoned.log.dirs` names in an image, before replicas of that image are placed.
+    func cordon(by image: MetadataImage, given configuration: BrokerConfiguration) {
+        let paths: CordonedPaths = image.cordonedPaths(of: configuration)
+        for directory in directories where directory.takesPartitions {
+            directory.isCordoned = image.allowsCordons && paths.contains(directory.path)
+        }
     }
 
     /// Notes that a replica was moving to a directory when the process ended, and takes up its copy if that is of use.

@@ -42,6 +42,8 @@ final class ClusterMember: Sendable {
         /// Data directories that have failed, and how many of them the controller knows of.
         var offline: [Uuid] = []
         var offlineReported = 0
+        /// The cordoned data directories; nil while the cluster has no cordons.
+        var cordoned: [Uuid]?
         /// The controller was asked to register this node as a controller.
         var isRegisteringController = false
         var hasAbandonedHistory = false
@@ -214,6 +216,7 @@ final class ClusterMember: Sendable {
         heartbeat.brokerEpoch = epoch
         heartbeat.currentMetadataOffset = offset.rawValue
         heartbeat.offlineLogDirs = offline
+        heartbeat.cordonedLogDirs = state.withLock { $0.cordoned }
         report.write(to: &heartbeat)
         return heartbeat
     }
@@ -254,6 +257,15 @@ final class ClusterMember: Sendable {
     func note(offline directory: Uuid) {
         state.withLock { $0.offline.append(directory) }
         change { lifecycle, now in lifecycle.hurry(at: now) }
+    }
+
+    /// Sets the cordoned data directories, and reports a change to the controller at once.
+    func note(cordoned directories: [Uuid]) {
+        let isNew: Bool = state.withLock { state in
+            defer { state.cordoned = directories }
+            return state.cordoned ?? [] != directories
+        }
+        if isNew { change { lifecycle, now in lifecycle.hurry(at: now) } }
     }
 
     /// Records that the controller knows of the first `count` failed directories; by default, of all.

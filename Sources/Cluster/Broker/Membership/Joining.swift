@@ -114,12 +114,14 @@ package struct Joining {
         core.member.note(metadataOffset: core.image.offset)
         if core.image.isMigrating { try joinMigration() }
         guard core.configuration.roles.isBroker else { return }
+        CordonReporter.report(for: core, now: core.wallTime)
         if isStranger {
             for service in broker.services { try service.checkFirstJoin(of: core.image) }
         }
     }
 
     private mutating func joinMigration() throws(ClusterError) {
+        try core.image.refuseUnknownLevels()
         let level = core.image.features[SupportedFeature.metadataVersion, default: 0]
         guard level >= SupportedFeature.metadataVersionWithDirectories else {
             throw .unsupported("A cluster of Apache Kafka needs metadata.version 3.7-IV2 or later")

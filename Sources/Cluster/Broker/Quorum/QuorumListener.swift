@@ -66,6 +66,7 @@ final class QuorumListener: QuorumObserver {
     func quorumAdvanced() {
         core.member.note(leader: core.quorum.leaderID)
         core.publisher.publish()
+        if core.hasJoined { CordonReporter.report(for: core, now: core.quorum.wallTime) }
         for service in core.services { service.imageChanged(on: core) }
         standby.followVoters()
         admission.noteHistory()

@@ -95,6 +95,7 @@ final class ReplicaReconciler: Sendable {
 
     /// Brings the replicas, and the coordinators that go with them, to what a new image says.
     func follow(_ changes: ImageChanges, to image: MetadataImage) {
+        storage.cordon(by: image, given: given)
         if let own = image.brokers[node], !own.isFenced {
             awaitedIncarnation.withLock { if $0 == own.incarnation { $0 = nil } }
         }
@@ -274,6 +275,7 @@ final class ReplicaReconciler: Sendable {
 
     /// Opens the replicas that an image assigns to this broker, on several threads.
     func openAll(of image: MetadataImage, threads: Int) {
+        storage.cordon(by: image, given: given)
         let configurations = TopicConfigurations(image, on: node, given: given)
         var work: [OpeningWork] = []
         let assigner = DirectoryAssigner(

@@ -50,7 +50,9 @@ extension Draft {
     }
 
     var disklessPlacement: DisklessPlacement {
-        DisklessPlacement(image, avoiding: unwritableBrokers.union(image.demotedNodes))
+        let cordoned: [Int32] = image.brokers.values.filter(\.isCordoned).map(\.id)
+        return DisklessPlacement(
+            image, avoiding: unwritableBrokers.union(image.demotedNodes + cordoned))
     }
 
     // MARK: WALs

@@ -11,6 +11,8 @@ package struct BrokerImage: Sendable, Equatable {
     package let rack: String?
     /// The identifiers of its data directories that work.
     package internal(set) var directories: [Uuid]
+    /// Those of its data directories that get no new replicas (KIP-1066).
+    package internal(set) var cordonedDirectories: [Uuid]
     /// The versions of the cluster's features that it can do.
     package let features: [SupportedFeature]
     /// A fenced broker leads nothing and is told to no client.
@@ -20,7 +22,7 @@ package struct BrokerImage: Sendable, Equatable {
     package init(
         id: Int32, incarnation: Uuid, epoch: Int64, endpoints: [Endpoint], rack: String?,
         directories: [Uuid], features: [SupportedFeature], isFenced: Bool,
-        isInControlledShutdown: Bool
+        isInControlledShutdown: Bool, cordonedDirectories: [Uuid] = []
     ) {
         self.id = id
         self.incarnation = incarnation
@@ -28,6 +30,7 @@ package struct BrokerImage: Sendable, Equatable {
         self.endpoints = endpoints
         self.rack = rack
         self.directories = directories
+        self.cordonedDirectories = cordonedDirectories
         self.features = features
         self.isFenced = isFenced
         self.isInControlledShutdown = isInControlledShutdown
@@ -35,6 +38,17 @@ package struct BrokerImage: Sendable, Equatable {
 
     /// Whether it can lead, and gets new partitions.
     package var isUsable: Bool { !isFenced && !isInControlledShutdown }
+
+    /// Whether all of its working data directories are cordoned.
+    package var isCordoned: Bool {
+        !directories.isEmpty && directories.allSatisfy(cordonedDirectories.contains)
+    }
+
+    /// What ``cordonedDirectories`` must become after the broker has reported these; nil if it is right.
+    package func cordonChange(after reported: [Uuid]) -> [Uuid]? {
+        let wanted: [Uuid] = directories.filter(reported.contains)
+        return Set(wanted) == Set(cordonedDirectories) ? nil : wanted
+    }
 
     /// Whether Apache Kafka runs there: it knows none of Strom's features.
     package var isOfKafka: Bool { !features.contains { $0.name.hasPrefix("strom.") } }
@@ -83,6 +97,10 @@ package struct SupportedFeature: Sendable, Hashable {
     package static let metadataVersion = "metadata.version"
     /// From this level on brokers name their data directories (3.7-IV2).
     package static let metadataVersionWithDirectories: Int16 = 17
+    /// From this level on data directories can be cordoned (4.3-IV0).
+    package static let metadataVersionWithCordons: Int16 = 30
+    /// The highest level of ``metadataVersion`` that this build knows: that of Kafka 4.3.
+    package static let newestMetadataVersion: Int16 = 30
     /// Which protocols groups may speak: 1 has KIP-848.
     package static let groupVersion = "group.version"
     /// Level 1 has share groups (KIP-932).
@@ -125,7 +143,7 @@ package struct SupportedFeature: Sendable, Hashable {
 
     /// What this build can do, as ApiVersions tells it.
     package static let ofThisBuild = [
-        SupportedFeature(name: metadataVersion, versions: 7...29),
+        SupportedFeature(name: metadataVersion, versions: 7...newestMetadataVersion),
         SupportedFeature(name: groupVersion, versions: 0...1),
         SupportedFeature(name: transactionVersion, versions: 0...2),
         SupportedFeature(name: eligibleLeaders, versions: 0...1),
@@ -149,10 +167,9 @@ package struct SupportedFeature: Sendable, Hashable {
     package static let kraftVersion = SupportedFeature(name: "kraft.version", versions: 0...1)
 
     /// The feature levels that a new cluster finalizes, as does a single broker that starts on an older directory.
-    ///
-    /// `metadata.version` 29 is that of Kafka 4.2.
     package static let finalizedAtBirth: [(name: String, level: Int16)] = [
-        (metadataVersion, 29), (groupVersion, 1), (transactionVersion, 2), (eligibleLeaders, 1),
+        (metadataVersion, newestMetadataVersion), (groupVersion, 1), (transactionVersion, 2),
+        (eligibleLeaders, 1),
         (shareVersion, 1), (streamsVersion, 1), (clusterVersion, newestClusterVersion),
     ]
 }

@@ -19,10 +19,25 @@ extension MetadataImage {
     /// The nodes that are not active.
     package var demotedNodes: [Int32] { NodeMode.settings.flatMap(nodes(listedBy:)) }
 
-    /// How many brokers can get new replicas, now or when they return.
-    package var stayingBrokerCount: Int {
-        let leaving = nodes(listedBy: NodeMode.leavingSetting)
-        return brokers.keys.count { !leaving.contains($0) }
+    /// Whether a broker can get new replicas, now or when it returns: it is neither leaving nor cordoned.
+    package func takesReplicas(_ broker: Int32) -> Bool {
+        brokers[broker]?.isCordoned == false && mode(of: broker) != .leaving
+    }
+
+    /// How many brokers can get new replicas.
+    package var stayingBrokerCount: Int { brokers.keys.count(where: takesReplicas) }
+
+    /// Whether `metadata.version` lets data directories be cordoned.
+    package var allowsCordons: Bool {
+        features[SupportedFeature.metadataVersion, default: 0]
+            >= SupportedFeature.metadataVersionWithCordons
+    }
+
+    /// What the settings of a broker cordon, whether or not ``allowsCordons`` holds.
+    package func cordonedPaths(of broker: BrokerConfiguration) -> CordonedPaths {
+        let name: String = CordonedPaths.setting
+        return CordonedPaths(
+            overrides(of: .broker(broker.nodeID))[name] ?? broker.layers.given[name])
     }
 
     /// The ids of the nodes that were decommissioned; new nodes may have them again.

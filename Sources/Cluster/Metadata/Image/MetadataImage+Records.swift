@@ -73,6 +73,7 @@ extension RegisterBrokerRecord {
         fenced = broker.isFenced
         inControlledShutdown = broker.isInControlledShutdown
         logDirs = broker.directories
+        cordonedLogDirs = broker.cordonedDirectories.isEmpty ? nil : broker.cordonedDirectories
     }
 }
 

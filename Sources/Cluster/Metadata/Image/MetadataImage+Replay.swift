@@ -101,7 +101,8 @@ extension MetadataImage {
             endpoints: record.endPoints.map { $0.endpoint },
             rack: record.rack, directories: record.logDirs,
             features: record.features.compactMap { $0.feature },
-            isFenced: record.fenced, isInControlledShutdown: record.inControlledShutdown)
+            isFenced: record.fenced, isInControlledShutdown: record.inControlledShutdown,
+            cordonedDirectories: record.cordonedLogDirs ?? [])
         return .broker(record.brokerId)
     }
 
@@ -119,6 +120,9 @@ extension MetadataImage {
             brokers[record.brokerId]?.isInControlledShutdown = true
         }
         if !record.logDirs.isEmpty { brokers[record.brokerId]?.directories = record.logDirs }
+        if let cordoned = record.cordonedLogDirs {
+            brokers[record.brokerId]?.cordonedDirectories = cordoned
+        }
         return .broker(record.brokerId)
     }
 

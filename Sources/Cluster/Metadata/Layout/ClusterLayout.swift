@@ -12,6 +12,8 @@ package struct ClusterLayout: Sendable {
         /// The size of its disk; only the ratio to the others counts.
         package let capacity: Int64
         package var mode: NodeMode = .active
+        /// Whether all of its data directories are cordoned, so that it gets no new replica.
+        package var isCordoned: Bool = false
         /// What may still be copied to it, after the moves of this plan.
         package var room: DiskRoom = .unlimited
         /// The bytes of its replicas.
@@ -25,6 +27,9 @@ package struct ClusterLayout: Sendable {
             self.rack = rack
             self.capacity = max(1, capacity)
         }
+
+        /// Whether it may get a new replica, if it has the room.
+        package var takesReplicas: Bool { mode != .leaving && !isCordoned }
 
         /// How full its disk is, in a unit that all brokers share.
         var fullness: Double { Double(bytes) / Double(capacity) }
@@ -91,7 +96,7 @@ package struct ClusterLayout: Sendable {
     /// The broker that should get another replica of a partition: in a rack that has the fewest, with the emptiest
     /// disk, with the fewest replicas.
     ///
-    /// One in maintenance is the last resort in such racks, and one that is leaving or has no room gets none.
+    /// One in maintenance is the last resort in such racks, and one that is leaving, is cordoned or has no room gets none.
     func bestBroker(for partition: Partition, insteadOf leaving: Int32? = nil) -> Int32? {
         let racks = partition.replicas.filter { $0 != leaving }.compactMap { brokers[$0]?.rack }
         func rank(_ broker: Broker) -> (Int, Int, Double, Int, Int32) {
@@ -106,7 +111,7 @@ package struct ClusterLayout: Sendable {
 
     /// The brokers that could get another replica of a partition, if they have the room.
     package func candidates(for partition: Partition) -> [Broker] {
-        brokers.values.filter { $0.mode != .leaving && !partition.replicas.contains($0.id) }
+        brokers.values.filter { $0.takesReplicas && !partition.replicas.contains($0.id) }
     }
 }
 

@@ -56,6 +56,10 @@ package enum AlterReplicaLogDirs: Api {
         guard let image = context.image.topics[topic], image.partition(partition) != nil else {
             return .unknownTopicOrPartition
         }
+        guard
+            !context.broker.directories.isCordoned(
+                path, for: context.broker.replica(of: image.id, partition))
+        else { return .invalidReplicaAssignment }
         guard let replica = context.broker.replica(of: image.id, partition) else {
             return .replicaNotAvailable
         }

@@ -10,9 +10,10 @@ import Syscalls
 ///
 /// - v3: an error for the whole answer
 /// - v4: the size of the disk (KIP-827)
+/// - v5: whether a directory is cordoned (KIP-1066)
 package enum DescribeLogDirs: Api {
     package static let key = ApiKey.describeLogDirs
-    package static let versions: ClosedRange<Int16> = 1...4
+    package static let versions: ClosedRange<Int16> = 1...5
 
     typealias Entry = DescribeLogDirsResponse.Results
 
@@ -32,6 +33,7 @@ package enum DescribeLogDirs: Api {
             }
             entry.totalBytes = space.total
             entry.usableBytes = space.available
+            entry.isCordoned = directory.isCordoned
             entry.topics = topics(in: directory, asked)
             return entry
         }

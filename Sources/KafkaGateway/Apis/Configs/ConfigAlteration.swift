@@ -130,6 +130,7 @@ struct ConfigAlteration {
             }
             if context.connection.isForControllers, !needsNode, !Change.replacesAll {
                 return misspelling(in: changes, in: context)
+                    ?? uncheckedCordon(in: changes, of: resource, in: context)
             }
             return .invalidRequest(
                 "Unexpected broker id, expected \(own) or empty string, but received \(resource.name)"
@@ -139,6 +140,22 @@ struct ConfigAlteration {
             about: changes.compactMap(\.change), replacingAll: Change.replacesAll,
             in: context.image,
             security: context.loop.security.complaint)
+    }
+
+    /// Refuses to cordon a directory of another node, whose paths this one does not know; a cordon may end.
+    private static func uncheckedCordon(
+        in changes: [some AskedChange], of resource: ConfigResource, in context: RequestContext
+    ) -> ClusterError? {
+        let name: String = CordonedPaths.setting
+        let present: CordonedPaths = CordonedPaths(context.image.overrides(of: resource)[name])
+        let adds: Bool = changes.compactMap(\.change).contains { change in
+            change.name == name && [.set, .append].contains(change.operation)
+                && !CordonedPaths(change.value).isSubset(of: present)
+        }
+        guard adds else { return nil }
+        return .invalidConfig(
+            "When updating \(name) via controllers, the new value must be a subset of the current "
+                + "configuration value.")
     }
 
     /// Refuses a misspelt security setting, which the controller would store as if it belonged to a plugin.

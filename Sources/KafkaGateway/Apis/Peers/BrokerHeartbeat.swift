@@ -7,9 +7,10 @@ package import KafkaProtocol
 /// BrokerHeartbeat (key 63): a broker says that it is alive, and learns how it takes part (KIP-631).
 ///
 /// - v1: data directories that have failed (KIP-858); in tags of Strom's own, those that are full, hang or are slow
+/// - v2: data directories that are cordoned (KIP-1066)
 package enum BrokerHeartbeat: Api {
     package static let key = ApiKey.brokerHeartbeat
-    package static let versions: ClosedRange<Int16> = 0...1
+    package static let versions: ClosedRange<Int16> = 0...2
 
     package static func begin(
         _ request: BrokerHeartbeatRequest, frame: inout MutableRawSpan, in context: RequestContext
@@ -18,7 +19,8 @@ package enum BrokerHeartbeat: Api {
             broker: request.brokerId, epoch: request.brokerEpoch,
             metadataOffset: Offset(rawValue: request.currentMetadataOffset),
             wantsFence: request.wantFence, wantsShutdown: request.wantShutDown,
-            offlineDirectories: request.offlineLogDirs, disks: DiskReport(request))
+            offlineDirectories: request.offlineLogDirs,
+            cordonedDirectories: request.cordonedLogDirs, disks: DiskReport(request))
         context.connection.heartbeats = (request.brokerId, request.brokerEpoch)
         do throws(ClusterError) {
             let decision = try context.broker.controller.answer(

@@ -10,6 +10,7 @@ extension LogDirectory {
             ("error", error == .none ? .null : .string("\(error)")),
             ("totalBytes", totalBytes.map { JSON($0) } ?? .null),
             ("usableBytes", usableBytes.map { JSON($0) } ?? .null),
+            ("cordoned", .bool(isCordoned)),
             (
                 "partitions",
                 .array(

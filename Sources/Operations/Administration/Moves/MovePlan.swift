@@ -178,8 +178,12 @@ extension ClusterLayout {
                     id: broker.brokerId, rack: broker.rack,
                     capacity: knowsDisks ? disks[broker.brokerId, default: 1] : 1)
                 entry.mode = modes[broker.brokerId] ?? .active
+                let own = directories.filter { $0.broker == broker.brokerId }
+                entry.isCordoned =
+                    own.contains(where: \.isCordoned)
+                    && own.allSatisfy { $0.isCordoned || $0.error != .none }
                 entry.room = rules.room(
-                    in: directories.filter { $0.broker == broker.brokerId }, sizes: sizes,
+                    in: own, sizes: sizes,
                     behind: behind[broker.brokerId] ?? [],
                     cancelled: cancelled[broker.brokerId] ?? [])
                 return entry
@@ -229,6 +233,7 @@ extension ClusterLayout {
         }
         let left = Set(vacate(brokers))
         let unplaced = partitions.filter { left.contains($0.name) }
+        try requireUncordoned(for: unplaced, to: "leave broker \(names)")
         let stuck = unplaced.filter { candidates(for: $0).isEmpty }.map(\.name)
         if let first = stuck.first(where: { !$0.growsWithCluster }) ?? stuck.first {
             throw Failure(
@@ -240,6 +245,19 @@ extension ClusterLayout {
                         + "fewer replicas.")
         }
         try requireRoom(for: unplaced, to: "leave broker \(names)")
+    }
+
+    /// Fails if any partition could not be placed because the only brokers that lack it are cordoned.
+    private func requireUncordoned(for unplaced: [Partition], to goal: String) throws(Failure) {
+        let cordoned: [Int32] = brokers.values.filter(\.isCordoned).map(\.id).sorted()
+        for partition in unplaced where candidates(for: partition).isEmpty {
+            guard let broker = cordoned.first(where: { !partition.replicas.contains($0) }) else {
+                continue
+            }
+            throw Failure(
+                "\(PartitionName(partition.name)) cannot \(goal), because broker \(broker) is cordoned",
+                advice: "Add a broker, or take a directory from its \(CordonedPaths.setting).")
+        }
     }
 
     /// Fails if any partition could not be placed for lack of disk space.
@@ -272,7 +290,9 @@ extension ClusterLayout {
         let unplaced = next.partitions.filter {
             $0.replicas.count < count && names.contains(PartitionName($0.name))
         }
-        try next.requireRoom(for: unplaced, to: "have \(Count.of(count, "replica"))")
+        let goal: String = "have \(Count.of(count, "replica"))"
+        try next.requireUncordoned(for: unplaced, to: goal)
+        try next.requireRoom(for: unplaced, to: goal)
         return Dictionary(
             uniqueKeysWithValues: next.moves.map { (PartitionName($0.name), $0.replicas) })
     }

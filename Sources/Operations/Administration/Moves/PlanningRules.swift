@@ -27,14 +27,15 @@ struct PlanningRules {
     /// Space is reserved for replicas that are still being copied: those in `behind` (out of sync) and future replicas
     /// (moving between directories) will grow to their partition's size in `sizes`. Replicas in `cancelled` will be
     /// deleted with their reassignment, so their bytes count as free. Without a configured limit, a plan may use 90% of
-    /// the free space. Directories that report an error or no size are left out.
+    /// the free space. Directories that are cordoned, or report an error or no size, are left out.
     func room(
         in directories: [LogDirectory], sizes: [PartitionName: Int64],
         behind: Set<PartitionName>, cancelled: Set<PartitionName>
     ) -> DiskRoom {
         DiskRoom(
             directories.compactMap { directory -> DiskRoom.Directory? in
-                guard directory.error == .none, let total = directory.totalBytes,
+                guard directory.error == .none, !directory.isCordoned,
+                    let total = directory.totalBytes,
                     let available = directory.usableBytes
                 else { return nil }
                 var bytes =

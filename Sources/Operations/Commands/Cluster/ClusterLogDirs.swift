@@ -50,6 +50,7 @@ struct ClusterLogDirs: ParsableCommand {
     private func lines(of directory: LogDirectory, _ replicas: [LogDirectory.Replica]) -> [String] {
         var lines = ["broker     \(directory.broker)", "directory  \(directory.path)"]
         if directory.error != .none { lines.append("error      \(directory.error)") }
+        if directory.isCordoned { lines.append("cordoned   yes") }
         if let total = directory.totalBytes, let usable = directory.usableBytes {
             lines.append("disk       \(ByteCount.text(total)), \(ByteCount.text(usable)) free")
         }

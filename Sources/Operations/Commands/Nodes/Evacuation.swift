@@ -58,7 +58,11 @@ struct Evacuation {
             guard partition.name.growsWithCluster, partition.replicas.count > staying.count
             else { continue }
             let kept = partition.replicas.filter(staying.contains)
-            layout.place(index, on: kept + staying.filter { !kept.contains($0) })
+            let added: [Int32] = staying.filter { !kept.contains($0) }
+            guard !added.contains(where: { layout.brokers[$0]?.isCordoned == true }) else {
+                continue
+            }
+            layout.place(index, on: kept + added)
         }
         try layout.drain(brokers.map(\.brokerId).filter(nodes.contains), by: client)
         return MovePlan(layout)

@@ -34,6 +34,7 @@ struct Planner {
     /// It starts at a million plus 1,000 for each partition. This bounds the time of a plan without a clock.
     var effort: Int
     private let isActive: [Bool]
+    private let isCordoned: [Bool]
     /// The number of each broker's rack; a broker without a rack has a number of its own.
     private let racks: [Int]
     private var rooms: [DiskRoom]
@@ -53,6 +54,7 @@ struct Planner {
         self.ids = ids
         self.places = places
         self.isActive = isActive
+        isCordoned = brokers.map { $0?.isCordoned == true }
         active = ids.indices.filter { isActive[$0] }
         racks = ids.indices.map { number in
             brokers.firstIndex { $0?.rack != nil && $0?.rack == brokers[number]?.rack } ?? number
@@ -98,10 +100,11 @@ struct Planner {
     /// Plans from now on as if no disk had a limit.
     mutating func ignoreRoom() { rooms = rooms.map { _ in .unlimited } }
 
-    /// Whether a broker has room for a replica of the partition, and holds none yet.
+    /// Whether a broker may take a replica of the partition, has room for it, and holds none yet.
     func canTake(_ broker: Int, _ partition: Int) -> Bool {
         !places[partition].contains(broker)
-            && (had(broker, partition) || rooms[broker].fits(partitions[partition].bytes))
+            && (had(broker, partition)
+                || !isCordoned[broker] && rooms[broker].fits(partitions[partition].bytes))
     }
 
     /// Counts the replicas of a partition in a broker's rack, except for the replica on `leaving`.

@@ -89,6 +89,7 @@ extension MetadataSample {
             record.features = [feature]
             record.rack = "left"
             record.logDirs = [directory]
+            record.cordonedLogDirs = [directory]
         },
         MetadataSample(RegisterControllerRecord.self) { record in
             record.controllerId = 1

@@ -22,7 +22,7 @@ extension ApiWorld {
             listener.port = 9092
             request.listeners = [listener]
             let versions = [
-                "metadata.version": 29, "group.version": 1, "transaction.version": 2,
+                "metadata.version": 30, "group.version": 1, "transaction.version": 2,
                 "eligible.leader.replicas.version": 1, "strom.cluster.version": 3,
                 "share.version": 1, "streams.version": 1,
             ]

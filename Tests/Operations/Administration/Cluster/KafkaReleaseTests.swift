@@ -6,7 +6,8 @@ struct KafkaReleaseTests {
     /// What `kafka-features version-mapping` prints.
     @Test(
         arguments: [
-            ("4.2", 29, 1, 2), ("4.1", 27, 1, 2), ("4.0", 25, 1, 2), ("4.0.1", 25, 1, 2),
+            ("4.3", 30, 1, 2), ("4.2", 29, 1, 2), ("4.1", 27, 1, 2), ("4.0", 25, 1, 2),
+            ("4.0.1", 25, 1, 2),
             ("4.0-IV0", 22, 1, 0), ("3.9", 21, 0, 0), ("3.7-IV2", 17, 0, 0), ("3.3", 7, 0, 0),
         ] as [(String, Int16, Int16, Int16)])
     func `a release has its levels`(

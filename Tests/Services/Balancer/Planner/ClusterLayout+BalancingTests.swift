@@ -33,6 +33,16 @@ import Testing
         #expect(large.bytes > 2 * small.bytes)
     }
 
+    @Test func `a cordoned broker keeps its replicas and gets no others`() throws {
+        var brokers = brokers(3)
+        brokers[2].isCordoned = true
+        var layout = ClusterLayout(
+            brokers: brokers, partitions: (0..<12).map { partition($0, on: [$0 == 0 ? 3 : 1]) })
+        layout.balance()
+        #expect(layout.brokers[3]?.replicas == 1)
+        #expect(try #require(layout.brokers[2]).replicas >= 4)
+    }
+
     @Test func `empty partitions are evened out by their number`() throws {
         var layout = ClusterLayout(
             brokers: (1...4).map { .init(id: $0, rack: nil) },

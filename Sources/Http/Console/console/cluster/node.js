@@ -21,7 +21,7 @@ async function running(view, id) {
         history.charts(),
         table(view, "directories", directories, [
             { title: "Path", value: (d) => d.directory },
-            { title: "State", cell: (d) => badge(d.error ?? "working", d.error ? "bad" : "good") },
+            { title: "State", cell: directoryState },
             { title: "Replicas", value: (d) => d.partitions.length, format: count },
             { title: "Stored", value: (d) => sum(d.partitions, (p) => p.bytes), format: bytes },
             { title: "Free", value: (d) => d.usableBytes, format: bytes },
@@ -29,6 +29,12 @@ async function running(view, id) {
         ], { title: "Data directories" }),
         settings && settingsTable(view, path`brokers/${id}/configs`, settings, "broker"),
     ];
+}
+
+/** @param {{error: string?, cordoned: boolean}} directory */
+function directoryState({ error, cordoned }) {
+    if (error) return badge(error, "bad");
+    return cordoned ? badge("cordoned", "info") : badge("working", "good");
 }
 
 /** @param {View} view @param {string} id @param {number[]} serving without a quorum, the metadata names others too */

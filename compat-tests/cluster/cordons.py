@@ -1,0 +1,142 @@
+"""Data directories and brokers that get no new partitions (KIP-1066)."""
+
+import json
+import signal
+
+from conformance.lib.broker import connect
+from copies import metrics
+from directories import NodeWithDisks
+from kafka_double import FEATURES
+from lib.cluster import Cluster, Node, until
+from lib.commands import said as strom
+from mixed import beside_kafka, call
+from words import NAMES, await_voters, controller, produce
+
+SETTING = "cordoned.log.dirs"
+
+
+def cordon(node: Node, value: object, succeeds: bool = True) -> str:
+    return strom(node, "config", "set", "--broker", str(node.node), f"{SETTING}={value}", succeeds=succeeds)
+
+
+def directories(node: Node, *options: str) -> list[dict]:
+    return json.loads(strom(node, "cluster", "log-dirs", "--broker", str(node.node), "--json", *options))
+
+
+def cordoned(node: Node) -> list[bool]:
+    return [each["cordoned"] for each in directories(node)]
+
+
+def counts(node: Node, topic: str) -> list[int]:
+    """How many partitions of a topic each directory has."""
+    return [len(each["partitions"]) for each in directories(node, "--topic", topic)]
+
+
+def create(node: Node, factor: int = 1, on: tuple[int, ...] = (), tries: bool = False) -> dict:
+    """The answer for a new topic with four partitions, or with one on these brokers."""
+    shape = {"NumPartitions": -1, "ReplicationFactor": -1, "Assignments": [{"BrokerIds": list(on)}]}
+    wish = {"Name": next(NAMES)} | (shape if on else {"NumPartitions": 4, "ReplicationFactor": factor})
+    return call(node, "CreateTopics", 7, Topics=[wish], timeoutMs=20000, validateOnly=tries)["Topics"][0]
+
+
+def holders(node: Node, topic: dict) -> set[int]:
+    assert topic["ErrorCode"] == 0, topic
+    with connect(to=node.bootstrap) as connection:
+        partitions = connection.call("Metadata", 4, {"Topics": [{"Name": topic["Name"]}]})["Topics"][0]["Partitions"]
+    return {broker for each in partitions for broker in each["ReplicaNodes"]}
+
+
+def cordoned_directory(_: int) -> None:
+    """A cordoned directory keeps its partitions, gets no others, and shows in the commands and metrics."""
+    with Cluster([NodeWithDisks(["strom.admin.listener=HTTP://127.0.0.1:0"]).start()]) as cluster:
+        node = cluster.nodes[0]
+        a, b = node.disk("a"), node.disk("b")
+        old = create(node)["Name"]
+        produce(node, old, 4)
+        for wrong in (f"{a}/below", f"*,{a}"):
+            assert str(b) in cordon(node, wrong, succeeds=False), "the complaint names the directories"
+        cordon(node, a)
+        for _restarts in range(2):
+            assert cordoned(node) == [True, False]
+            new = create(node)["Name"]
+            assert counts(node, new) == [0, 4] and counts(node, old) == [2, 2]
+            node.restart(signal.SIGKILL)
+        assert f'strom_disk_cordoned{{directory="{a}"}} 1' in metrics(node)
+        assert f"{a} is cordoned" in strom(node, "cluster", "status", "--check")
+        move = ("cluster", "move-dir", "--broker", "1", "--to")
+        assert "is cordoned" in strom(node, *move, str(a), f"{new}:0", succeeds=False)
+        strom(node, *move, str(b), old, "--wait")
+
+        cordon(node, "*")
+        until(lambda: create(node, tries=True)["ErrorCode"] == 38, "the refusal of topics")
+        strom(node, "config", "delete", "--broker", "1", SETTING)
+        until(lambda: create(node, tries=True)["ErrorCode"] == 0, "the end of the cordon")
+        assert counts(node, create(node)["Name"]) == [4, 0]
+        assert "cordoned" not in strom(node, "cluster", "status")
+
+
+def cordoned_broker(_: int) -> None:
+    """Neither the controller nor a plan gives replicas to a cordoned broker, also while it is down."""
+    with Cluster.joined(3) as cluster:
+        await_voters(cluster)
+        first, _second, third = cluster.nodes
+        kept = create(first, on=(3,))["Name"]
+        cordon(third, "*")
+        until(lambda: create(first, 3, tries=True)["ErrorCode"] == 38, "the report of the cordon")
+        topic = create(first, 2)
+        assert holders(first, topic) == {1, 2}
+        refused = create(first, on=(1, 3))
+        assert refused["ErrorCode"] == 39 and "cordoned" in refused["ErrorMessage"], refused
+        assert "cordoned" in strom(first, "topic", "reassign", f"{topic['Name']}:0", "--to", "1,3", succeeds=False)
+        assert "3 is cordoned" in strom(first, "topic", "reassign", topic["Name"], "--replicas", "3", succeeds=False)
+        assert "3 is cordoned" in strom(first, "cluster", "drain", "2", succeeds=False)
+        strom(first, "cluster", "rebalance", "--execute", "--wait")
+        assert holders(first, topic) == {1, 2}
+        strom(first, "topic", "reassign", f"{kept}:0", "--to", "3,1", "--wait")
+
+        third.end()
+        first.restart()
+        running = cluster.others(3)
+        until(lambda: "cordoned" in create(controller(running), 3, tries=True)["ErrorMessage"], "the next controller")
+        third.start()
+        assert create(first, 3, tries=True)["ErrorCode"] == 38
+        cordon(third, "")
+        until(lambda: create(first, 3, tries=True)["ErrorCode"] == 0, "the end of the cordon")
+
+
+def cordoned_early(_: int) -> None:
+    """Below the level of Kafka 4.3 no cordon can be set, and that of the start's settings waits for the upgrade."""
+    with Cluster.joined(1, ["strom.feature.upgrade.enable=false", f"{SETTING}=*"]) as cluster:
+        node = cluster.nodes[0]
+        assert "4.3-IV0" in cordon(node, node.data, succeeds=False) and node.says("has no effect below")
+        assert cordoned(node) == [False] and holders(node, create(node)) == {1}
+        strom(node, "cluster", "upgrade", "--release-version", "4.3")
+        until(lambda: create(node, tries=True)["ErrorCode"] == 38, "the refusal of topics")
+        assert cordoned(node) == [True]
+        node.settings[-1] = f"{SETTING}=/nowhere"
+        node.restart()
+        assert node.says("/nowhere") and holders(node, create(node)) == {1}
+        node.settings[-1] = f"{SETTING}={node.data}"
+        node.restart()
+        assert create(node)["ErrorCode"] == 38, "the cordon holds from the first request on"
+
+
+def cordoned_kafka(_: int) -> None:
+    """A broker of Kafka 4.2 keeps the level down; one of 4.3 reports cordons, and null changes nothing."""
+    with beside_kafka() as (_, first, kafka):
+        def raise_level() -> dict:
+            update = {"Feature": "metadata.version", "MaxVersionLevel": 30}
+            return call(first, "UpdateFeatures", 2, FeatureUpdates=[update])
+
+        def is_refused(**fields) -> bool:
+            assert kafka.beat(2, **fields)["ErrorCode"] == 0
+            return create(first, on=(2,), tries=True)["ErrorCode"] == 39
+
+        assert "Broker 2 only supports versions 7-29" in raise_level()["ErrorMessage"]
+        assert not is_refused(CordonedLogDirs=[kafka.directory])
+        kafka.stop()
+        kafka.features = FEATURES | {"metadata.version": (7, 30)}
+        kafka.start()
+        assert raise_level()["ErrorCode"] == 0
+        assert is_refused(CordonedLogDirs=[kafka.directory]) and is_refused(CordonedLogDirs=None)
+        assert not is_refused(CordonedLogDirs=[])
