@@ -18,6 +18,7 @@ tests:
       - {series: 'strom_fdatasync_seconds_bucket{job="strom",instance="a",le="+Inf"}', values: 0+10x60}
       - {series: 'strom_group_lag_seconds{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 700x60}
       - {series: 'strom_group_deleted_unread_records{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 9x60}
+      - {series: 'strom_transaction_oldest_prepared_seconds{job="strom",instance="a"}', values: 0+60x60}
       - {series: 'strom_lake_failing_tables{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_index_failing{job="strom",instance="a"}', values: 1x60}
       - {series: 'strom_request_errors_total{job="strom",instance="a",api="Produce",error="NOT_ENOUGH_REPLICAS"}', values: 0+1x60}
@@ -30,7 +31,7 @@ tests:
     promql_expr_test:
       - expr: count(count by (alertname) (ALERTS{alertstate="firing"}))
         eval_time: 1h
-        exp_samples: [{labels: "{}", value: 15}]
+        exp_samples: [{labels: "{}", value: 16}]
   - name: sound
     interval: 1m
     input_series:
@@ -43,6 +44,7 @@ tests:
       - {series: 'strom_group_lag_seconds{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 700x60}
       - {series: 'strom_group_unread_seconds{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 0x60}
       - {series: 'strom_group_deleted_unread_records{job="strom",instance="a",group="g",topic="t",partition="0"}', values: 1x60}
+      - {series: 'strom_transaction_oldest_prepared_seconds{job="strom",instance="a"}', values: 60x60}
       - {series: 'strom_lake_failing_tables{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_index_failing{job="strom",instance="a"}', values: 0x60}
       - {series: 'strom_request_errors_total{job="strom",instance="a",api="JoinGroup",error="MEMBER_ID_REQUIRED"}', values: 0+1x60}

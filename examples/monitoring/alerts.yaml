@@ -63,6 +63,12 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} has an offset outside the log of {{ $labels.topic }}"
           description: Records were deleted unread, or the offset lies beyond the end. `strom group describe` says which.
+      - alert: StromTransactionStaysPrepared
+        expr: strom_transaction_oldest_prepared_seconds > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "A transaction on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for its commit"
+          description: It holds up readers, tables and tiering. `strom txn list --prepared` names it. Restore its job; an abort loses its records.
       - alert: StromLakeFails
         expr: strom_lake_failing_tables > 0
         for: 10m

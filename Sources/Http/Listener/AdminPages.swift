@@ -105,6 +105,7 @@ package struct AdminPages: Sendable {
             { page in page.write(broker.replicas.all) },
             { page in
                 for service in broker.services { service.writeMetrics(of: broker.core, to: &page) }
+                writePreparedTransactions(now: now, to: &page)
                 page.begin(Metrics.groups)
                 for (type, state, count) in broker.lagMeter.groupCounts {
                     page.sample(type, state, value: Int64(count))
@@ -134,6 +135,14 @@ package struct AdminPages: Sendable {
         page.write(broker.replication.inSyncChanges, lags: broker.replication.followerLags)
         page.begin(Metrics.repairedBatches)
         page.sample(value: Int64(broker.repair.repairedBatches))
+    }
+
+    private func writePreparedTransactions(now: Timestamp, to page: inout MetricsPage) {
+        let times: [Int64] = broker.transactionDriver.preparedTimes.map(\.rawValue)
+        page.begin(Metrics.preparedTransactions)
+        page.sample(value: Int64(times.count))
+        page.begin(Metrics.oldestPreparedSeconds)
+        page.sample(number: Double(max(0, now.rawValue - (times.min() ?? now.rawValue))) / 1000)
     }
 
     private func writeMachine(to page: inout MetricsPage) {

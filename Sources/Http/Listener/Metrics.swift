@@ -156,6 +156,14 @@ package enum Metrics {
     static let highWatermark = Metric(
         "strom_log_high_watermark", .gauge, by: "topic", "partition",
         help: "Offset after the last record that consumers can read.")
+    static let preparedTransactions: Metric = Metric(
+        "strom_transactions_prepared", .gauge,
+        help:
+            "Prepared transactions that this broker coordinates. They wait for their commit, and have no timeout."
+    )
+    static let oldestPreparedSeconds: Metric = Metric(
+        "strom_transaction_oldest_prepared_seconds", .gauge,
+        help: "Time for which the oldest of them has been prepared; 0 if there is none.")
     static let groups = Metric(
         "strom_groups", .gauge, by: "type", "state", help: "Groups that this broker coordinates.")
     static let groupLagRecords = Metric(
@@ -215,6 +223,7 @@ package enum Metrics {
             replicas, offlineReplicas,
             logBytes, logStart, logEnd, highWatermark,
         ] + services + [
+            preparedTransactions, oldestPreparedSeconds,
             groups, groupLagRecords, groupLagSeconds, groupUnread, groupDeletedUnread,
             groupBeyondEnd, groupUncommitted, groupUnreadSeconds, groupUnmeasured,
         ]

@@ -54,6 +54,9 @@ package final class TransactionDriver: Sendable {
             image: { [core] in core.image }, replicas: core.replicas, groups: core.groups)
     }
 
+    /// When each of the prepared transactions that this broker coordinates was prepared.
+    package var preparedTimes: [Timestamp] { core.transactions.prepared.compactMap(\.preparedTime) }
+
     var tasks: [PeriodicTask] {
         [
             PeriodicTask(loading: core.transactions, core.brokerLog),
