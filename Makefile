@@ -146,6 +146,7 @@ upgrade-from:
 	compat-tests/.venv/bin/python3 compat-tests/journal/run
 	compat-tests/.venv/bin/python3 compat-tests/bundle/run older
 	compat-tests/.venv/bin/python3 compat-tests/meaning/released --rolling
+	compat-tests/.venv/bin/python3 compat-tests/api/rows rolling
 
 .build-%/strom:
 	mkdir -p $(@D)/source

@@ -33,10 +33,15 @@ def newest_build():
     return newest
 
 
+def level_before():
+    """The level of strom.cluster.version at which $STROM_BEFORE founds a cluster."""
+    version = subprocess.check_output([os.environ["STROM_BEFORE"], "--version"], text=True).split()[-1]
+    return {"0.1.0": 0, "0.2.0": 1, "0.3.0": 2}[version]
+
+
 def upgrades_first_release():
     """Whether $STROM_BEFORE is version 0.1.0, which has no journal, no pages of manifests and no levels of Strom's own."""
-    before = os.environ.get("STROM_BEFORE")
-    return bool(before) and subprocess.check_output([before, "--version"], text=True).split()[-1] == "0.1.0"
+    return bool(os.environ.get("STROM_BEFORE")) and level_before() == 0
 
 
 def hold_port(port=0):

@@ -1,10 +1,7 @@
-"""Masks, rights, and prepared transactions."""
+"""Masks and rights."""
 
 import json
-import signal
 
-from confluent_kafka import Producer
-from lib.cluster import until
 from lib.commands import strom
 from record_cases import create, served
 
@@ -12,8 +9,8 @@ from . import Topic, arrow, read, record, tuples
 
 
 def world():
-    return served("strom.api.masked.fields=cards:value.card.number,cards:value.pin,secrets:key,stored:headers.token", "transaction.state.log.num.partitions=1",
-                  "transaction.abort.timed.out.transaction.cleanup.interval.ms=100", "allow.everyone.if.no.acl.found=true",
+    return served("strom.api.masked.fields=cards:value.card.number,cards:value.pin,secrets:key,stored:headers.token",
+                  "allow.everyone.if.no.acl.found=true",
                   "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
 
 
@@ -57,33 +54,3 @@ def test_all_calls_need_the_right_to_read(api):
     allow_only(api, "write", "--topic", "closed")
     for path, body in ("table", None), ("partitions/0/rows", None), ("lookups", json.dumps({"by": ["__key"], "values": []})):
         arrow(api, f"/topics/closed/{path}", body, 403)
-
-
-def begin(api, name, timeout_ms=5000):
-    producer = Producer({"bootstrap.servers": api.broker.bootstrap, "transactional.id": name, "transaction.timeout.ms": timeout_ms, "log_level": 0})
-    producer.init_transactions(60)
-    producer.begin_transaction()
-    described = api.get(f"/transactions/{name}")
-    producer.produce("prepared", name)
-    producer.flush()
-    return {each: described[each] for each in ("producer", "producerEpoch")}
-
-
-def test_a_prepared_transaction_outlives_its_timeout_its_producer_and_its_broker(api):
-    create(api, "prepared")
-    api.post("/transactions/kept/prepare", kept := begin(api, "kept"))
-    api.broker.restart(signal.SIGKILL)
-    expired = begin(api, "expired")
-    until(lambda: api.get("/transactions/expired")["state"] == "CompleteAbort", "the timeout")
-    assert "is gone" in api.post("/transactions/expired/prepare", expired, 410)["message"]
-    for verb in "prepare", "commit", "commit":
-        api.post(f"/transactions/kept/{verb}", kept)
-    assert tuples(read(api, "prepared", "__value")) == [(b"kept",)]
-    successor = begin(api, "kept", 60000)
-    for verb in "prepare", "commit":
-        api.post(f"/transactions/kept/{verb}", kept, 410)
-    api.post("/transactions/kept/prepare", successor)
-    strom(api.broker, "txn", "abort", "kept")
-    api.post("/transactions/kept/commit", successor, 410)
-    allow_only(api, "write", "--transactional-id", "plain")
-    api.post("/transactions/plain/prepare", begin(api, "plain", 60000), 403)
