@@ -121,9 +121,46 @@ def old_backup(_: int) -> None:
         assert holds(third, f"{name}-0", b"on both")
 
 
+def running_snapshot(_: int) -> None:
+    """A snapshot of a running node is recognized: it does not lead where another has more, and counts a loss elsewhere."""
+    with Cluster.joined(3, [*SETTINGS, "replica.high.watermark.checkpoint.interval.ms=200"]) as cluster:
+        await_voters(cluster)
+        first, second, third = cluster.nodes
+        shared, alone = create([third, second]), create([third])
+        for name in (shared, alone):
+            write(third, name, b"old")
+        third.pause()
+        back_up(third)
+        third.resume()
+        old = Path(third.home, "backup", "broker-epoch").read_text()
+        # The node stores an offset before the controller records it, and the next one only after that.
+        seen = {old}
+
+        def has_gone_on() -> bool:
+            for name in (shared, alone):
+                write(third, name, b"committed")
+            seen.add(Path(third.data, "broker-epoch").read_text())
+            return len(seen) > 2
+
+        until(has_gone_on, "two more offsets in broker-epoch", 20)
+        second.end()
+        await_state(third, shared, third.node, [third])
+        third.end(signal.SIGKILL)
+        restore(third)
+        third.start()
+        await_state(first, alone, third.node, [third])
+        assert "1 in partition 0" in strom("topic", "describe", alone, "-b", first.bootstrap)
+        assert state(first, shared)[0] != third.node
+        second.start()
+        strom("topic", "elect", shared, "--unclean", "-b", first.bootstrap)
+        await_state(first, shared, second.node, [second, third])
+        assert holds(third, f"{shared}-0", b"committed")
+
+
 def refused_truncation(_: int) -> None:
     """A snapshot of a running node leads without committed records. Its follower keeps them; both ways out work."""
-    with Cluster.joined(3, SETTINGS) as cluster:
+    # The cluster does not recognize a snapshot from after the node's last checkpoint.
+    with Cluster.joined(3, [*SETTINGS, "replica.high.watermark.checkpoint.interval.ms=600000"]) as cluster:
         await_voters(cluster)
         first, second, third = cluster.nodes
         kept, given_up = names = [create([third, second]) for _ in range(2)]

@@ -19,7 +19,8 @@ package struct StoredEpoch: Sendable, Equatable {
 /// The data directories of a broker that were restored from a backup, and so may lack committed records.
 ///
 /// Each directory stores the broker's epoch before the broker serves. One whose epoch is older than the broker's
-/// ``LastService`` must be an old copy.
+/// ``LastService`` must be an old copy. While its logs grow, the broker replaces the epoch with ever higher offsets, so
+/// that a snapshot of a running node falls behind too.
 struct BackupDirectories {
     private let ids: Set<Uuid>
     /// Whether the broker has no other directory.
@@ -36,7 +37,9 @@ struct BackupDirectories {
             guard !hasServed else { return false }
             guard stored.brokerEpoch != StoredEpoch.renewed else { return true }
             guard let service else { return false }
-            return stored.brokerEpoch < service.epoch
+            // The snapshots of a whole cluster are never of the same moment, and their restore counts its own loss.
+            let offset: Int64 = broker.losses.isRestored ? -1 : service.storedOffset
+            return stored.brokerEpoch < max(service.epoch, offset)
                 && stored.ids.contains(where: service.directories.contains)
         }
         ids = Set(backups.flatMap(\.ids))

@@ -11,7 +11,8 @@ extension Controller {
     /// Notes in which directories a broker's replicas are.
     ///
     /// A replica in a directory that does not work is not in sync. One in ``Bytes/Uuid/lostDirectory`` has no
-    /// records any more. The request may also report logs (``LogReport``).
+    /// records any more. The request may also report logs (``LogReport``), or the offset that the
+    /// directories have stored (``BackupDirectories``).
     ///
     /// - Throws: ``ClusterError/staleBrokerEpoch`` for an earlier incarnation of the broker, or an unknown one.
     package func assignReplicas(
@@ -21,6 +22,7 @@ extension Controller {
             if let error = draft.checkEpoch(of: request.brokerId, request.brokerEpoch) {
                 return .failure(error)
             }
+            draft.note(storedOffset: request.storedOffset, of: request.brokerId)
             return .success(draft.assign(request))
         }
         let response = try decision.value.get()
@@ -65,6 +67,14 @@ extension Draft {
         guard let broker = image.brokers[id], broker.epoch == epoch else { return false }
         return broker.directories.contains(where: directories.contains)
             && !broker.directories.allSatisfy(directories.contains)
+    }
+
+    /// Records the offset that all directories of a serving broker have stored.
+    fileprivate mutating func note(storedOffset: Int64, of id: Int32) {
+        guard image.clusterVersion >= 3, let broker = image.brokers[id], !broker.isFenced,
+            let service = image.lastServices[id], storedOffset > service.storedOffset
+        else { return }
+        change(broker) { $0.storedOffset = storedOffset }
     }
 
     fileprivate mutating func assign(

@@ -45,6 +45,28 @@ import Testing
         #expect(world.leaders("t") == [-1])
     }
 
+    @Test(arguments: [(2, 4, 2), (3, 4, -1), (3, 5, 2), (3, 6, 2)] as [(Int16, Int64, Int32)])
+    func `a snapshot from before the last stored offset is a backup, from level 3 on`(
+        level: Int16, stored: Int64, leader: Int32
+    ) throws {
+        let world = try world(level: level)
+        var request = AssignReplicasToDirsRequest()
+        request.brokerId = 2
+        request.brokerEpoch = try #require(world.epochs[2])
+        request.storedOffset = request.brokerEpoch + 5
+        _ = try world.controller.assignReplicas(request, now: world.now)
+        for isFenced in [false, true] {
+            _ = try world.beat(2, wantsFence: isFenced)
+            var snapshot = MetadataImage(clusterID: world.image.clusterID)
+            world.image.forEachRecord { _ = snapshot.apply($0) }
+            #expect(snapshot.lastServices == world.image.lastServices)
+        }
+        try world.restart(2, stored: request.brokerEpoch + stored)
+        try world.report(by: 2)
+        try world.awaitAnswers()
+        #expect(world.leaders("t") == [leader])
+    }
+
     @Test func `an incarnation that never served makes no directory a backup`() throws {
         let world = try world()
         let served = world.epochs[2]

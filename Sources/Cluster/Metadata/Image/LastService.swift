@@ -7,6 +7,8 @@ import KafkaMessages
 package struct LastService: Sendable, Equatable {
     package let epoch: Int64
     package let directories: [Uuid]
+    /// The offset that they have stored in the place of the epoch since; -1 for none.
+    package var storedOffset: Int64 = -1
 }
 
 extension MetadataImage {
@@ -19,8 +21,11 @@ extension MetadataImage {
                     epoch: record.servedEpoch, directories: record.servedDirs)
             }
             noteService(of: record.brokerId)
+            note(storedOffset: record.storedOffset, of: record.brokerId)
         case .unfenceBroker(let record): noteService(of: record.id)
-        case .brokerRegistrationChange(let record): noteService(of: record.brokerId)
+        case .brokerRegistrationChange(let record):
+            noteService(of: record.brokerId)
+            note(storedOffset: record.storedOffset, of: record.brokerId)
         default: break
         }
     }
@@ -29,15 +34,25 @@ extension MetadataImage {
         guard let broker = brokers[id], !broker.isFenced else { return }
         // Older builds and Apache Kafka store no epochs.
         let storesEpoch = broker.features.versions(of: SupportedFeature.clusterVersion).contains(1)
-        lastServices[id] =
-            storesEpoch ? LastService(epoch: broker.epoch, directories: broker.directories) : nil
+        var service: LastService = LastService(epoch: broker.epoch, directories: broker.directories)
+        if let before = lastServices[id], before.epoch == broker.epoch {
+            service.storedOffset = before.storedOffset
+        }
+        lastServices[id] = storesEpoch ? service : nil
+    }
+
+    private mutating func note(storedOffset: Int64, of id: Int32) {
+        if storedOffset >= 0 { lastServices[id]?.storedOffset = storedOffset }
     }
 
     /// Adds the last service to a registration in a snapshot, which omits the records that it was derived from.
     func withLastService(_ record: RegisterBrokerRecord) -> RegisterBrokerRecord {
-        guard clusterVersion >= 1, record.fenced, let service = lastServices[record.brokerId]
-        else { return record }
+        guard clusterVersion >= 1, let service = lastServices[record.brokerId] else {
+            return record
+        }
         var record = record
+        record.storedOffset = service.storedOffset
+        guard record.fenced else { return record }
         record.servedEpoch = service.epoch
         record.servedDirs = service.directories
         return record

@@ -13,6 +13,7 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
     package var brokerEpoch: Int64 = -1
     package var directories: [Directories] = []
     package var logs: [Logs] = []
+    package var storedOffset: Int64 = -1
 
     package init() {}
 
@@ -24,6 +25,7 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
         while let tag = reader.next(&tags) {
             switch tag {
             case 10020: logs = reader.structs(true, version)
+            case 10021: storedOffset = reader.int64()
             default: break
             }
         }
@@ -37,6 +39,11 @@ package struct AssignReplicasToDirsRequest: RequestMessage {
         if !logs.isEmpty {
             writer.begin(10020, &tags)
             writer.structs(logs, true, version)
+            writer.end(&tags)
+        }
+        if storedOffset != -1 {
+            writer.begin(10021, &tags)
+            writer.int64(storedOffset)
             writer.end(&tags)
         }
     }

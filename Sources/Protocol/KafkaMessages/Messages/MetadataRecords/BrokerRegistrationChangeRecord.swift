@@ -17,6 +17,7 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
     package var logDirs: [Uuid] = []
     /// In versions 3+.
     package var cordonedLogDirs: [Uuid]? = nil
+    package var storedOffset: Int64 = -1
 
     package init() {}
 
@@ -30,6 +31,7 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
             case 1 where version >= 1: inControlledShutdown = reader.int8()
             case 2 where version >= 2: logDirs = reader.uuids(true)
             case 3 where version >= 3: cordonedLogDirs = reader.optionalUuids(true, nullable: true)
+            case 10022: storedOffset = reader.int64()
             default: break
             }
         }
@@ -57,6 +59,11 @@ package struct BrokerRegistrationChangeRecord: TypedMessage {
         if version >= 3, cordonedLogDirs != nil {
             writer.begin(3, &tags)
             writer.optionalUuids(cordonedLogDirs, true, nullable: true)
+            writer.end(&tags)
+        }
+        if storedOffset != -1 {
+            writer.begin(10022, &tags)
+            writer.int64(storedOffset)
             writer.end(&tags)
         }
     }

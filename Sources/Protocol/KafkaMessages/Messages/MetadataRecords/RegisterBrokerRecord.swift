@@ -25,6 +25,7 @@ package struct RegisterBrokerRecord: TypedMessage {
     package var cordonedLogDirs: [Uuid]? = nil
     package var servedEpoch: Int64 = -1
     package var servedDirs: [Uuid] = []
+    package var storedOffset: Int64 = -1
 
     package init() {}
 
@@ -49,6 +50,7 @@ package struct RegisterBrokerRecord: TypedMessage {
             case 1 where version >= 4: cordonedLogDirs = reader.optionalUuids(true, nullable: true)
             case 10020: servedEpoch = reader.int64()
             case 10021: servedDirs = reader.uuids(true)
+            case 10022: storedOffset = reader.int64()
             default: break
             }
         }
@@ -87,6 +89,11 @@ package struct RegisterBrokerRecord: TypedMessage {
         if !servedDirs.isEmpty {
             writer.begin(10021, &tags)
             writer.uuids(servedDirs, true)
+            writer.end(&tags)
+        }
+        if storedOffset != -1 {
+            writer.begin(10022, &tags)
+            writer.int64(storedOffset)
             writer.end(&tags)
         }
     }
