@@ -8,18 +8,18 @@ import TLS
 import Telemetry
 
 /// Reports protections that stop working while the settings stay the same: certificates expire, identity providers have
-/// no keys, and ACLs lack an authorizer.
+/// no keys, and ACLs have no effect.
 final class SecurityWatch: Sendable {
     private struct State {
         var nextCheck = Instant(nanoseconds: 0)
         /// When the log next tells of certificates that expire soon.
         var nextWarning = Instant.now().advanced(byMilliseconds: SecurityWatch.dayMs)
-        var hasWarnedOfAcls = false
     }
 
     private let broker: LocalBroker
     private let certificates: [(listener: String, tls: ListenerTLS)]
     private let tokens: TokenVerifiers
+    private let acls: AclWatch
     private let log: Log
     private let state = Lock(State())
 
@@ -34,6 +34,7 @@ final class SecurityWatch: Sendable {
         self.broker = broker
         self.tokens = tokens
         self.log = log
+        acls = AclWatch(broker, log)
         // All addresses of the admin listener have the same certificate.
         let secure = admin.filter { $0.tls != nil }.prefix(1)
         certificates = (listeners + secure).compactMap { listener in
@@ -63,7 +64,7 @@ final class SecurityWatch: Sendable {
         guard isTime else { return }
         checkCertificates(now: now)
         checkKeys(now: now)
-        checkAcls()
+        acls.check()
     }
 
     private func checkCertificates(now: Instant) {
@@ -117,19 +118,6 @@ final class SecurityWatch: Sendable {
                 problem, about: "keys of \(listener)",
                 advice: "Check the identity provider, and sasl.oauthbearer.jwks.endpoint.url.")
         }
-    }
-
-    /// Logs one warning if the cluster has ACLs and this node has no authorizer.
-    ///
-    /// It raises no alert, because without an authorizer nobody can delete the ACLs.
-    private func checkAcls() {
-        guard broker.configuration.authorization == nil, !state.withLock({ $0.hasWarnedOfAcls }),
-            broker.image.acls.count > 0
-        else { return }
-        state.withLock { $0.hasWarnedOfAcls = true }
-        log.warning(
-            "the cluster has ACLs, but every client of this node may do everything: "
-                + "authorizer.class.name is not set")
     }
 
     private func report(_ problem: String?, about subject: String, advice: String) {

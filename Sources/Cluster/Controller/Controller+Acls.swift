@@ -5,7 +5,7 @@ package import Security
 package import Syscalls
 
 extension Controller {
-    /// Creates ACLs, each on its own; one that exists already is no error.
+    /// Creates ACLs, each on its own; one that exists already is no error, and is dormant no more.
     ///
     /// - Returns: for each ACL why it was not created, or nil.
     package func createAcls(
@@ -60,12 +60,14 @@ private let maxNamed = 10 * Draft.recordLimit
 extension Draft {
     fileprivate mutating func create(_ acl: Acl) throws(ClusterError) {
         try acl.check()
-        guard !image.acls.contains(acl) else { return }
+        let acl: Acl = acl.inCluster(knowingNetworks: image.knowsNetworks)
+        let known: (id: Uuid, acl: Acl)? = image.acls.matching(AclFilter(acl)).first
+        guard known == nil || known?.acl.isDormant == true && !acl.isDormant else { return }
         guard room > 0 else {
             throw .policyViolation("Excessively large number of changes per request.")
         }
-        try checkRoom(for: acl.byteCount, isNew: true)
-        add(.accessControlEntry(AccessControlEntryRecord(acl, id: newAclID())))
+        if known == nil { try checkRoom(for: acl.byteCount, isNew: true) }
+        add(.accessControlEntry(AccessControlEntryRecord(acl, id: known?.id ?? newAclID())))
     }
 
     private mutating func newAclID() -> Uuid {

@@ -13,6 +13,7 @@ extension KafkaClient {
         request.hostFilter = filter.host
         request.operation = filter.operation?.rawValue ?? any
         request.permissionType = filter.permission?.rawValue ?? any
+        request.includeDormancy = true
         let response = try retrying { () throws(ClientError) in
             let response = try ask(request)
             try check(response.errorCode, "ACLs", response.errorMessage)
@@ -20,9 +21,11 @@ extension KafkaClient {
         }
         return response.resources.flatMap { resource in
             resource.acls.compactMap { acl in
-                Acl(
+                var found: Acl? = Acl(
                     resource.resourceType, resource.resourceName, resource.patternType,
                     acl.principal, acl.host, acl.operation, acl.permissionType)
+                found?.isDormant = acl.isDormant
+                return found
             }
         }
     }
@@ -39,6 +42,7 @@ extension KafkaClient {
             creation.host = acl.host
             creation.operation = acl.operation.rawValue
             creation.permissionType = acl.permission.rawValue
+            creation.isDormant = acl.isDormant
             return creation
         }
         try retrying { () throws(ClientError) in

@@ -44,10 +44,15 @@ package struct Acl: Hashable, Sendable {
     package let pattern: ResourcePattern
     /// Such as `User:alice`; `User:*` stands for everybody.
     @ExactName package var principal: String
-    /// The address of the client; `*` stands for every address.
+    /// The address of the client, or its network (KIP-1276); `*` stands for every address.
     package let host: String
     package let operation: AclOperation
     package let permission: Permission
+    /// Whether its host is one that brokers may ignore, because older ones do; ACLs that differ only in this are equal.
+    ///
+    /// An ALLOW for a network stays so until it is added to a cluster whose brokers all know networks. It would
+    /// otherwise begin to grant at an upgrade, although nobody has ever seen it work.
+    package var isDormant: Bool = false
 
     /// The numbers are the protocol's.
     package enum Permission: Int8, CaseIterable, Sendable {
@@ -69,6 +74,22 @@ package struct Acl: Hashable, Sendable {
         self.host = host
         self.operation = operation
         self.permission = permission
+    }
+
+    /// Whether both say the same.
+    package static func == (one: Self, other: Self) -> Bool {
+        one.pattern == other.pattern && one._principal == other._principal
+            && one.host == other.host && one.operation == other.operation
+            && one.permission == other.permission
+    }
+
+    /// Hashes what `==` compares.
+    package func hash(into hasher: inout Hasher) {
+        hasher.combine(pattern)
+        hasher.combine(_principal)
+        hasher.combine(host)
+        hasher.combine(operation)
+        hasher.combine(permission)
     }
 
     /// Whether the ACL decides about an operation; resource, principal and host are compared elsewhere.

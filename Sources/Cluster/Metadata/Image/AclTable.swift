@@ -7,11 +7,17 @@ import Telemetry
 package struct AclSubject: Hashable, Sendable {
     /// Such as `User:alice`.
     @ExactName package var principal: String
-    package let address: IPAddress
+    /// Only the ACLs for all of it apply; with nil, only those for every host.
+    let network: IPNetwork?
 
     package init(_ principal: Principal, at address: IPAddress) {
+        self.init(principal, in: IPNetwork(address))
+    }
+
+    /// A principal anywhere in a network, or anywhere at all.
+    package init(_ principal: Principal, in network: IPNetwork?) {
         _principal = ExactName(principal.description)
-        self.address = address
+        self.network = network
     }
 }
 
@@ -48,23 +54,23 @@ package struct AclTable: Sendable {
         /// Addresses have several spellings, so they are compared as addresses.
         enum Origin {
             case anywhere
-            case address(IPAddress)
-            /// Text that is no address, and matches none.
+            case network(IPNetwork)
+            /// Text that is no address, or the host of a dormant ALLOW.
             case nowhere
         }
 
         init(_ id: Uuid, _ acl: Acl) {
             self.id = id
             self.acl = acl
+            let network: IPNetwork? = acl.isDormant ? nil : IPNetwork(acl.host)
             origin =
-                acl.host == Acl.everywhere
-                ? .anywhere : IPAddress(acl.host).map(Origin.address) ?? .nowhere
+                acl.host == Acl.everywhere ? .anywhere : network.map(Origin.network) ?? .nowhere
         }
 
-        func matches(_ address: IPAddress) -> Bool {
+        func matches(_ network: IPNetwork?) -> Bool {
             switch origin {
             case .anywhere: true
-            case .address(let own): own == address
+            case .network(let own): network.map(own.contains) ?? false
             case .nowhere: false
             }
         }
@@ -76,12 +82,6 @@ package struct AclTable: Sendable {
 
     /// The ACL of an identifier.
     package subscript(id: Uuid) -> Acl? { acls[id] }
-
-    /// Whether there is an ACL that says the same.
-    package func contains(_ acl: Acl) -> Bool {
-        places[Place(pattern: acl.pattern, principal: acl.principal)]?.contains { $0.acl == acl }
-            ?? false
-    }
 
     /// All ACLs, by identifier.
     var sorted: [(id: Uuid, acl: Acl)] {
@@ -201,7 +201,7 @@ extension AclTable {
     ) -> [Acl] {
         [subject.principal, Acl.everybody].flatMap { principal in
             (places[Place(pattern: pattern, principal: principal)] ?? [])
-                .filter { $0.matches(subject.address) && $0.acl.decides(about: operation) }
+                .filter { $0.matches(subject.network) && $0.acl.decides(about: operation) }
                 .map(\.acl)
         }
     }

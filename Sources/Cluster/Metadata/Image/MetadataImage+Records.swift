@@ -148,6 +148,7 @@ extension AccessControlEntryRecord {
         host = acl.host
         operation = acl.operation.rawValue
         permissionType = acl.permission.rawValue
+        grantsNetwork = acl.permission == .allow && acl.needsNetworks && !acl.isDormant
     }
 }
 
@@ -162,6 +163,7 @@ extension Acl {
         self.init(
             ResourcePattern(type, record.resourceName, kind), principal: record.principal,
             host: record.host, operation, permission)
+        isDormant = permission == .allow && needsNetworks && !record.grantsNetwork
     }
 }
 

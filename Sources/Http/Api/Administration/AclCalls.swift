@@ -26,7 +26,7 @@ enum AclCalls {
         filter.name = try call.name("name")
         filter.kind = .match
         filter.principal = try call.name("principal").map(Acl.principal(named:))
-        let acls = try call.client.acls(matching: filter)
+        let acls = try call.client.markingDormant(call.client.acls(matching: filter))
         try call.hold(rows: acls.count)
         return .array(acls.sorted(by: Acl.isListedBefore).map(\.json))
     }
@@ -40,7 +40,11 @@ enum AclCalls {
         let acls = try call.client.acls(matching: AclFilter())
         try call.hold(rows: acls.count)
         let settings = call.broker.configuration.authorization ?? AuthorizationConfiguration()
-        return UserRights(of: principal, by: call.broker.image.acls, settings).json(among: acls)
+        return try UserRights(of: principal, by: call.broker.image.acls, settings).json(among: acls)
+        {
+            try call.proceed()
+            try call.hold(rows: $0)
+        }
     }
 
     private static func add(_ call: ApiCall) throws -> JSON {
@@ -51,7 +55,7 @@ enum AclCalls {
             return acl
         }
         try call.client.createAcls(acls)
-        return .array(acls.map(\.json))
+        return .array(try call.client.markingDormant(acls).map(\.json))
     }
 
     private static func delete(_ call: ApiCall) throws -> JSON {
@@ -60,8 +64,10 @@ enum AclCalls {
     }
 
     private static func acl(_ item: BodyValue) throws -> Acl {
+        // An ACL can be sent as it was listed, with its warning.
         let item = try item.object([
             "resource_type", "name", "pattern_type", "principal", "host", "operation", "permission",
+            "warning",
         ])
         let type = try item["resource_type"].choice(of: ResourceType.allCases, \.description)
         let kind = try item["pattern_type"].given?.choice(of: ResourcePattern.Kind.allCases, \.name)

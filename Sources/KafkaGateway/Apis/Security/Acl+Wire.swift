@@ -13,6 +13,7 @@ extension Acl {
         self.init(
             ResourcePattern(type, wire.resourceName, kind), principal: wire.principal,
             host: wire.host, operation, permission)
+        isDormant = wire.isDormant
     }
 }
 

@@ -30,7 +30,7 @@ package enum DescribeAcls: Api {
         guard context.hasRoom(for: found.values.reduce(0) { $0 + $1.count }, each: 600) else {
             return .close
         }
-        response.resources = found.map { .init($0.key, $0.value) }
+        response.resources = found.map { .init($0.key, $0.value, for: request) }
             .sorted { $0.sortKey < $1.sortKey }
         return .reply(context.reply(response))
     }
@@ -38,7 +38,7 @@ package enum DescribeAcls: Api {
 
 extension DescribeAclsResponse.Resources {
     /// The ACLs of one pattern.
-    fileprivate init(_ pattern: ResourcePattern, _ found: [Acl]) {
+    fileprivate init(_ pattern: ResourcePattern, _ found: [Acl], for request: DescribeAclsRequest) {
         self.init()
         resourceType = pattern.type.rawValue
         resourceName = pattern.name
@@ -49,6 +49,7 @@ extension DescribeAclsResponse.Resources {
             entry.host = acl.host
             entry.operation = acl.operation.rawValue
             entry.permissionType = acl.permission.rawValue
+            entry.isDormant = request.includeDormancy && acl.isDormant
             return entry
         }
     }

@@ -1,4 +1,6 @@
+import ClusterMetadata
 package import Encoding
+package import KafkaClient
 package import Security
 
 extension Acl {
@@ -14,6 +16,11 @@ extension Acl {
         (pattern.type.rawValue, pattern.name, pattern.kind.rawValue, principal, operation.rawValue)
     }
 
+    /// Its warning, in whole sentences.
+    package var warningText: String? {
+        warning.map { "The ACL \(self) \($0.problem). \($0.advice)" }
+    }
+
     /// As commands and the HTTP API show it.
     package var json: JSON {
         .object([
@@ -22,7 +29,21 @@ extension Acl {
             ("principal", .string(principal)), ("host", .string(host)),
             ("operation", .string("\(operation)")),
             ("permission", .string(permission.name)),
-        ])
+        ]).with(warningText.map { [("warning", .string($0))] } ?? [])
+    }
+}
+
+extension KafkaClient {
+    /// Marks those of the cluster's ACLs as dormant that some of its brokers ignore.
+    package func markingDormant(_ acls: [Acl]) throws(ClientError) -> [Acl] {
+        guard acls.contains(where: \.needsNetworks) else { return acls }
+        let features: [ClusterFeature] = try features()
+        let knowsNetworks: Bool =
+            features.level(of: SupportedFeature.clusterVersion)
+            >= SupportedFeature.clusterVersionWithNetworks
+            || features.level(of: SupportedFeature.metadataVersion)
+                >= SupportedFeature.metadataVersionWithNetworks
+        return acls.map { $0.inCluster(knowingNetworks: knowsNetworks) }
     }
 }
 

@@ -45,7 +45,10 @@ extension ClusterOverview {
 
     /// Work in progress, and changes that would make a healthy cluster safer.
     package func suggestions(options: String = "") -> [ClusterProblem] {
-        let risks: [ClusterProblem] = alerts.flatMap(\.risks)
+        var seen: Set<String> = []
+        let risks: [ClusterProblem] = alerts.flatMap(\.risks).filter {
+            seen.insert($0.sentence).inserted
+        }
         return risks
             + outage(
                 of: moving, "moving to other brokers",

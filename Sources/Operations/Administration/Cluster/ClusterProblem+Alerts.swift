@@ -25,9 +25,12 @@ extension DescribeNodeResponse {
     /// The node's own suggestions: risks that do not keep it from working.
     var risks: [ClusterProblem] {
         suggestions.map {
-            ClusterProblem(
-                node: nodeId, sentence: "node \(nodeId): \($0.problem)", advice: $0.advice,
-                kind: $0.kind)
+            // Every node reports the ACLs of the cluster.
+            let isOwn: Bool = $0.kind != NodeAlert.Kind.ineffectiveAcl.rawValue
+            return ClusterProblem(
+                node: isOwn ? nodeId : nil,
+                sentence: (isOwn ? "node \(nodeId): " : "") + $0.problem,
+                advice: $0.advice, kind: $0.kind)
         }
     }
 

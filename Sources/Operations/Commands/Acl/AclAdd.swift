@@ -1,3 +1,4 @@
+import Administration
 internal import ArgumentParser
 internal import Encoding
 import KafkaClient
@@ -14,6 +15,7 @@ struct AclAdd: ParsableCommand {
               strom acl add --allow bob --consumer --topic orders --group billing
               strom acl add --allow carol --operation read --topic eu- --pattern prefixed
               strom acl add --deny '*' --deny-host 10.0.0.7 --topic orders
+              strom acl add --allow dave --allow-host 10.1.0.0/16 --topic orders
             """)
 
     @OptionGroup var entries: AclEntries
@@ -32,7 +34,10 @@ struct AclAdd: ParsableCommand {
 
     func run() throws {
         let acls = try entries.acls(for: resources)
-        try options.client().createAcls(acls)
-        try AclList.print(acls, asJSON: options.json)
+        let client: KafkaClient = try options.client()
+        try client.createAcls(acls)
+        let added: [Acl] = try client.markingDormant(acls)
+        try AclList.print(added, asJSON: options.json)
+        AclList.warn(of: added)
     }
 }

@@ -31,12 +31,14 @@ struct AclEntries: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Allow from this address only; can be repeated. (default: all)", valueName: "address"))
+            "Allow from this address or network only; can be repeated. (default: all)",
+            valueName: "address"))
     var allowHost: [String] = []
 
     @Option(
         help: ArgumentHelp(
-            "Deny from this address only; can be repeated. (default: all)", valueName: "address"))
+            "Deny from this address or network only; can be repeated. (default: all)",
+            valueName: "address"))
     var denyHost: [String] = []
 
     /// Whether a user is given.

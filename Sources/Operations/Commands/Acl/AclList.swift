@@ -30,8 +30,10 @@ struct AclList: ParsableCommand {
         var found: Set<Acl> = []
         for filter in filters { found.formUnion(try client.acls(matching: filter)) }
         let users = Set(principal.map { ExactName($0.text) })
-        let wanted = found.filter { users.isEmpty || users.contains(ExactName($0.principal)) }
-            .sorted(by: Acl.isListedBefore)
+        let wanted = try client.markingDormant(
+            found.filter { users.isEmpty || users.contains(ExactName($0.principal)) }
+                .sorted(by: Acl.isListedBefore))
+        defer { Self.warn(of: wanted) }
         guard KafkaOutput.isWanted, !options.json else {
             return try Self.print(wanted, asJSON: options.json)
         }
@@ -52,4 +54,8 @@ struct AclList: ParsableCommand {
         try Output.print(table.lines)
     }
 
+    /// Warns of each ACL that does not do what it says.
+    static func warn(of acls: [Acl]) {
+        for text in acls.compactMap(\.warningText) { Notice.print("warning: \(text)") }
+    }
 }

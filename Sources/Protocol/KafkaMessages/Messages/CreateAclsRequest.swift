@@ -34,6 +34,8 @@ package struct CreateAclsRequest: RequestMessage {
         package var host: String = ""
         package var operation: Int8 = 0
         package var permissionType: Int8 = 0
+        /// In versions 2+.
+        package var isDormant: Bool = false
 
         package init() {}
 
@@ -46,7 +48,15 @@ package struct CreateAclsRequest: RequestMessage {
             host = reader.string(flexible)
             operation = reader.int8()
             permissionType = reader.int8()
-            reader.skipTags(flexible)
+            if flexible {
+                var tags = reader.tags()
+                while let tag = reader.next(&tags) {
+                    switch tag {
+                    case 10000: isDormant = reader.bool()
+                    default: break
+                    }
+                }
+            }
         }
 
         @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -58,7 +68,14 @@ package struct CreateAclsRequest: RequestMessage {
             writer.string(host, flexible)
             writer.int8(operation)
             writer.int8(permissionType)
-            writer.noTags(flexible)
+            if flexible {
+                var tags = writer.tags()
+                if isDormant {
+                    writer.begin(10000, &tags)
+                    writer.bool(isDormant)
+                    writer.end(&tags)
+                }
+            }
         }
     }
 }

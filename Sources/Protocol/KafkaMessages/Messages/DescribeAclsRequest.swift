@@ -16,6 +16,8 @@ package struct DescribeAclsRequest: RequestMessage {
     package var hostFilter: String? = ""
     package var operation: Int8 = 0
     package var permissionType: Int8 = 0
+    /// In versions 2+.
+    package var includeDormancy: Bool = false
 
     package init() {}
 
@@ -28,7 +30,15 @@ package struct DescribeAclsRequest: RequestMessage {
         hostFilter = reader.optionalString(flexible, nullable: true)
         operation = reader.int8()
         permissionType = reader.int8()
-        reader.skipTags(flexible)
+        if flexible {
+            var tags = reader.tags()
+            while let tag = reader.next(&tags) {
+                switch tag {
+                case 10000: includeDormancy = reader.bool()
+                default: break
+                }
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -40,6 +50,13 @@ package struct DescribeAclsRequest: RequestMessage {
         writer.optionalString(hostFilter, flexible, nullable: true)
         writer.int8(operation)
         writer.int8(permissionType)
-        writer.noTags(flexible)
+        if flexible {
+            var tags = writer.tags()
+            if includeDormancy {
+                writer.begin(10000, &tags)
+                writer.bool(includeDormancy)
+                writer.end(&tags)
+            }
+        }
     }
 }

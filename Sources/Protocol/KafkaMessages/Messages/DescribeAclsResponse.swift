@@ -66,6 +66,8 @@ package struct DescribeAclsResponse: ResponseMessage {
             package var host: String = ""
             package var operation: Int8 = 0
             package var permissionType: Int8 = 0
+            /// In versions 2+.
+            package var isDormant: Bool = false
 
             package init() {}
 
@@ -75,7 +77,15 @@ package struct DescribeAclsResponse: ResponseMessage {
                 host = reader.string(flexible)
                 operation = reader.int8()
                 permissionType = reader.int8()
-                reader.skipTags(flexible)
+                if flexible {
+                    var tags = reader.tags()
+                    while let tag = reader.next(&tags) {
+                        switch tag {
+                        case 10000: isDormant = reader.bool()
+                        default: break
+                        }
+                    }
+                }
             }
 
             @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -84,7 +94,14 @@ package struct DescribeAclsResponse: ResponseMessage {
                 writer.string(host, flexible)
                 writer.int8(operation)
                 writer.int8(permissionType)
-                writer.noTags(flexible)
+                if flexible {
+                    var tags = writer.tags()
+                    if isDormant {
+                        writer.begin(10000, &tags)
+                        writer.bool(isDormant)
+                        writer.end(&tags)
+                    }
+                }
             }
         }
     }

@@ -118,6 +118,9 @@ package struct ClusterRestorer {
                         ConfigRecord(
                             .topic(SchemasTopic.name), name: "remote.storage.enable",
                             value: config.value)))
+            case .accessControlEntry(var entry) where !broker.image.knowsNetworks:
+                entry.grantsNetwork = false
+                records.append(.accessControlEntry(entry))
             default: records.append(record)
             }
         }

@@ -7,7 +7,7 @@ import Security
 /// Copies ACLs and quotas for `strom mirror`, and reports where the new cluster is less protected than the old one.
 ///
 /// Without this, mirrored data could become readable by users whom the old cluster keeps out. ACLs are only added:
-/// extra ones in the new cluster are reported, not deleted.
+/// extra ones in the new cluster are reported, not deleted. An ALLOW that is dormant in the old cluster is so in the new one.
 struct MirroredProtections {
     let source: KafkaClient
     let target: KafkaClient
@@ -120,7 +120,7 @@ struct MirroredProtections {
         let right = side == .old ? "DESCRIBE" : "ALTER"
         do {
             return try side.needing("\(right) on the cluster") { () throws(ClientError) in
-                try client.acls(matching: .init())
+                try client.markingDormant(client.acls(matching: .init()))
             }
         } catch {
             guard case .refused(.securityDisabled, _, _) = error else { throw error }

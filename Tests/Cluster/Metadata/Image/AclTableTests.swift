@@ -1,4 +1,5 @@
 import Bytes
+import KafkaMessages
 import Security
 import SimulationCore
 import Syscalls
@@ -44,6 +45,41 @@ import Testing
         #expect(ruling("10.0.0.2", "10.0.0.1") == .denied)
         #expect(ruling("0:0:0:0:0:0:0:1", "::1") == .allowed)
         #expect(ruling("example.org", "10.0.0.1") == .denied)
+    }
+
+    @Test func `an ACL for a network applies to its addresses, unless it is dormant`() throws {
+        let topic = ResourcePattern(.topic, "t")
+        var allow = Acl(topic, principal: "User:a", host: "10.0.0.0/8", .write)
+        let deny = Acl(topic, principal: "User:*", host: "10.1.0.0/16", .write, .deny)
+        func answers() -> [Bool] {
+            ["10.0.0.1", "10.1.0.1", "11.0.0.1"].flatMap { address in
+                let table = table([allow, deny])
+                return [
+                    table.ruling(on: .write, .topic, "t", for: subject(at: address)) == .allowed,
+                    table.allowsAny(.write, .topic, for: subject(at: address)),
+                ]
+            }
+        }
+        #expect(answers() == [true, true, false, false, false, false])
+        allow.isDormant = true
+        #expect(!answers().contains(true))
+    }
+
+    @Test(arguments: ["10.0.0.0/8", "::ffff:10.0.0.1", "fe80::1"])
+    func `an ALLOW of an older broker stays dormant through a snapshot, and a newer one awake`(
+        host: String
+    ) {
+        let acl = Acl(ResourcePattern(.topic, "t"), principal: "User:a", host: host, .read)
+        for isOld in [false, true] {
+            let id = Uuid(high: 1, low: 1)
+            var record = AccessControlEntryRecord(acl, id: id)
+            if isOld { record.grantsNetwork = false }
+            var image = MetadataImage(clusterID: "c")
+            var copy = image
+            image.apply(.accessControlEntry(record))
+            image.forEachRecord { copy.apply($0) }
+            #expect(copy.acls[id]?.isDormant == isOld)
+        }
     }
 
     @Test func `a resource without any ACL is open, whoever other resources are for`() throws {

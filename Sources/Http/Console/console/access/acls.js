@@ -50,7 +50,12 @@ export async function acls(view) {
             { title: "Operation", value: (a) => a.operation },
             { title: "Resource", value: (a) => a.resource_type },
             { title: "Name", value: (a) => a.name, cell: nameOf },
-            { title: "Host", value: (a) => a.host },
+            {
+                title: "Host",
+                value: (a) => a.host,
+                cell: (a) => [a.host, a.warning && h("div", {}, badge("warning", "warn"), " ", dim(a.warning))],
+                classes: "wrap",
+            },
             { title: "", cell: (a) => action("Delete", () => remove(view, a), "quiet.bad") },
         ], {
             tools: all && action("Add ACLs", () => addAcls(view), "primary"),

@@ -103,7 +103,7 @@ export function addAcls(view, user) {
             row(
                 choice("For", "purpose", PURPOSES),
                 field("Principal", "principal", { required: true, placeholder: "User:billing", value: user }),
-                field("From host", "host", { required: true, value: "*" }),
+                field("From host", "host", { required: true, value: "*", hint: "Or an address, or 10.0.0.0/8" }),
             ),
             fieldsOf(values),
         ],
@@ -128,8 +128,10 @@ export function addAcls(view, user) {
             const acls = grantsOf(values).flatMap(({ operations, ...pattern }) =>
                 operations.map((operation) => ({ ...pattern, operation, principal, host, permission }))
             );
-            await call("POST", "acls", { body: { acls } });
-            return `Added ${plural(acls.length, "ACL")}`;
+            /** @type {Api.Acl[]} */
+            const added = await call("POST", "acls", { body: { acls } });
+            const warning = added.find((acl) => acl.warning)?.warning;
+            return `Added ${plural(acls.length, "ACL")}${warning ? `. ${warning}` : ""}`;
         },
     });
 }

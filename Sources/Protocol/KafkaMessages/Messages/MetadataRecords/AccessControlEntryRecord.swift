@@ -16,6 +16,7 @@ package struct AccessControlEntryRecord: TypedMessage {
     package var host: String = ""
     package var operation: Int8 = 0
     package var permissionType: Int8 = 0
+    package var grantsNetwork: Bool = false
 
     package init() {}
 
@@ -28,7 +29,13 @@ package struct AccessControlEntryRecord: TypedMessage {
         host = reader.string(true)
         operation = reader.int8()
         permissionType = reader.int8()
-        reader.skipTags(true)
+        var tags = reader.tags()
+        while let tag = reader.next(&tags) {
+            switch tag {
+            case 10000: grantsNetwork = reader.bool()
+            default: break
+            }
+        }
     }
 
     @inline(never) package func encode(to writer: inout ByteWriter, version: Int16) {
@@ -40,6 +47,11 @@ package struct AccessControlEntryRecord: TypedMessage {
         writer.string(host, true)
         writer.int8(operation)
         writer.int8(permissionType)
-        writer.noTags(true)
+        var tags = writer.tags()
+        if grantsNetwork {
+            writer.begin(10000, &tags)
+            writer.bool(grantsNetwork)
+            writer.end(&tags)
+        }
     }
 }

@@ -1,0 +1,82 @@
+import ClusterBroker
+import ClusterMetadata
+import Configuration
+import Security
+import Syscalls
+import Telemetry
+
+/// Reports ACLs that protect or grant less than they say.
+final class AclWatch: Sendable {
+    private struct State {
+        var hasWarnedOfAuthorizer: Bool = false
+        /// What the alerts were made of.
+        var edition: AclTable.Edition?
+        var knowsNetworks: Bool = false
+    }
+
+    private let broker: LocalBroker
+    private let log: Log
+    private let state: Lock<State> = Lock(State())
+
+    /// So many ACLs get an alert of their own, and the others share one.
+    private static let maxNamed: Int = 10
+
+    init(_ broker: LocalBroker, _ log: Log) {
+        self.broker = broker
+        self.log = log
+    }
+
+    func check() {
+        let image: MetadataImage = broker.image
+        guard broker.configuration.authorization != nil else { return warnOfAuthorizer(in: image) }
+        let hasChanged: Bool = state.withLock { state in
+            defer {
+                state.edition = image.acls.edition
+                state.knowsNetworks = image.knowsNetworks
+            }
+            return state.edition !== image.acls.edition
+                || state.knowsNetworks != image.knowsNetworks
+        }
+        guard hasChanged else { return }
+        let alerts: [NodeAlert] = Self.alerts(in: image)
+        for old in broker.alerts.all(of: .ineffectiveAcl)
+        where !alerts.contains(where: { $0.subject == old.subject }) {
+            broker.alerts.clear(.ineffectiveAcl, subject: old.subject)
+        }
+        for alert in alerts where broker.alerts.raise(alert) {
+            log.warning("\(alert.problem). \(alert.advice)")
+        }
+    }
+
+    private static func alerts(in image: MetadataImage) -> [NodeAlert] {
+        let acls: [Acl] = image.acls.matching(AclFilter())
+            .map { $0.acl.inCluster(knowingNetworks: image.knowsNetworks) }
+            .filter { $0.warning != nil }.inOrder
+        let named: [NodeAlert] = acls.prefix(maxNamed).compactMap { acl in
+            acl.warning.map {
+                NodeAlert(
+                    .ineffectiveAcl, subject: "\(acl)", problem: "the ACL \(acl) \($0.problem)",
+                    advice: $0.advice)
+            }
+        }
+        guard acls.count > maxNamed else { return named }
+        return named + [
+            NodeAlert(
+                .ineffectiveAcl, subject: "others",
+                problem: "\(acls.count) ACLs in all do not do what they say",
+                advice: "`strom acl list` warns of each.")
+        ]
+    }
+
+    /// Logs one warning if the cluster has ACLs, which this node ignores.
+    ///
+    /// It raises no alert, because without an authorizer nobody can delete the ACLs.
+    private func warnOfAuthorizer(in image: MetadataImage) {
+        guard image.acls.count > 0,
+            !state.withLock({ exchange(&$0.hasWarnedOfAuthorizer, with: true) })
+        else { return }
+        log.warning(
+            "the cluster has ACLs, but every client of this node may do everything: "
+                + "authorizer.class.name is not set")
+    }
+}
