@@ -44,10 +44,14 @@ struct ClusterUpgrade: ParsableCommand {
     /// What changes: --feature may also lower a level, the others only raise them.
     static func steps(_ options: FeatureOptions, from features: [ClusterFeature]) -> [FeatureStep] {
         guard options.feature.isEmpty else {
-            // A script for an older version may ask for a lower strom.cluster.version. The current level includes it,
-            // so that step is skipped.
-            return FeatureStep.steps(to: options.feature, from: features).filter {
-                $0.feature != SupportedFeature.clusterVersion || $0.to < 1 || $0.to > $0.from
+            // A script for an older version may ask for that version's levels. The current ones include them, so
+            // these steps are skipped.
+            return FeatureStep.steps(to: options.feature, from: features).filter { step in
+                switch step.feature {
+                case SupportedFeature.clusterVersion: step.to < 1 || step.to > step.from
+                case SupportedFeature.metadataVersion: step.to != 29 || step.to > step.from
+                default: true
+                }
             }
         }
         let highest = features.filter(\.followsUpgrades).map {
