@@ -4,11 +4,13 @@ import contextlib
 import random
 import shutil
 import signal
+from pathlib import Path
 
 from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import strom
 from lib.lake import attached
+from lib.strom import ROOT
 from record_cases import create, register, write
 from row_cases import CHANGES, Topic, apply, read, tuples, updates
 from shells import failure
@@ -191,7 +193,7 @@ def test_7_exactly_once_survives_an_outage_beyond_the_timeout_and_rescaling(flin
     flink.kill()
     flink.cluster.nodes[1].restart(signal.SIGKILL)
     wait_for_timeout(api, 16000)
-    assert len(ids(state="Ongoing")) == 6 and not rows(flink, "once", "n")
+    assert [each["prepared"] for each in ids(state="Ongoing")] == [True] * 6 and not rows(flink, "once", "n")
     for parallelism in 1, 2:
         job = start(parallelism, saved)
         for _ in range(6):
@@ -216,6 +218,17 @@ def wait_for_timeout(api, milliseconds):
     producer.produce("once", "aborted")
     producer.flush()
     until(lambda: api.get("/transactions/clock")["state"] == "CompleteAbort", "the timeout", 120, 0.5)
+
+
+def test_9_the_definitions_that_released_jars_have_stored_give_the_same_table(flink):
+    """Each file has the strom.table.definition that the jar of its commit has stored for this statement."""
+    flink.sql("CREATE TABLE defined (n BIGINT COMMENT 'a number', seen TIMESTAMP(3), twice AS 2 * n, "
+              f"WATERMARK FOR seen AS seen - INTERVAL '5' SECOND) COMMENT 'numbers' WITH ({exactly_once('defined')})")
+    shown, paths = flink.sql("SHOW CREATE TABLE defined"), list(Path(ROOT, "Tests/Golden/definitions").iterdir())
+    assert paths
+    for path in paths:
+        flink.api.patch("/topics/defined/configs", {"configs": {"strom.table.definition": path.read_text().strip()}})
+        assert flink.sql("SHOW CREATE TABLE defined") == shown, path
 
 
 def test_9_another_catalog_finds_a_materialized_table_with_its_status(flink):

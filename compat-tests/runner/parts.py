@@ -116,6 +116,7 @@ PROCESSES = [
     Part("dump", "compat-tests/dump/run"),
     Part("values", f"compat-tests/fuzz/values --requests 5000 {SEED}"),
     Part("golden", "compat-tests/operator/golden && compat-tests/operator/golden-services"),
+    Part("golden-killed", "compat-tests/operator/golden-killed"),
     Part("golden-fields", f"{PYTHON} compat-tests/meaning/released"),
     Part("wake-ups", f"{UNDER} {WAKE_UPS} && {UNDER} compat-tests/cluster/run --only rolling,drained,deleted,overtaken"),
     Part("delayed-locks", f"{UNDER} --delays {WAKE_UPS} && {UNDER} --delays compat-tests/transactions/across"),
