@@ -2,6 +2,7 @@
 
 import os
 import platform
+from collections.abc import Iterable
 from enum import Enum
 from typing import NamedTuple
 
@@ -26,6 +27,12 @@ class Part(NamedTuple):
     needs: tuple[str, ...] = ("release", "install-clients")
     #: The time-out. It is only there to end a part that hangs.
     minutes: float = 30
+    #: Where a change makes `make check` run it.
+    folders: tuple[str, ...] = ()
+
+    def concerns(self, files: Iterable[str]) -> bool:
+        """Whether `make check` runs it after a change to these files."""
+        return not self.folders or any(file.startswith(f"{folder}/") for file in files for folder in self.folders)
 
 
 PYTHON = "compat-tests/.venv/bin/python3"
@@ -63,8 +70,6 @@ SWIFT = [
     Part("lake-delta", f"{PYTHON} compat-tests/lake/formats {SEED} deltalake duckdb", needs=("test-build", "install-clients")),
     Part("lake-columns", f"{PYTHON} compat-tests/lake/columns {SEED}", needs=("test-build", "install-clients")),
     Part("lake-iceberg", f"{PYTHON} compat-tests/lake/iceberg {SEED}", needs=("test-build", "install-clients")),
-    build("benchmark-build", "make bench-build"),
-    build("benchmark-tests", "make bench-test", "benchmark-build"),
 ]
 
 # Parts start in this order, so the longest come first.
@@ -77,7 +82,6 @@ PROCESSES = [
     Part("faults", f"compat-tests/faults/run {SEED}"),
     Part("diskless-faults", f"{PYTHON} compat-tests/diskless/faults {SEED}"),
     Part("diskless", f"{PYTHON} compat-tests/diskless/run"),
-    Part("diskless-compatible", f"{PYTHON} compat-tests/diskless/compatible 'conformance --case A-11,F-24,T-2' 'queues a_kill'"),
     Part("security", f"compat-tests/security/run --without {STALLED}"),
     Part("kerberos", f"{PYTHON} compat-tests/kerberos/run"),
     Part("telemetry", f"{PYTHON} compat-tests/telemetry/run"),
@@ -105,7 +109,6 @@ PROCESSES = [
     Part("meaning", f"{PYTHON} compat-tests/meaning/run {SEED}"),
     Part("lake-catalog", f"{PYTHON} compat-tests/lake/catalog"),
     Part("lake-outside", f"{PYTHON} compat-tests/lake/outside"),
-    Part("bank", f"compat-tests/transactions/bank --seconds 20 {SEED}"),
     Part("bank-of-three", f"compat-tests/transactions/bank --seconds 20 --brokers 3 {SEED}"),
     Part("million", "compat-tests/million/run --records ${RECORDS:-100000}"),
     Part("churn", f"compat-tests/groups/churn --seconds 10 {SEED}"),
@@ -118,24 +121,33 @@ PROCESSES = [
     Part("golden", "compat-tests/operator/golden && compat-tests/operator/golden-services"),
     Part("golden-killed", "compat-tests/operator/golden-killed"),
     Part("golden-fields", f"{PYTHON} compat-tests/meaning/released"),
-    Part("wake-ups", f"{UNDER} {WAKE_UPS} && {UNDER} compat-tests/cluster/run --only rolling,drained,deleted,overtaken"),
-    Part("delayed-locks", f"{UNDER} --delays {WAKE_UPS} && {UNDER} --delays compat-tests/transactions/across"),
     Part("transactions-across", "compat-tests/transactions/across"),
     Part("monitoring", f"{PYTHON} compat-tests/monitoring/run"),
-    Part("systems", f"{PYTHON} compat-tests/systems/run"),
     Part("runner", f"{PYTHON} -m unittest discover -s compat-tests/runner -t compat-tests"),
     Part("together", "compat-tests/groups/together"),
     Part("streams", "compat-tests/groups/streams"),
     Part("start", f"{PYTHON} compat-tests/start/run"),
     Part("libraries", f"{PYTHON} compat-tests/libraries/broken && {PYTHON} compat-tests/libraries/crashes"),
     Part("examples", "compat-tests/examples"),
+    Part("tutorials", f"{PYTHON} compat-tests/tutorials"),
     Part("control-groups", f"{PYTHON} compat-tests/memory/check-groups"),
     Part("memory", f"{PYTHON} compat-tests/memory/run", Kind.ALONE),
     Part("stalled-handshakes", f"compat-tests/security/run {STALLED}", Kind.ALONE),
     Part("fuzz", f"compat-tests/fuzz/run {SEED}", Kind.ALONE),
     Part("fuzz-secure", f"compat-tests/fuzz/run --secure --seconds 10 --connections 27 {SEED}", Kind.ALONE),
     Part("metrics", "compat-tests/metrics/run", Kind.ALONE),
-    Part("benchmark-tools", f"{PYTHON} benchmarks/check", Kind.ALONE, ("release", "install-clients", "benchmark-build")),
+]
+
+WAITING = ("Sources/Base/EventLoop", "Sources/Cluster/Replication", "Sources/KafkaGateway", "compat-tests/wake-ups")
+# These repeat other parts under other conditions, or test no feature of the broker. `make test` leaves them out.
+OCCASIONAL = [
+    Part("wake-ups", f"{UNDER} {WAKE_UPS} && {UNDER} compat-tests/cluster/run --only rolling,drained,deleted,overtaken", folders=WAITING),
+    Part("delayed-locks", f"{UNDER} --delays {WAKE_UPS} && {UNDER} --delays compat-tests/transactions/across", folders=WAITING),
+    Part("diskless-compatible", f"{PYTHON} compat-tests/diskless/compatible 'conformance --case A-11,F-24,T-2' 'queues a_kill'",
+         folders=("Sources/Services/Diskless", "Sources/Cluster/Replication/Diskless", "compat-tests/diskless")),
+    Part("bank", f"compat-tests/transactions/bank --seconds 20 {SEED}", folders=("Sources/Cluster/Transactions", "compat-tests/transactions")),
+    Part("systems", f"{PYTHON} compat-tests/systems/run", folders=("Sources/System", "scripts", "compat-tests/systems")),
+    Part("benchmarks", f"make bench-build bench-test && {PYTHON} benchmarks/check", Kind.ALONE, minutes=80, folders=("benchmarks",)),
 ]
 
 ONLY_LONG = [
@@ -179,6 +191,7 @@ CHECK = [
     Part("lint", "make lint CHANGED=yes", needs=("install-clients",)),
     build("changed-tests", f'names=$({AFFECTED}) && make unit TEST_TARGETS="$names"', kind=Kind.SHARED),
     Part("kcat", "compat-tests/run --client kcat", needs=("changed-tests", "install-clients")),
+    *(part._replace(needs=("changed-tests", "install-clients")) for part in OCCASIONAL),
 ]
 
 
@@ -197,10 +210,10 @@ class Suite(NamedTuple):
 
 
 SUITES = {
-    "compat": Suite(PROCESSES),
+    "compat": Suite(PROCESSES + OCCASIONAL),
     "check": Suite(CHECK, ".build-test/debug/strom"),
     "test": Suite(SWIFT + PROCESSES),
-    "long": Suite([isolated(part) for part in SWIFT + PROCESSES] + ONLY_LONG, is_long=True),
+    "long": Suite([isolated(part) for part in SWIFT + PROCESSES + OCCASIONAL] + ONLY_LONG, is_long=True),
 }
 
 

@@ -90,6 +90,14 @@ class ScheduleTests(unittest.TestCase):
         self.assertFalse(outcomes["helm"].result.is_failure)
         self.assertRegex(table(list(outcomes.values()), 1), r"(?s)helm +skipped.*parts: 0 passed, 0 failed, 1 skipped$")
 
+    def test_a_check_runs_an_occasional_part_only_after_a_change_to_its_folders(self) -> None:
+        def chosen(file: str) -> set[str]:
+            return {part.name for part in SUITES["check"].parts if part.concerns([file])}
+
+        self.assertIn("lint", chosen("README.md"))
+        self.assertEqual(chosen("Sources/Cluster/Transactions/Transaction.swift") - chosen("README.md"), {"bank"})
+        self.assertEqual(chosen("benchmarks.md"), chosen("README.md"))
+
     def test_parts_need_only_earlier_parts_of_their_suite(self) -> None:
         for name in ("check", "test", "long"):
             earlier: set[str] = set()
