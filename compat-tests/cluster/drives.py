@@ -247,7 +247,8 @@ def removed(_: int) -> None:
     with three_nodes() as (first, _second, third):
         name = topic(first, ALL)
         until(lambda: name in Path(third.data, "replication-offset-checkpoint").read_text(), "a round of upkeep")
-        shutil.rmtree(third.data)
+        # The node makes and renames files meanwhile.
+        until(lambda: shutil.rmtree(third.data, ignore_errors=True) or not Path(third.data).exists(), "the removal")
         assert third.process.wait(30) == 1 and third.says("was removed")
         await_state(first, name, 1, [1, 2])
 
