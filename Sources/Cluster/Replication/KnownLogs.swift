@@ -15,6 +15,8 @@ package struct KnownLogs: Sendable {
     private var highWatermarks: OffsetCheckpoint
     private var logStarts: OffsetCheckpoint
     private var cleaned: OffsetCheckpoint
+    /// The start offsets of an emptied directory, which only the folders that were moved out of it may take.
+    private var formerStarts: OffsetCheckpoint?
 
     /// Reads the checkpoints; one with bad content counts as absent.
     ///
@@ -24,6 +26,7 @@ package struct KnownLogs: Sendable {
         self.isClean = isClean
         let names = try disk.list("").map(\.name)
         if !names.contains(where: { TopicPartition(directoryName: $0) != nil }) {
+            formerStarts = try .load(.logStart, from: disk)
             try Self.removeCheckpoints(among: names, from: disk)
         }
         recoveryPoints = try .load(.recoveryPoint, from: disk) ?? OffsetCheckpoint()
@@ -74,7 +77,8 @@ package struct KnownLogs: Sendable {
         of partition: TopicPartition, from other: KnownLogs, trustsEnd: Bool
     ) {
         logStarts.offsets[partition] =
-            other.logStarts.offsets[partition] ?? logStarts.offsets[partition]
+            (other.formerStarts ?? other.logStarts).offsets[partition]
+            ?? logStarts.offsets[partition]
         guard trustsEnd else { return }
         recoveryPoints.offsets[partition] = other.recoveryPoints.offsets[partition]
         highWatermarks.offsets[partition] = other.highWatermarks.offsets[partition]

@@ -123,11 +123,11 @@ import Testing
         world.broker.others = []
         world.broker.unusable = ["/second"]
         try world.crash(.kill)
-        try world.broker.restart()
+        try world.broker.begin(clean: world.broker.broker.stop())
         #expect(try !world.broker.replica("t").status.isOnline)
         world.broker.others = returns ? [World.environment(world.second)] : []
         world.broker.unusable = []
-        try world.broker.restart()
+        try world.broker.begin(clean: world.broker.broker.stop())
         #expect(try values(world) == (returns ? all : ["a", "b"]))
         #expect(losses(world) == (returns ? 0 : 1))
     }
