@@ -81,10 +81,11 @@ extension Draft {
     private mutating func finishMigration(_ members: Set<Int32>?) throws(ClusterError) {
         guard image.isMigrating else { return }
         let name = SupportedFeature.clusterVersion
-        let newest = FeatureUpdate(name, to: SupportedFeature.newestClusterVersion, .upgrade)
         // Some nodes may run an older version of Strom.
-        let update =
-            unableNode(for: newest, members) == nil ? newest : FeatureUpdate(name, to: 1, .upgrade)
+        let level: Int16? = (1...SupportedFeature.newestClusterVersion).last {
+            unableNode(for: FeatureUpdate(name, to: $0, .upgrade), members) == nil
+        }
+        let update: FeatureUpdate = FeatureUpdate(name, to: level ?? 1, .upgrade)
         if let complaint = unableNode(for: update, members) {
             throw .invalidUpdateVersion("The migration needs Strom on all nodes. \(complaint)")
         }

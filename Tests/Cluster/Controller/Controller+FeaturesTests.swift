@@ -106,7 +106,7 @@ import Testing
     {
         #expect(
             try finalizedByStart(in: older(brokers: [1])) == [
-                "group.version": 1, "transaction.version": 2,
+                "metadata.version": 30, "group.version": 1, "transaction.version": 2,
                 "eligible.leader.replicas.version": 1, "strom.cluster.version": 3,
                 "share.version": 1, "streams.version": 1,
             ])
@@ -119,7 +119,7 @@ import Testing
         #expect(try finalizedByStart(in: image)["strom.cluster.version"] == 3)
     }
 
-    @Test(arguments: [1, 2] as [Int16])
+    @Test(arguments: [1, 2, 3] as [Int16])
     func `a migration ends at the highest level that all nodes have`(highest: Int16) throws {
         var image = older(brokers: [])
         let broker = BrokerImage(
@@ -178,7 +178,7 @@ import Testing
         var image = MetadataImage(clusterID: "")
         for record in quorum.records.withLock({ $0 }) { image.apply(record) }
         #expect(image.features["metadata.version"] == 25)
-        #expect(image.clusterVersion == (upgrades ? 2 : 0))
+        #expect(image.clusterVersion == (upgrades ? 3 : 0))
     }
 
     @Test func `an older controller that has left does not keep the cluster from a level`() throws {
