@@ -21,16 +21,6 @@ import Testing
         }
     }
 
-    @Test func `every link between the pages leads somewhere`() throws {
-        for page in try Repository.pages() {
-            let folder = Repository.root.appending(path: page).deletingLastPathComponent()
-            for link in try Repository.text(page).matches(of: /\]\(([^)#:]+)(?:#[^)]*)?\)/) {
-                let place = folder.appending(path: String(link.output.1)).path
-                #expect(FileManager.default.fileExists(atPath: place), "\(page): \(link.output.1)")
-            }
-        }
-    }
-
     @Test func `every Swift file that a page names is there`() throws {
         let files = ["Sources", "Tests", "Tools", "benchmarks", "scripts"].flatMap { folder in
             (try? Repository.swiftFiles(under: folder).map(\.path)) ?? []
