@@ -48,6 +48,8 @@ final class World {
         in directory: String, _ configuration: inout BrokerConfiguration
     ) throws -> LocalBroker {
         configuration.dataDirectories = [directory]
+        // As on a machine with 8 GiB. This broker knows of no memory, and would refuse thousands of groups.
+        configuration.memory.maxStateBytes = 1 << 30
         return try LocalBroker.start(
             BrokerEnvironment(
                 disk: PosixDisk(root: directory), clusterID: "4L6g3nShT-eMCtK--X86sw",
