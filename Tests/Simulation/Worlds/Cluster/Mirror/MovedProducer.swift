@@ -33,6 +33,9 @@ final class MovedProducer: @unchecked Sendable {
     private var isSending: Bool = false
     private var isStopping: Bool = false
 
+    /// Refusals by a topic that is still closed, and by a broker whose clock was set back while the batch was under way.
+    private static let passing: [ErrorCode] = [.policyViolation, .invalidTimestamp]
+
     init(
         _ name: String, isTransactional: Bool, to partition: Int32, of topic: SharedTopic,
         coordinators: SharedTopic, checkers: RecordCheckers, on stage: ClusterStage
@@ -83,7 +86,7 @@ final class MovedProducer: @unchecked Sendable {
                 committed[key] = answer.baseOffset
                 recordCount += 1
                 isSending = false
-            } else if let code = answer?.error, !code.isRetriable, code != .policyViolation {
+            } else if let code = answer?.error, !code.isRetriable, !Self.passing.contains(code) {
                 checkers.report("MI1", "\(key) is refused with \(code)")
             }
             proceed()
