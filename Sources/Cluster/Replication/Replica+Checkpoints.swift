@@ -1,4 +1,3 @@
-import Configuration
 package import KafkaProtocol
 package import LogEngine
 import Syscalls
@@ -21,7 +20,8 @@ extension Replica {
     @discardableResult
     package func checkpoint() -> CheckpointRow? {
         let (checkpoint, sync) = state.withLock { state in
-            let checkpoint = state.isOnline && state.wal == nil ? state.log?.takeCheckpoint() : nil
+            let checkpoint =
+                state.isOnline && state.backing.keepsLog ? state.log?.takeCheckpoint() : nil
             state.isBeingWritten = checkpoint != nil
             return (checkpoint, state.takeSyncRequest())
         }
@@ -63,7 +63,7 @@ extension Replica.State {
     /// for a torn tail, and truncate everything after it (ST9).
     func checkpointRow(of partition: TopicPartition) -> Replica.CheckpointRow? {
         if case .deleted = service { return nil }
-        guard !configuration.isDiskless else { return nil }
+        guard backing.keepsLog else { return nil }
         if let unopened {
             return .init(
                 partition: partition, recoveryPoint: unopened.recoveryPoint,

@@ -14,7 +14,7 @@ extension Replica {
     package func deleteRecords(before offset: Offset?) throws(ReplicaError) -> Offset {
         let (start, loops) = try state.withLock { state throws(ReplicaError) in
             try state.checkLeading()
-            try state.checkWal(isOfClient: false)
+            try state.checkWritable(by: .coordinator)
             try state.raiseStart(to: offset ?? state.highWatermark)
             return (state.startOffset, state.takeWatchers())
         }
@@ -68,7 +68,7 @@ extension Replica {
 
     /// Takes the replica out of service for ever: its topic was deleted.
     package func endService() {
-        if configuration.isDiskless { resign() }
+        endCommits()
         let loops = state.withLock { state in
             state.service = .deleted
             state.log?.abandon()
@@ -104,21 +104,12 @@ extension Replica.State {
     /// Deletes the records before an offset, also those that only the object store has.
     mutating func deleteRecords(before offset: Offset, of log: PartitionLog) throws(ReplicaError) {
         tier?.deletedBefore = offset
-        // The tier must get every segment of a diskless log, because only it remembers the log's end and producers.
-        guard !configuration.isDiskless else { return }
         do throws(LogError) {
-            try log.raiseStart(to: min(offset, log.endOffset))
+            try dropRecords(before: offset, of: log)
         } catch {
             note(error)
             throw .log(error)
         }
-    }
-
-    fileprivate func isStartDurable(at offset: Offset) -> Bool {
-        if let wal {
-            return offset <= startOffset && min(offset, recordedStart) <= wal.confirmed.start
-        }
-        return durableStart >= offset && inSync.haveDeleted(before: offset)
     }
 
     fileprivate mutating func raiseStart(to goal: Offset) throws(ReplicaError) {

@@ -26,7 +26,7 @@ extension Replica {
     /// Nil while the log is out of service.
     package func stableRecords(since anchor: ReaderPosition) -> StableRecords? {
         state.withLock { state in
-            guard state.isOnline, state.wal == nil || state.isLeading else { return nil }
+            guard state.isOnline, state.knowsPartition else { return nil }
             let committed = state.highWatermark
             var isLeading = false
             if case .leading(_, let start) = state.role { isLeading = committed >= start }

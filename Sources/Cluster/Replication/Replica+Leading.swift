@@ -16,10 +16,8 @@ package struct AppendedBatch: Sendable, Equatable {
     /// The time of the append, where the topic stamps records with it.
     package let logAppendTime: Timestamp?
     package let logStartOffset: Offset
-    /// Whether acks=all may be answered as soon as it is written: the topic does not wait for disks.
-    package let isCommittedOnceWritten: Bool
-    /// Whether acks=1 must wait for the commit too, because the leader's disk is only a cache.
-    package var isOnlyCached: Bool = false
+    /// Whether its producer is answered only when the high watermark has passed it.
+    package let mustAwaitCommit: Bool
 }
 
 /// The leader's append path.
@@ -137,7 +135,7 @@ extension Replica.State {
         transaction: TransactionalAppend?, mayHold: Bool = false, admitsUnknown: Bool = true
     ) throws(ReplicaError) -> AppendedBatch {
         try checkLeading()
-        if configuration.isDiskless { try checkWal(isOfClient: origin == .client) }
+        try checkWritable(by: origin)
         if configuration.isMirror { return try leadMirror(origin) }
         if origin == .client { try checkOpen(isTransactional: header.isTransactional) }
         guard requiredAcks != -1 || inSync.members.count >= minInsyncReplicas else {
@@ -162,9 +160,7 @@ extension Replica.State {
             return AppendedBatch(
                 baseOffset: appended.baseOffset, end: appended.end, leaderEpoch: leaderEpoch,
                 logAppendTime: appended.logAppendTime, logStartOffset: startOffset,
-                isCommittedOnceWritten: configuration.durability == .async && inSync.isAlone
-                    && inSync.members.count >= minInsyncReplicas && !configuration.isDiskless,
-                isOnlyCached: configuration.isDiskless)
+                mustAwaitCommit: mustAwaitCommit(acks: requiredAcks))
         } catch {
             note(error)
             throw .log(error)

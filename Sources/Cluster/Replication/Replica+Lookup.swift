@@ -81,14 +81,14 @@ extension Replica {
 
     /// See ``LogEngine/LogView/census(of:stopsAtRecord:)``; nil if the range cannot be read, or not yet.
     ///
-    /// Only a diskless partition looks in the tier, which soon has all its records, and only up to the first record.
+    /// Only a replica that ``evictsEarly`` looks in the tier, and only up to the first record.
     package func census(of range: Range<Offset>, stopsAtRecord: Bool) -> RecordCensus? {
         let (view, start) = state.withLock { ($0.log?.view(), $0.startOfOwnRecords) }
         guard let view else { return nil }
         var next: Offset = range.lowerBound
         var timeMs: Int64?
         while timeMs == nil, next < min(start ?? view.startOffset, range.upperBound) {
-            guard configuration.isDiskless, next < range.lowerBound.advanced(by: 16),
+            guard evictsEarly, next < range.lowerBound.advanced(by: 16),
                 let header = header(at: next)
             else { return nil }
             if header.isControl || header.recordCount == 0 {

@@ -41,7 +41,7 @@ extension Replica {
                 return EpochBeginning(
                     loops: isChanged ? loops + state.takeFollowerWatchers() : loops)
             }
-            let mustReplay: Bool = image.diskless != nil && image.leaderEpoch.rawValue > 0
+            let mustReplay: Bool = state.backing.mustReplay(before: image.leaderEpoch)
             return state.begin(image.leaderEpoch, under: mustReplay ? -1 : image.leader, on: broker)
         }
         return carryOut(beginning)
@@ -146,11 +146,11 @@ extension Replica {
     package func applyRetention(now: Timestamp) -> Bool {
         assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         let ground = state.withLock { state in
-            state.isOnline && state.hasPast && (state.wal == nil || state.isLeading)
+            state.isOnline && state.hasPast && state.knowsPartition
                 ? state.log.map {
                     (
                         $0.view(), $0.configuration.retentionMs,
-                        max(state.replacedEnd, state.wal?.evictable.now ?? .zero),
+                        max(state.replacedEnd, state.backing.evictableEnd),
                         state.deletableEnd
                     )
                 }
@@ -201,8 +201,7 @@ extension Replica {
     package func close() -> Bool {
         assert(state.withLock { $0.missesNoTask }, "periodic tasks miss a replica")
         return state.withLock { state in
-            // The next start discards the cache of a diskless partition.
-            guard !state.configuration.isDiskless else {
+            guard state.backing.keepsLog else {
                 state.log?.abandon()
                 return true
             }

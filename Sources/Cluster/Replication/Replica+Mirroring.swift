@@ -90,7 +90,7 @@ extension Replica.State {
         guard origin == .coordinator else { throw .policyViolation }
         return AppendedBatch(
             baseOffset: highWatermark, end: highWatermark, leaderEpoch: leaderEpoch,
-            logAppendTime: nil, logStartOffset: startOffset, isCommittedOnceWritten: false)
+            logAppendTime: nil, logStartOffset: startOffset, mustAwaitCommit: true)
     }
 
     fileprivate mutating func append(
@@ -99,7 +99,7 @@ extension Replica.State {
     ) throws(ReplicaError) {
         guard configuration.isMirror else { throw .policyViolation }
         try checkOpen(isTransactional: false)
-        try checkWal(isOfClient: true)
+        try checkWritable(by: .client)
         guard inSync.members.count >= minInsyncReplicas else { throw .notEnoughReplicas }
         guard let log else { throw .log(.outOfService) }
         usage.begin()
@@ -151,8 +151,6 @@ extension Replica.State {
         appended.records += Int64(header.recordCount)
         appended.bytes += Int64(header.byteCount)
         // The other cluster has deleted what lies before.
-        guard isFirst else { return }
-        try log.raiseStart(to: header.baseOffset)
-        if configuration.isDiskless { recordedStart = header.baseOffset }
+        if isFirst { try beginCopy(at: header.baseOffset, in: log) }
     }
 }

@@ -13,9 +13,7 @@ extension Replica {
         files: OpenFiles, syncs: SyncQueue, history: LogHistory, startIfEmpty: Offset = .zero,
         now: Timestamp
     ) {
-        var state = State(
-            configuration: configuration, highWatermark: .zero, syncedEnd: .zero,
-            durableStart: .zero)
+        var state = State(configuration)
         state.cleanedTo = history.cleanedTo
         state.files = files
         state.recordedStart = history.logStart
@@ -34,9 +32,7 @@ extension Replica {
         unopened partition: TopicPartition, of topicID: Uuid, configuration: TopicConfiguration,
         files: OpenFiles? = nil, syncs: SyncQueue, because error: LogError
     ) {
-        var state = State(
-            service: Service(after: error), configuration: configuration, highWatermark: .zero,
-            syncedEnd: .zero, durableStart: .zero)
+        var state = State(configuration, service: Service(after: error))
         if case .interrupted = state.service {
             state.files = files
             state.unopened = LogHistory.none
@@ -49,9 +45,7 @@ extension Replica {
         of log: sending PartitionLog, topicID: Uuid, partition: TopicPartition,
         configuration: TopicConfiguration, syncs: SyncQueue, highWatermark: Offset
     ) {
-        var state = State(
-            configuration: configuration, highWatermark: .zero, syncedEnd: .zero,
-            durableStart: .zero)
+        var state = State(configuration)
         state.take(log, highWatermark: highWatermark)
         self.init(topicID: topicID, partition: partition, syncs: syncs, state: state)
     }

@@ -23,9 +23,8 @@ extension Replica {
         case .now: syncs.add(self, wakes: wakes)
         case .idle(let milliseconds): syncs.add(self, afterMs: milliseconds)
         case .upload(let byteCount):
-            let (observer, next) = state.withLock { ($0.wal?.observer, $0.takeDiskRequest()) }
-            observer?.replicaChanged(self, byteCount: byteCount)
-            request(next, wakes: wakes)
+            requestUpload(byteCount: byteCount)
+            request(state.withLock { $0.takeDiskRequest() }, wakes: wakes)
         }
     }
 
@@ -42,19 +41,11 @@ extension Replica.State {
     /// The longest time for which an `async` topic delays a sync, counted from the next round of periodic tasks.
     private static var maxSyncDelayMs: Int64 { 1000 }
 
-    /// Decides what must happen to make the log's changes durable; nil if that was already requested.
-    mutating func takeSyncRequest() -> LogSyncRequest? {
-        if configuration.isDiskless, let count = takeWalGrowth() {
-            return .upload(byteCount: count)
-        }
-        return takeDiskRequest()
-    }
-
     /// Decides how soon the log must be synced; nil if it is clean or the sync was already requested.
     ///
     /// If acknowledgements wait for the disk, the sync is immediate. Otherwise Kafka's `flush.messages` and `flush.ms`
     /// decide, with a delay of at most a second: continuous syncing would cost a core while nobody waits for it.
-    fileprivate mutating func takeDiskRequest() -> LogSyncRequest? {
+    mutating func takeDiskRequest() -> LogSyncRequest? {
         guard let log, log.isDirty, syncRequest != .now else { return nil }
         let unsynced = Int64(syncedEnd.distance(to: log.endOffset))
         if configuration.durability == .sync || durableGoal != nil

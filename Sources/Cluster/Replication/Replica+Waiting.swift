@@ -120,9 +120,7 @@ extension Replica {
             guard state.highWatermark < batch.end || state.durableEnd < batch.end else {
                 return .durable
             }
-            if state.wal == nil {
-                state.durableGoal = min(state.durableGoal ?? batch.end, batch.end)
-            }
+            state.hurry(to: batch.end)
             if let mailbox { state.watch(mailbox) }
             return .underWay
         }

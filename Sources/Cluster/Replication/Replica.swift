@@ -14,6 +14,7 @@ package import Syscalls
 /// Any event loop may call it, and one lock guards its state. Waiting loops and the sync threads are notified only
 /// after that lock is released.
 ///
+/// - `Backing`: whether disks or a write-ahead log make its records durable, and all that depends on that
 /// - `Replica+Opening`: its log is found on the disk
 /// - `Replica+Reopening`: its log is opened again after a shortage
 /// - `Replica+Leading`: appends of producers and coordinators, the high watermark
@@ -27,7 +28,12 @@ package import Syscalls
 /// - `Replica+Maintenance`: changes of role and configuration, retention
 /// - `Replica+Checkpoints`: what the next start is told of the log
 /// - `Replica+Compaction`: rounds of compaction, whose swaps take the lock
-/// - `Replica+Lake`: where retention and compaction wait for the topic's table
+/// - `Replica+Purges`: tombstones and markers that compaction removes while a copy lacks them
+/// - `Replica+Holds`, `Replica+FutureTimes`: what keeps retention and compaction waiting
+/// - `Replica+Continuity`, `Replica+Index`: what tables and indexes must know of the log's past
+/// - `Replica+Transactions`: the producers that the log knows
+/// - `Replica+Repair`: damaged batches that another broker has whole
+/// - `Replica+Quorum`: the metadata log, where Raft decides what is committed
 /// - `Replica+Mirroring`: copies of another cluster's batches, and the first own batch after them
 /// - `Replica+Moving`: another data directory
 /// - `Replica+Deletion`: deletion of records, and of the topic
@@ -56,21 +62,20 @@ package final class Replica: Sendable {
         var unopened: LogHistory?
         /// The partition's part in the object store; nil where it has none.
         var tier: ReplicaTier? { didSet { if tier?.log == nil { usage.begin() } } }
-        /// Nil unless the partition is diskless.
-        var wal: ReplicaWal?
         /// Records before it were deleted, as the checkpoint says or clients have asked for since.
         var recordedStart = Offset.zero
         /// The position of the last hold on records; nil before the first.
         var heldPosition: (any HeldPosition)?
         /// A reader still needs the tombstones from this offset on.
         var heldTombstones: Offset = Offset(rawValue: .max)
-        package var service = Service.online { didSet { usage.noteFault() } }
+        package var service: Service { didSet { usage.noteFault() } }
         /// A checkpoint is writing to the log's directory, without the lock.
         package var isBeingWritten = false
         var role = Role.following(leader: -1, epoch: .none)
         /// The last epoch that this broker has led to its end, and what it had committed by then.
         var lastLed: EpochEnd?
         var configuration: TopicConfiguration
+        let backing: Backing
         /// Who must have a record before it is committed; nobody for the metadata log, where Raft decides.
         package var inSync = InSyncSet()
         /// With fewer members in sync acks=all is rejected, and nothing is committed.
@@ -94,9 +99,9 @@ package final class Replica: Sendable {
         /// Whether the disk is too full to hold records for a reader.
         var isShortOfRoom: Bool = false
         /// What consumers see ends here; it never goes back in an epoch.
-        var highWatermark: Offset
+        var highWatermark: Offset = .zero
         /// All before it is on this broker's disk.
-        var syncedEnd: Offset
+        var syncedEnd: Offset = .zero
         /// How much readers were given: what a fetch that waits for more looks at.
         var progress = ReplicaProgress()
         /// Somebody waits for it to get so far, and not only for the high watermark.
@@ -104,7 +109,7 @@ package final class Replica: Sendable {
         /// What the queue of syncs was asked for and has not taken up.
         var syncRequest: LogSyncRequest?
         /// The start that the checkpoint on the disk has: what was deleted before it stays deleted.
-        var durableStart: Offset
+        var durableStart: Offset = .zero
         /// The log as it was opened; one that is still so has nothing to write when it is closed.
         var opened = Extent()
         /// See ``AbandonedHistory``.
@@ -135,6 +140,12 @@ package final class Replica: Sendable {
         var usage = ReplicaUsage()
         /// Learns of every sync.
         weak var observer: (any ReplicaObserver)?
+
+        init(_ configuration: TopicConfiguration, service: Service = .online) {
+            self.configuration = configuration
+            self.service = service
+            backing = Backing(configuration)
+        }
     }
 
     /// What an operator should know of a replica.
@@ -274,7 +285,7 @@ extension Replica.State {
     var startOffset: Offset {
         guard let log else { return unopened?.logStart ?? .zero }
         let start: Offset = tier?.startOffset(before: log.startOffset) ?? log.startOffset
-        return configuration.isDiskless ? max(start, recordedStart) : start
+        return max(start, hiddenEnd)
     }
 
     /// The end of what may be told of: the log's own, but for what it holds.
@@ -303,14 +314,6 @@ extension Replica.State {
     var lastStableOffset: Offset {
         log?.lastStableOffset(highWatermark: highWatermark) ?? highWatermark
     }
-
-    /// The end of what this broker may count as replicated to itself.
-    var acknowledgedEnd: Offset {
-        configuration.durability == .sync || configuration.isDiskless ? durableEnd : endOffset
-    }
-
-    /// The records before this offset survive the end of this process.
-    var durableEnd: Offset { configuration.isDiskless ? wal?.confirmed.end ?? .zero : syncedEnd }
 
     /// Moves the high watermark to what all brokers of the in-sync set have.
     ///
@@ -366,8 +369,7 @@ extension Replica.State {
 
     /// Refuses where the log cannot be used.
     func checkService() throws(ReplicaError) {
-        // A diskless replica that does not lead knows nothing, and its end does not mean that of its topic.
-        if configuration.isDiskless, !isLeading { throw .notLeader(leader: -1, epoch: leaderEpoch) }
+        guard knowsPartition else { throw .notLeader(leader: -1, epoch: leaderEpoch) }
         switch service {
         case .online: return
         case .failed(let error), .interrupted(let error): throw .log(error)

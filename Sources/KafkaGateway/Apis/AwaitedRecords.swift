@@ -23,7 +23,7 @@ struct AwaitedRecords<Response: ResponseMessage>: Waiting {
     var isAwaitedAtStop: Bool { true }
 
     /// One request for each upload would be too few for asynchronous commits, and for the transactions of a broker.
-    var allowsPipelining: Bool { goals.first?.replica.configuration.isDiskless == true }
+    var allowsPipelining: Bool { goals.first?.replica.commitsSlowly == true }
 
     /// Answers at once where everything is committed, else waits for it, as long as
     /// `offsets.commit.timeout.ms` lets it.

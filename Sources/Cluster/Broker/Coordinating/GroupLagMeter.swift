@@ -80,7 +80,7 @@ package final class GroupLagMeter: Sendable {
             let next = max(Offset(rawValue: position.committed.offset), status.startOffset)
             let records = max(0, status.highWatermark.rawValue - next.rawValue)
             let time = records > 0 ? times.time(at: next, of: replica, knowing: known) : nil
-            let awaitsTier: Bool = time == nil && records > 0 && replica.configuration.isDiskless
+            let awaitsTier: Bool = time == nil && records > 0 && replica.evictsEarly
             return GroupLag(
                 group: position.group, partition: position.partition, records: records,
                 milliseconds: time.map { max(0, now.rawValue - $0.rawValue) }

@@ -102,3 +102,20 @@ package final class DisklessImage: Sendable, Equatable {
 extension TopicImage {
     package var isDiskless: Bool { partitions.first?.diskless != nil }
 }
+
+extension PartitionImage {
+    /// Whether a new leader serves as soon as it has the image, without a replay.
+    package var leadsAtOnce: Bool { diskless == nil }
+
+    /// The partition with the handover of a diskless leader written as a reassignment, for tools that wait for its end.
+    package var showingHandover: PartitionImage {
+        guard let successor = diskless?.successor, successor >= 0, successor != leader else {
+            return self
+        }
+        var shown: PartitionImage = self
+        shown.replicas = [successor, leader]
+        shown.adding = [successor]
+        shown.removing = [leader]
+        return shown
+    }
+}

@@ -11,10 +11,15 @@ extension Replica {
     /// Connects the replica to the writer, and returns false if it was connected before.
     package func attachWal(_ observer: any WalObserver) -> Bool {
         state.withLock { state in
-            guard state.wal == nil else { return false }
-            state.wal = ReplicaWal(observer)
+            guard let wal = state.wal, wal.observer == nil else { return false }
+            wal.observer = observer
             return true
         }
+    }
+
+    /// Tells the writer of new bytes; call this after releasing the replica's lock.
+    func requestUpload(byteCount: Int) {
+        state.withLock { $0.wal?.observer }?.replicaChanged(self, byteCount: byteCount)
     }
 
     /// The log and the offset before which clients have deleted its records; nil unless the replica leads.
@@ -79,18 +84,15 @@ extension Replica {
 }
 
 extension Replica.State {
-    var walPosition: WalPosition { WalPosition(start: recordedStart, end: log?.endOffset ?? .zero) }
+    /// For this folder; all other code asks ``Backing``.
+    var wal: ReplicaWal? { if case .wal(let wal) = backing { wal } else { nil } }
 
-    /// Refuses a write during a handover, and that of a client while too much waits for the store.
-    func checkWal(isOfClient: Bool) throws(ReplicaError) {
-        guard let wal else { return }
-        guard !wal.isDraining else { throw .notLeader(leader: -1, epoch: leaderEpoch) }
-        if isOfClient, wal.observer.isFull { throw .notEnoughReplicas }
-    }
+    var walPosition: WalPosition { WalPosition(start: recordedStart, end: log?.endOffset ?? .zero) }
 
     /// Returns the number of bytes of which the writer has not been told; nil if there is nothing to tell.
     func takeWalGrowth() -> Int? {
-        guard isLeading, let wal, let log, wal.reported != (log.writtenByteCount, recordedStart)
+        guard isLeading, let wal, wal.observer != nil, let log,
+            wal.reported != (log.writtenByteCount, recordedStart)
         else { return nil }
         defer { wal.reported = (log.writtenByteCount, recordedStart) }
         // A move to another directory begins the count anew.

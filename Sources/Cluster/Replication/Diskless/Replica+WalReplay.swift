@@ -1,4 +1,3 @@
-import Configuration
 package import KafkaProtocol
 package import LogEngine
 package import Syscalls
@@ -6,9 +5,7 @@ package import Syscalls
 /// How a diskless replica gets the records of earlier leaders; it serves nobody until the end.
 extension Replica {
     /// Whether the replica is diskless, and does not lead yet or any more.
-    package var awaitsReplay: Bool {
-        state.withLock { $0.configuration.isDiskless && !$0.isLeading }
-    }
+    package var awaitsReplay: Bool { state.withLock { !$0.knowsPartition } }
 
     /// Makes the log empty at the end of the tier, with the producers that the tier knows; it waits for the disk.
     package func beginReplay(at end: Offset, producers: ProducerStates?, now: Timestamp)

@@ -31,7 +31,8 @@ package protocol WalObserver: AnyObject, Sendable {
 ///
 /// The replica's lock guards it.
 final class ReplicaWal {
-    let observer: any WalObserver
+    /// Nil until the replica is connected to the writer.
+    var observer: (any WalObserver)?
     /// What the object store has for sure.
     var confirmed: WalPosition = WalPosition()
     /// The log's count of written bytes and its start, when the observer was last told.
@@ -42,6 +43,4 @@ final class ReplicaWal {
     var evictable: (now: Offset, next: Offset) = (.zero, .zero)
     /// The batches of the tier, which were downloaded for a coordinator, and the offset behind them.
     var preloaded: (slices: [FileSlice], end: Offset) = ([], .zero)
-
-    init(_ observer: any WalObserver) { self.observer = observer }
 }

@@ -136,8 +136,6 @@ extension Replica.State {
     ///
     /// Local copies of what the store has compacted are not served, because the tombstone of a value there may be gone.
     var startOfOwnRecords: Offset? {
-        log.map {
-            max($0.startOffset, replacedEnd, configuration.isDiskless ? recordedStart : .zero)
-        }
+        log.map { max($0.startOffset, replacedEnd, hiddenEnd) }
     }
 }

@@ -51,7 +51,7 @@ extension Replica {
                 return nil
             }
             var view = TierView(
-                isOnline: state.isOnline && (state.wal == nil || state.isLeading),
+                isOnline: state.isOnline && state.knowsPartition,
                 isLeading: state.isLeading,
                 leaderEpoch: state.leaderEpoch, configuration: state.configuration, log: state.log,
                 startOffset: state.startOffset, copyLimit: state.copyLimit,

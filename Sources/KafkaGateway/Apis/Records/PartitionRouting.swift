@@ -79,7 +79,7 @@ extension RequestContext {
         let successor = broker.replica(of: topic.id, partition)?.successor
         if let successor, successor.epoch > image.leaderEpoch { return successor }
         // During a replay, a hint at this very broker would make clients retry without a pause.
-        guard image.diskless == nil || image.leader != broker.nodeID || error == .fencedLeaderEpoch
+        guard image.leadsAtOnce || image.leader != broker.nodeID || error == .fencedLeaderEpoch
         else { return nil }
         return (image.leader, image.leaderEpoch)
     }

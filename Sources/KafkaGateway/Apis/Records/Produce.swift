@@ -364,9 +364,7 @@ extension Produce.Pending {
         entry.baseOffset = batch.baseOffset.rawValue
         entry.logAppendTimeMs = batch.logAppendTime?.rawValue ?? -1
         entry.logStartOffset = batch.logStartOffset.rawValue
-        guard acks == -1 ? !batch.isCommittedOnceWritten : acks == 1 && batch.isOnlyCached else {
-            return
-        }
+        guard batch.mustAwaitCommit else { return }
         goals.append(
             Goal(replica: replica, batch: batch, topic: place.topic, partition: place.partition))
     }

@@ -50,17 +50,3 @@ package enum ListPartitionReassignments: Api {
 extension TopicImage {
     fileprivate var partitionIndexes: [Int32] { partitions.indices.map(Int32.init) }
 }
-
-extension PartitionImage {
-    /// The partition with the handover of a diskless leader written as a reassignment, for tools that wait for its end.
-    fileprivate var showingHandover: PartitionImage {
-        guard let successor = diskless?.successor, successor >= 0, successor != leader else {
-            return self
-        }
-        var shown: PartitionImage = self
-        shown.replicas = [successor, leader]
-        shown.adding = [successor]
-        shown.removing = [leader]
-        return shown
-    }
-}
