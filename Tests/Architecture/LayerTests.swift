@@ -45,6 +45,16 @@ import Testing
                 == ["Sources/Base/Scheduling/ThreadGroup.swift"])
     }
 
+    @Test(arguments: ["Cluster/Replication", "Cluster/Controller", "KafkaGateway"])
+    func `only a backing asks whether a partition is diskless`(folder: String) throws {
+        let asking = try Repository.swiftFiles(under: "Sources/\(folder)").filter { file in
+            !file.path.contains("/Diskless/") && !file.path.hasSuffix("Backing.swift")
+                && ["isDiskless", ".diskless ", ".diskless?", ".wal ", ".wal?", "let wal"]
+                    .contains { file.text.contains($0) }
+        }
+        #expect(asking.map(\.path) == [])
+    }
+
     /// The release build leaves out `hypotf`, which would need glibc 2.35.
     @Test func `no code calls hypot`() throws {
         let files = try Repository.swiftFiles(under: "Sources")

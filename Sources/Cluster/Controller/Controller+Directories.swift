@@ -115,7 +115,7 @@ extension Draft {
         guard before.directory(on: broker) != directory else { return .none }
         var wanted = before.with(directory, on: broker)
         var old = before
-        if before.diskless != nil {
+        if !before.backing.needsDirectories {
             // The directory is only a cache, so its loss changes nothing else.
         } else if directory == .lostDirectory {
             wanted = wanted.withoutRecords(of: broker)

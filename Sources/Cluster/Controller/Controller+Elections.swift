@@ -72,7 +72,7 @@ extension Draft {
             election.prefersFirst = kind == .preferred
             election.allowsUnclean = { kind == .unclean }
             let key = PartitionKey(topic: topic.id, partition: name.partition.rawValue)
-            guard partition.diskless == nil else {
+            guard partition.backing.hasElections else {
                 try elect(kind, diskless: key, election)
                 return nil
             }

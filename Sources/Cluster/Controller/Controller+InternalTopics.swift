@@ -26,7 +26,8 @@ extension Controller {
 extension Draft {
     /// - Returns: whether the topic lacked replicas.
     fileprivate mutating func replicate(_ name: String, times wanted: Int) -> Bool {
-        guard let topic = image.topics[name], !topic.isDiskless else { return false }
+        guard let topic = image.topics[name], topic.backing.replicationFactor(for: wanted) == wanted
+        else { return false }
         let brokers = image.brokers.values.filter { $0.isUsable && image.takesReplicas($0.id) }
         let settings = TopicConfigurations(image, on: configuration.nodeID, given: configuration)
         let replication = InternalReplication(

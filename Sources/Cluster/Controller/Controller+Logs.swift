@@ -103,7 +103,7 @@ extension Draft {
     /// - Returns: whether the epoch was raised.
     fileprivate mutating func raiseEpoch(toward log: LogReport, of leader: Int32) -> Bool {
         guard room > 0, let partition = image.partition(log.partition), partition.leader == leader,
-            partition.leaderEpoch <= log.lastEpoch, partition.diskless == nil
+            partition.leaderEpoch <= log.lastEpoch, partition.backing.hasElections
         else { return false }
         guard log.lastEpoch.rawValue - partition.leaderEpoch.rawValue < Self.recordLimit else {
             replace(log.partition, with: partition, in: log.lastEpoch)

@@ -40,15 +40,11 @@ extension Controller {
 }
 
 extension Draft {
-    /// Begins a move, or cancels the one that runs.
-    mutating func make(
-        _ move: Controller.Move, _ allowsReplicationFactorChange: Bool
+    /// Begins to move the replicas of a partition, or cancels the move that runs.
+    mutating func moveReplicas(
+        _ move: Controller.Move, _ topic: TopicImage, _ partition: PartitionImage,
+        _ allowsReplicationFactorChange: Bool
     ) throws(ClusterError) {
-        let (topic, partition) = try find(move.partition)
-        guard partition.diskless == nil else {
-            let key = PartitionKey(topic: topic.id, partition: move.partition.partition.rawValue)
-            return try reassign(diskless: key, partition, to: move.replicas)
-        }
         guard let target = move.replicas else {
             return try cancel(move.partition, topic, partition)
         }

@@ -46,8 +46,7 @@ extension Draft {
         }
         var next = before
         next.tier = TierPointer(pointer)
-        // The write-ahead logs no longer have what the tier has had once.
-        if before.diskless != nil, next.tier?.endOffset ?? .zero < before.tier?.endOffset ?? .zero {
+        guard before.allowsTier(toEndAt: next.tier?.endOffset ?? .zero) else {
             return .invalidRequest
         }
         do throws(ClusterError) {
@@ -62,7 +61,7 @@ extension Draft {
     func checkTiering(_ values: [String: String], of topic: String) throws(SettingError) {
         guard TopicName.isInternal(topic),
             TopicConfiguration(overrides: values).remoteStorageEnable,
-            !TopicSettings.isDiskless(values)
+            !PartitionBacking(values).loadsFromTier
         else { return }
         throw .conflict(["remote.storage.enable"], "the internal topic \(topic) cannot be tiered")
     }

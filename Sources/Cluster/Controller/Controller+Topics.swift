@@ -109,10 +109,10 @@ extension Draft {
     fileprivate mutating func create(_ topic: NewTopic) throws(ClusterError) -> CreatedTopic {
         try checkName(topic.name)
         let overrides = try checkedTopicConfigs(topic.configs, of: topic.name)
-        let isDiskless: Bool = TopicSettings.isDiskless(overrides)
+        let backing: PartitionBacking = PartitionBacking(overrides)
         let replicas =
             topic.assignments.isEmpty
-            ? try place(topic, isDiskless: isDiskless) : try assigned(topic)
+            ? try place(topic, with: backing) : try assigned(topic)
         guard 1 + replicas.count + overrides.count <= room else {
             throw .policyViolation("Excessively large number of partitions per request.")
         }
@@ -130,7 +130,8 @@ extension Draft {
         addPartitions(on: replicas, areChosen: !topic.assignments.isEmpty, to: id)
         return CreatedTopic(
             id: id, partitionCount: Int32(replicas.count),
-            replicationFactor: isDiskless ? 1 : Int16(replicas[0].count), overrides: overrides)
+            replicationFactor: Int16(backing.replicationFactor(for: replicas[0].count)),
+            overrides: overrides)
     }
 
     private func checkName(_ name: String) throws(ClusterError) {
@@ -147,7 +148,8 @@ extension Draft {
     }
 
     /// Spreads the partitions over the brokers that take part, as many as asked for.
-    private mutating func place(_ topic: NewTopic, isDiskless: Bool) throws(ClusterError)
+    private mutating func place(_ topic: NewTopic, with backing: PartitionBacking)
+        throws(ClusterError)
         -> [[Int32]]
     {
         guard topic.replicationFactor == -1 || topic.replicationFactor > 0 else {
@@ -168,7 +170,7 @@ extension Draft {
         guard partitions <= Self.recordLimit else {
             throw .policyViolation("Excessively large number of partitions per request.")
         }
-        return try place(partitions, factor: isDiskless ? 1 : factor)
+        return try place(partitions, factor: backing.replicationFactor(for: factor))
     }
 
     private func assigned(_ topic: NewTopic) throws(ClusterError) -> [[Int32]] {
@@ -243,19 +245,7 @@ extension Draft {
         }
     }
 
-    /// Adds partitions behind the topic's last one; `areChosen` is whether the client has named their replicas.
-    mutating func addPartitions(on replicas: [[Int32]], areChosen: Bool, to id: Uuid) {
-        guard let topic = image.topics[id] else { return }
-        guard !TopicSettings.isDiskless(image.overrides(of: .topic(topic.name))) else {
-            return addDisklessPartitions(on: replicas, areChosen: areChosen, to: topic)
-        }
-        for (number, brokers) in replicas.enumerated() {
-            addPartition(Int32(topic.partitions.count + number), of: id, on: brokers)
-        }
-    }
-
-    /// Adds a partition that its first live replica leads.
-    private mutating func addPartition(_ index: Int32, of topic: Uuid, on brokers: [Int32]) {
+    mutating func addPartition(_ index: Int32, of topic: Uuid, on brokers: [Int32]) {
         let live = brokers.filter(isLive)
         let partition = PartitionImage(
             replicas: brokers, isr: live, leader: live.first ?? -1,

@@ -171,7 +171,8 @@ extension Draft {
         _ elections: (TopicImage) -> LeaderElection, reserving reserved: Int = 0,
         _ change: (PartitionKey, PartitionImage, LeaderElection) -> PartitionImage?
     ) -> Bool {
-        for topic in image.topics.all.sorted(by: { $0.id < $1.id }) where !topic.isDiskless {
+        for topic in image.topics.all.sorted(by: { $0.id < $1.id }) where topic.backing.hasElections
+        {
             let election = elections(topic)
             for (index, partition) in topic.partitions.enumerated() {
                 let key = PartitionKey(topic: topic.id, partition: Int32(index))

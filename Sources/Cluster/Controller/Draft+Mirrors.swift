@@ -30,9 +30,7 @@ extension Draft {
             let key: PartitionKey = PartitionKey(topic: topic.id, partition: Int32(index))
             var opened: PartitionImage = partition
             opened.openedEpoch = partition.nextLeaderEpoch
-            if partition.hasLeader {
-                opened.diskless = partition.diskless?.handingOver(to: partition.nextHost)
-            }
+            opened.requestNewEpoch()
             change(key, to: opened)
         }
     }

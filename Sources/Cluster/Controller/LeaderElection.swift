@@ -36,8 +36,7 @@ struct LeaderElection {
     ///
     /// Its leader is -1 where nobody can lead.
     func result(of wanted: PartitionImage, from before: PartitionImage) -> PartitionImage {
-        // No election may end the epoch of a diskless leader; see `Draft+Wals.swift`.
-        guard wanted.diskless == nil else { return wanted }
+        guard wanted.backing.hasElections else { return wanted }
         var next = Reassignment(underWayIn: wanted)?.completed(in: wanted) ?? wanted
         next.eligibleLeaderReplicas = eligibleLeaders(of: next, from: before)
         if let leader = cleanLeader(of: next) {

@@ -18,11 +18,8 @@ enum PartitionInvariants {
         guard isSameLeader || after.leaderEpoch > before.leaderEpoch else {
             return "the leader epoch does not rise"
         }
-        if let state = before.diskless, before.hasLeader, !isSameLeader {
-            let span: WalSpan? = after.diskless?.spans.last
-            guard span?.wal == state.wal, span?.epoch == before.leaderEpoch else {
-                return "the epoch of a diskless leader ends without a span"
-            }
+        guard isSameLeader || before.isRemembered(in: after) else {
+            return "the epoch of a diskless leader ends without a span"
         }
         guard let flaw = flaw(of: after, keepsEligibleLeaders) else { return nil }
         return Self.flaw(of: before, keepsEligibleLeaders) == nil ? flaw : nil
