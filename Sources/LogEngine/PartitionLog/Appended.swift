@@ -31,6 +31,14 @@ package enum AppendOrigin: Equatable, Sendable {
     case coordinator
 }
 
+/// What becomes of a client's batch whose producer the log does not know.
+package enum UnknownProducers: Sendable {
+    /// It may begin with any sequence (I-4).
+    case admit
+    /// It is refused, so that the caller can look for earlier batches that the log has not seen.
+    case refuse
+}
+
 /// The input of recovery: what the checkpoints say about a log before it is opened.
 package struct RecoveryPlan: Equatable, Sendable {
     /// Whether the broker shut down cleanly, so that the segments need not be scanned.

@@ -6,8 +6,7 @@ extension PartitionLog {
     /// Appends the batch that lies in `frame` at `range`, which the caller has validated.
     ///
     /// Its base offset and leader epoch are patched in place, and with LogAppendTime its timestamps.
-    /// The bytes are in the page cache on return, unless they are held (``writeHeld()``) or deferred;
-    /// ``takeSyncWork()`` tells what makes them durable.
+    /// ``takeSyncWork()`` tells what makes it durable.
     ///
     /// - Parameters:
     ///   - frame: the bytes that hold it.
@@ -18,28 +17,27 @@ extension PartitionLog {
     ///   - origin: who appends.
     ///   - transaction: how a batch of a transaction is sent, or a marker; nil is the older way, with
     ///     the transaction open.
-    ///   - mayHold: whether the caller calls ``writeHeld()`` before anybody is told of the batch.
-    ///   - mayDefer: whether the producer is told only when the batch is committed.
-    ///   - admitsUnknown: whether a client may write whose producer the log does not know.
+    ///   - policy: how long the bytes may stay in memory.
+    ///   - unknown: what to do if the log does not know the producer.
     /// - Returns: where the batch lies, or where it lay already.
     /// - Throws: ``LogError``. But for an error that ``LogError/isFinal`` the log is as it was.
     package func append(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         leaderEpoch: LeaderEpoch, now: Timestamp, origin: AppendOrigin = .client,
-        transaction: TransactionalAppend? = nil, mayHold: Bool = false, mayDefer: Bool = false,
+        transaction: TransactionalAppend? = nil, policy: WritePolicy = .immediate,
         admitsUnknown: Bool = true
     ) throws(LogError) -> Appended {
         try checkInService()
         if held.refusal != nil { try writeHeld() }
         let marker = header.isControl ? TransactionMarker(of: frame.bytes.extracting(range)) : nil
         if let earlier = try earlier(header, marker, origin: origin, transaction, admitsUnknown) {
-            if !mayDefer, link.segment != nil { try flush() }
+            if !policy.mayDefer, link.segment != nil { try flush() }
             return earlier
         }
         var placed = try place(header, in: range.count, leaderEpoch: leaderEpoch, now: now)
         try makeRoom(for: placed, byteCount: range.count, now: now)
         patch(&frame, batchAt: range.lowerBound, &placed)
-        try write(frame.bytes.extracting(range), mayHold: mayHold, mayDefer: mayDefer)
+        try write(frame.bytes.extracting(range), policy)
         note(placed, marker, byteCount: range.count, now: now)
         return Appended(baseOffset: placed.baseOffset, end: endOffset, logAppendTime: stamp(now))
     }
@@ -117,12 +115,12 @@ extension PartitionLog {
     /// cut off again (ST4).
     ///
     /// The segment is looked at where it stands: a copy of it would hold all that it refers to.
-    func write(_ bytes: RawSpan, mayHold: Bool, mayDefer: Bool) throws(LogError) {
+    func write(_ bytes: RawSpan, _ policy: WritePolicy) throws(LogError) {
         guard let size = active?.size else {
             preconditionFailure("there is no segment to write to")
         }
-        if mayDefer, deferWrite(of: bytes, at: size) { return }
-        if mayHold, try hold(bytes, at: size) { return }
+        if policy.mayDefer, deferWrite(of: bytes, at: size) { return }
+        if policy.mayHold, try hold(bytes, at: size) { return }
         try writeHeld()
         let file = try activeFile()
         reserve(bytes.byteCount, of: file)

@@ -24,7 +24,7 @@ extension PartitionLog {
         let marker = header.isControl ? TransactionMarker(of: batch) : nil
         try makeRoom(for: header, byteCount: batch.byteCount, now: now)
         if header.baseOffset > endOffset, !isEmpty { try noteGap() }
-        try write(batch, mayHold: false, mayDefer: false)
+        try write(batch, .immediate)
         note(header, marker, byteCount: batch.byteCount, now: now)
     }
 
@@ -78,7 +78,7 @@ extension PartitionLog {
     }
 
     private func append(run: RawSpan, now: Timestamp) throws(LogError) {
-        try write(run, mayHold: false, mayDefer: true)
+        try write(run, .deferred)
         var position = 0
         while position < run.byteCount, let header = RecordBatchHeader(run, at: position) {
             let marker = header.isControl ? TransactionMarker(of: run.extracting(position...)) : nil

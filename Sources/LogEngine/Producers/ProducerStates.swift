@@ -38,14 +38,12 @@ package struct ProducerStates: Equatable, Sendable {
     // MARK: Appending
 
     /// Whether a client's batch may be written; one without a producer always may.
-    ///
-    /// With `admitsUnknown` a producer that is not known may begin with any sequence (I-4).
     package func admit(
         _ header: RecordBatchHeader, admitsUnknown: Bool = true
     ) throws(ProducerStateError) -> Admission {
         guard header.hasProducerID else { return .new }
         guard let state = producers[header.producerID] else {
-            guard admitsUnknown else { throw .unknownProducer(header.producerID) }
+            guard unknown == .admit else { throw .unknownProducer(header.producerID) }
             return .new
         }
         try checkEpoch(of: header)
