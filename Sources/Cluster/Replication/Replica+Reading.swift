@@ -147,7 +147,7 @@ extension Replica {
         var divergingEpoch: EpochEnd?
         var purge: PurgeMark
         /// All that a follower lacks, if the log knows without a search where that lies.
-        var tail: FileSlice?
+        var newest: FileSlice?
         /// Nil where there is nothing to search for.
         var view: LogView?
         /// Where the offset is to be read, if it lies before the log.
@@ -181,7 +181,7 @@ extension ReadResult {
         }
         let end = request.end(readSnapshot)
         awaitsSync = request.awaitsSync(at: offset, readSnapshot)
-        slice = readSnapshot.tail
+        slice = readSnapshot.newest
         guard offset < end, let view = readSnapshot.view else { return }
         let found = try view.slice(
             from: offset, upTo: end, maxBytes: request.maxBytes,
@@ -230,15 +230,15 @@ extension Replica.State {
         if request.allowsFollower { try checkService() } else { try checkLeading() }
         try check(request.currentLeaderEpoch)
         let isCopied = request.replicaID >= 0
-        let tail = isCopied ? log?.tail(from: offset, maxBytes: request.maxBytes) : nil
-        let needsView = !isCopied || tail == nil && offset < endOffset
+        let newest = isCopied ? log?.newest(from: offset, maxBytes: request.maxBytes) : nil
+        let needsView = !isCopied || newest == nil && offset < endOffset
         return Replica.ReadSnapshot(
             highWatermark: highWatermark, lastStableOffset: lastStableOffset,
             startOffset: startOffset, endOffset: endOffset, isFollower: isFollowing,
             endAfterSync: endAfterSync,
             progress: progress.total,
             divergingEpoch: try divergence(of: request, at: offset),
-            purge: log?.purge ?? .none, tail: tail, view: needsView ? log?.view() : nil,
+            purge: log?.purge ?? .none, newest: newest, view: needsView ? log?.view() : nil,
             tiered: tier?.range(holding: offset, before: localStart(for: request)),
             deciding: request.seesCommittedOnly ? tierDeciding(at: offset) : nil)
     }

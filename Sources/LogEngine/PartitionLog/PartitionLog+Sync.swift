@@ -16,7 +16,7 @@ extension PartitionLog {
         try? writeHeld()
         guard isInService, isDirty || link.segment?.hasFailed == true else { return nil }
         let usesJournal = prepareJournal(forSyncOf: countSync())
-        if !usesJournal { writeAhead() }
+        if !usesJournal { zeroAhead() }
         do throws(Errno) {
             let growth: SegmentGrowth? = try takeGrowth(isWanted: usesJournal)
             var dirty: [any DiskFile] = []

@@ -12,11 +12,11 @@ package import Syscalls
 ///
 /// - `PartitionLog+Append`: offsets, the one write
 /// - `PartitionLog+Copying`: what a follower appends
-/// - `PartitionLog+Tail`: what a follower that keeps up is given
+/// - `PartitionLog+Newest`: what a follower that keeps up is given
 /// - `PartitionLog+Holding`: small batches that share a write
 /// - `PartitionLog+Deferring`: small batches that wait in memory while the journal has them
 /// - `PartitionLog+Room`: room that is reserved behind the active segment
-/// - `PartitionLog+WritingAhead`: room for small syncs
+/// - `PartitionLog+Zeroing`: room for small syncs
 /// - `PartitionLog+Journal`: small syncs that share one with other logs
 /// - `PartitionLog+Rolling`: segments begin and end
 /// - `PartitionLog+Sync`: what is dirty, checkpoints, closing

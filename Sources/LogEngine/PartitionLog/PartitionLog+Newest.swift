@@ -8,7 +8,7 @@ extension PartitionLog {
     /// That works for an offset at which the log ended during one of the last calls.
     ///
     /// - Returns: nil if there is nothing, or if a ``LogView`` has to look for it.
-    package func tail(from offset: Offset, maxBytes: Int) -> FileSlice? {
+    package func newest(from offset: Offset, maxBytes: Int) -> FileSlice? {
         guard let base = active?.baseOffset, let size = active?.size else { return nil }
         let end = held.isEmpty ? size : held.position
         let written = base.distance(to: writtenEnd)

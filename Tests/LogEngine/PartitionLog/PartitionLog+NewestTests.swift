@@ -5,11 +5,12 @@ import SimulationCore
 import Syscalls
 import Testing
 
-@Suite struct PartitionLogTailTests {
-    /// The base offsets of the batches in the tail; nil if there is none.
-    private func tail(_ test: TestLog, from offset: Int64, maxBytes: Int = .max) throws -> [Int64]?
+@Suite struct PartitionLogNewestTests {
+    /// The base offsets of the batches in the newest; nil if there is none.
+    private func newest(_ test: TestLog, from offset: Int64, maxBytes: Int = .max) throws
+        -> [Int64]?
     {
-        try test.log.tail(from: Offset(rawValue: offset), maxBytes: maxBytes).map { slice in
+        try test.log.newest(from: Offset(rawValue: offset), maxBytes: maxBytes).map { slice in
             try headers(of: slice).map(\.baseOffset.rawValue)
         }
     }
@@ -17,34 +18,34 @@ import Testing
     @Test func `readers go on from where the log ended when they read last`() throws {
         let test = try TestLog()
         try test.append(2)
-        #expect(try tail(test, from: 0) == nil)
-        #expect(try tail(test, from: 2) == nil)
+        #expect(try newest(test, from: 0) == nil)
+        #expect(try newest(test, from: 2) == nil)
         try test.append(2)
         try test.append(1)
-        #expect(try tail(test, from: 2) == [2, 4])
+        #expect(try newest(test, from: 2) == [2, 4])
         try test.append(3)
-        #expect(try tail(test, from: 5) == [5])
-        #expect(try tail(test, from: 2) == [2, 4, 5])
-        #expect(try tail(test, from: 2, maxBytes: 200) == nil)
+        #expect(try newest(test, from: 5) == [5])
+        #expect(try newest(test, from: 2) == [2, 4, 5])
+        #expect(try newest(test, from: 2, maxBytes: 200) == nil)
         for offset in [.min, -1, 0, 3, 4, 8, 9, .max] as [Int64] {
-            #expect(try tail(test, from: offset) == nil)
+            #expect(try newest(test, from: offset) == nil)
         }
     }
 
-    @Test func `batches that are held are no part of the tail`() throws {
+    @Test func `batches that are held are no part of the newest`() throws {
         let test = try TestLog { $0.preallocate = true }
         try test.append()
-        #expect(try tail(test, from: 1) == nil)
+        #expect(try newest(test, from: 1) == nil)
         try test.append()
         try test.append(mayHold: true)
-        #expect(try tail(test, from: 1) == [1])
-        #expect(try tail(test, from: 2) == nil)
+        #expect(try newest(test, from: 1) == [1])
+        #expect(try newest(test, from: 2) == nil)
         try test.log.writeHeld()
-        #expect(try tail(test, from: 2) == [2])
+        #expect(try newest(test, from: 2) == [2])
     }
 
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    func `a tail is what a search finds, across rolls and truncations`(seed: UInt64) throws {
+    func `a newest is what a search finds, across rolls and truncations`(seed: UInt64) throws {
         let test = try TestLog(seed: seed)
         var random = SeededGenerator(seed: seed)
         var found = 0
@@ -56,12 +57,12 @@ import Testing
             }
             let end = test.log.endOffset
             for offset in (max(end.rawValue - 6, 0)...end.rawValue).map({ Offset(rawValue: $0) }) {
-                guard let tail = test.log.tail(from: offset, maxBytes: .max) else { continue }
+                guard let newest = test.log.newest(from: offset, maxBytes: .max) else { continue }
                 let searched = try test.log.view().slice(
                     from: offset, upTo: end, maxBytes: .max, wholeFirstBatch: true)
                 #expect(searched?.end == end)
-                #expect(searched?.batches.offset == tail.offset)
-                #expect(searched?.batches.count == tail.count)
+                #expect(searched?.batches.offset == newest.offset)
+                #expect(searched?.batches.count == newest.count)
                 found += 1
             }
         }

@@ -5,7 +5,7 @@ import StorageSimulation
 import Syscalls
 import Testing
 
-@Suite struct PartitionLogWritingAheadTests {
+@Suite struct PartitionLogZeroingTests {
     private let segment = "orders-0/00000000000000000000.log"
 
     private func bytes(_ test: TestLog, of name: String? = nil) throws -> [UInt8] {

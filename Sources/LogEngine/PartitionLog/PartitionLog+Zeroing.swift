@@ -21,7 +21,7 @@ extension PartitionLog {
 
     /// Writes zeros for a sync that is about to begin, where more small ones are expected and those of
     /// before are used up.
-    func writeAhead() {
+    func zeroAhead() {
         guard configuration.durability == .sync, smallSyncs > Self.fewSyncs, held.isEmpty,
             let size = active?.size, let aheadTo = active?.aheadTo,
             aheadTo - size < Self.smallSync
