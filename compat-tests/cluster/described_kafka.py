@@ -5,7 +5,7 @@ import itertools
 import socketserver
 import threading
 
-from kafka_double import Answers
+from .kafka_double import Answers
 
 TOPIC, TOPIC_AUTHORIZATION_FAILED = 2, 29
 VERSIONS = {3: 12, 18: 4, 32: 4, 35: 4, 55: 2, 60: 2}

@@ -8,7 +8,7 @@ import uuid
 
 from conformance.lib import wire
 from conformance.lib.broker import connect
-from lib.cluster import Node, until
+from lib.cluster import Cluster, Node, until
 
 FEATURES = {
     "metadata.version": (7, 29),
@@ -18,6 +18,7 @@ FEATURES = {
     "eligible.leader.replicas.version": (0, 1),
 }
 OFFSET_OUT_OF_RANGE = 1
+SETTINGS = ["strom.feature.upgrade.enable=false", "broker.session.timeout.ms=300000"]
 
 
 class KafkaDouble(socketserver.ThreadingTCPServer):
@@ -106,3 +107,21 @@ class Answers(socketserver.StreamRequestHandler):
             return {"ErrorCode": OFFSET_OUT_OF_RANGE, "HighWatermark": -1, "LogStartOffset": -1}
         records = wire.batch([b"deleted", b"kept"], base_offset=start - 1, leader_epoch=0) if offset == start else b""
         return {"HighWatermark": start, "LogStartOffset": start, "Records": records}
+
+
+@contextlib.contextmanager
+def beside_kafka(*settings: str):
+    """Strom is node 1 and the controller, and Kafka node 2."""
+    with Cluster.joined(1, [*SETTINGS, *settings]) as cluster, KafkaDouble(2, cluster.nodes[0]) as kafka:
+        kafka.start()
+        yield cluster, cluster.nodes[0], kafka
+
+
+def call(node: Node, name: str, version: int, **fields) -> dict:
+    with connect(to=node.bootstrap) as connection:
+        return connection.call(name, version, fields)
+
+
+def own_levels(node: Node) -> set[str]:
+    answer = call(node, "ApiVersions", 4, ClientSoftwareName="test", ClientSoftwareVersion="1")
+    return {each["Name"] for each in answer["FinalizedFeatures"] if each["Name"].startswith("strom.")}

@@ -7,12 +7,14 @@ import signal
 import subprocess
 from contextlib import ExitStack
 
+import pytest
 from conformance.lib.broker import Connection, connect
-from disks import voters
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.commands import said as strom
-from placement import partitions
-from words import NAMES, await_voters, brokers, controller, create
+
+from .controllers import voters
+from .replicas import partitions
+from .words import NAMES, await_voters, brokers, controller, create
 
 TIMED_OUT = 7
 
@@ -22,59 +24,55 @@ def status(node: Node) -> dict[int, dict]:
     return {each["node"]: each for each in json.loads(strom("cluster", "status", "--json", "-b", node.bootstrap))["nodes"]}
 
 
-def hasty(_: int) -> None:
+def test_voter_that_has_just_gone(cluster_of) -> None:
     """A voter that has just gone counts neither for a removal nor for a restart."""
-    with Cluster.joined(3) as cluster:
-        for how in (signal.SIGKILL, signal.SIGTERM, signal.SIGSTOP):
-            await_voters(cluster)
-            leader = controller(cluster.nodes)
-            needed, gone = cluster.others(leader.node)
-            before = voters(leader)
-            if how == signal.SIGSTOP:
-                gone.pause()
-                os.waitpid(gone.pid, os.WUNTRACED)
-            else:
-                gone.end(how)
-                until(lambda leader=leader: len(brokers(leader)) == 2, "the broker is fenced")
-                nodes = status(leader)
-                assert nodes.pop(gone.node)["state"] == "down"
-                assert not any(each["restart"]["keepsMajority"] for each in nodes.values()), nodes
-                told = strom("cluster", "remove-voter", str(needed.node), "-b", leader.bootstrap, succeeds=False)
-                assert f"node {gone.node} is down" in told, told
-            wish = {"ClusterId": leader.cluster, "VoterId": needed.node, "VoterDirectoryId": before[needed.node]}
-            with connect(to=leader.bootstrap, timeout=30) as connection:
-                answer = connection.call("RemoveRaftVoter", 0, wish)
-            assert answer["ErrorCode"] == TIMED_OUT and voters(leader) == before, answer
-            if how != signal.SIGSTOP:
-                gone.start()
-
-
-def moved(_: int) -> None:
-    """A voter that lacks records returns on another port while nobody leads, and completes the majority."""
-    with Cluster.joined(3) as cluster:
+    cluster = cluster_of(3)
+    for how in (signal.SIGKILL, signal.SIGTERM, signal.SIGSTOP):
         await_voters(cluster)
         leader = controller(cluster.nodes)
-        lost, mover = cluster.others(leader.node)
-        (mover.port,) = free_ports(1)
-        mover.end(signal.SIGKILL)
-        with connect(to=leader.bootstrap) as connection:
-            assert create(connection, next(NAMES), on=[leader.node]) == 0
-        for node in (lost, leader):
-            node.end(signal.SIGKILL)
-        Cluster([leader, mover]).start()
-        with connect(to=mover.bootstrap) as connection:
-            assert create(connection, next(NAMES), on=[mover.node]) == 0
+        needed, gone = cluster.others(leader.node)
+        before = voters(leader)
+        if how == signal.SIGSTOP:
+            gone.pause()
+            os.waitpid(gone.pid, os.WUNTRACED)
+        else:
+            gone.end(how)
+            until(lambda leader=leader: len(brokers(leader)) == 2, "the broker is fenced")
+            nodes = status(leader)
+            assert nodes.pop(gone.node)["state"] == "down"
+            assert not any(each["restart"]["keepsMajority"] for each in nodes.values()), nodes
+            told = strom("cluster", "remove-voter", str(needed.node), "-b", leader.bootstrap, succeeds=False)
+            assert f"node {gone.node} is down" in told, told
+        wish = {"ClusterId": leader.cluster, "VoterId": needed.node, "VoterDirectoryId": before[needed.node]}
+        with connect(to=leader.bootstrap, timeout=30) as connection:
+            answer = connection.call("RemoveRaftVoter", 0, wish)
+        assert answer["ErrorCode"] == TIMED_OUT and voters(leader) == before, answer
+        if how != signal.SIGSTOP:
+            gone.start()
 
 
-def with_small_disk(stack: ExitStack, settings: list[str]) -> Cluster | None:
+def test_moved_voter(three_voters) -> None:
+    """A voter that lacks records returns on another port while nobody leads, and completes the majority."""
+    cluster = three_voters()
+    leader = controller(cluster.nodes)
+    lost, mover = cluster.others(leader.node)
+    (mover.port,) = free_ports(1)
+    mover.end(signal.SIGKILL)
+    with connect(to=leader.bootstrap) as connection:
+        assert create(connection, next(NAMES), on=[leader.node]) == 0
+    for node in (lost, leader):
+        node.end(signal.SIGKILL)
+    Cluster([leader, mover]).start()
+    with connect(to=mover.bootstrap) as connection:
+        assert create(connection, next(NAMES), on=[mover.node]) == 0
+
+
+def with_small_disk(stack: ExitStack, settings: list[str]) -> Cluster:
     """Three voters, of which the first one leads and has a small disk."""
     full = Node(settings)
     stack.callback(shutil.rmtree, full.home, ignore_errors=True)
     os.mkdir(full.data)
-    mount = ["mount", "-t", "tmpfs", "-o", "size=128m", "strom-test", full.data]
-    if subprocess.run(mount, check=False, capture_output=True).returncode != 0:
-        print("  skipped: needs root, to mount a small disk")
-        return None
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=128m", "strom-test", full.data], check=True)
     stack.callback(subprocess.run, ["umount", "--lazy", full.data], check=False)
     cluster = stack.enter_context(Cluster([full.start()]))
     for _ in range(2):
@@ -99,11 +97,11 @@ def write_metadata(connection: Connection, topic: str, turn: int) -> None:
     assert answer["Responses"][0]["ErrorCode"] == 0, answer
 
 
-def full_voter(_: int) -> None:
+@pytest.mark.root
+def test_full_voter() -> None:
     """A node with a full disk still learns that a topic is deleted, and has room again."""
     with ExitStack() as stack:
-        if not (cluster := with_small_disk(stack, [])):
-            return
+        cluster = with_small_disk(stack, [])
         full, other = cluster.nodes[:2]
         large, small = next(NAMES), next(NAMES)
         connection = stack.enter_context(connect(to=other.bootstrap, timeout=30))
@@ -120,12 +118,12 @@ def full_voter(_: int) -> None:
         await_voters(cluster)
 
 
-def full_controller(_: int) -> None:
+@pytest.mark.root
+def test_full_controller() -> None:
     """A controller with a full disk makes way, partitions go on without its replicas, and clients without it."""
     with ExitStack() as stack:
         settings = ["replica.lag.time.max.ms=2000", "broker.session.timeout.ms=4000", "broker.heartbeat.interval.ms=500"]
-        if not (cluster := with_small_disk(stack, settings)):
-            return
+        cluster = with_small_disk(stack, settings)
         full, *rest = cluster.nodes
         name = next(NAMES)
         connection = stack.enter_context(connect(to=rest[0].bootstrap, timeout=30))
@@ -150,7 +148,7 @@ def full_controller(_: int) -> None:
         await_voters(cluster)
 
 
-def misjoined(_: int) -> None:
+def test_mistakes_of_join() -> None:
     """Each mistake of --join gets a sentence with the next step, and leaves the cluster as it was."""
     with Cluster.joined(2) as cluster, Cluster.joined(1) as foreign:
         (first, second), (stranger,) = cluster.nodes, foreign.nodes

@@ -8,32 +8,19 @@ from concurrent.futures import ThreadPoolExecutor
 
 from conformance.lib import wire
 from conformance.lib.broker import connect
-from kafka_double import KafkaDouble
 from lib.cluster import Cluster, Node, until
 from lib.commands import run
 from lib.strom import NotReady
 
-SETTINGS = ["strom.feature.upgrade.enable=false", "broker.session.timeout.ms=300000"]
+from .kafka_double import SETTINGS, beside_kafka, call, own_levels
+
 UNSUPPORTED_VERSION = 35
-
-
-@contextlib.contextmanager
-def beside_kafka(*settings: str):
-    """Strom is node 1 and the controller, and Kafka node 2."""
-    with Cluster.joined(1, [*SETTINGS, *settings]) as cluster, KafkaDouble(2, cluster.nodes[0]) as kafka:
-        kafka.start()
-        yield cluster, cluster.nodes[0], kafka
 
 
 def strom(node: Node, *words: str) -> str:
     """Runs a command, and returns its complaint."""
     done = run(node, *words)
     return f"{done.returncode}: {done.stdout}{done.stderr}" if done.returncode else ""
-
-
-def call(node: Node, name: str, version: int, **fields) -> dict:
-    with connect(to=node.bootstrap) as connection:
-        return connection.call(name, version, fields)
 
 
 def place(node: Node, name: str, replicas: list[int]) -> uuid.UUID:
@@ -52,25 +39,20 @@ def eligible(node: Node, name: str) -> list[int]:
     return answer["Topics"][0]["Partitions"][0]["EligibleLeaderReplicas"] or []
 
 
-def own_levels(node: Node) -> set[str]:
-    answer = call(node, "ApiVersions", 4, ClientSoftwareName="test", ClientSoftwareVersion="1")
-    return {each["Name"] for each in answer["FinalizedFeatures"] if each["Name"].startswith("strom.")}
-
-
 def finish(node: Node) -> dict:
     """The request of `migrate finish`, without the command's own checks."""
     update = {"Feature": "strom.migration", "MaxVersionLevel": 0, "UpgradeType": 2}
     return call(node, "UpdateFeatures", 2, FeatureUpdates=[update])
 
 
-def kafka_leads(_: int) -> None:
+def test_kafka_leads() -> None:
     """A follower finds the start of Kafka's log, which OFFSET_OUT_OF_RANGE does not name."""
     with beside_kafka() as (_, first, kafka):
         place(first, "trimmed", [2, 1])
         until(lambda: kafka.START + 1 in kafka.fetched, "a fetch behind the record")
 
 
-def inside_batch(_: int) -> None:
+def test_inside_batch() -> None:
     """A new follower copies a log whose start DeleteRecords has moved into a batch, and keeps that start."""
     with Cluster.joined(2) as cluster, connect(to=cluster.nodes[0].bootstrap) as connection:
         first, second = cluster.nodes
@@ -89,7 +71,7 @@ def inside_batch(_: int) -> None:
         until(has_rest, "the copy after a restart")
 
 
-def kafka_follows(_: int) -> None:
+def test_kafka_follows() -> None:
     """Kafka's fetch in an epoch that the leader has yet to hear of gets no error, after which Kafka would pause."""
     with beside_kafka() as (_, first, kafka), connect(to=first.bootstrap, timeout=30) as connection:
         wanted = {"TopicId": place(first, "moving", [2, 1]), "Partitions": [{"CurrentLeaderEpoch": 1}]}
@@ -99,7 +81,7 @@ def kafka_follows(_: int) -> None:
         assert connection.receive()[1]["Responses"][0]["Partitions"][0]["ErrorCode"] == 0
 
 
-def kafka_returns(_: int) -> None:
+def test_kafka_returns() -> None:
     """Kafka stays eligible after a clean stop, but not if it died while stopping, or names another directory."""
     with beside_kafka() as (_, first, kafka):
         for name, is_clean, is_moved in (("clean", True, False), ("killed", False, False), ("moved", True, True)):
@@ -113,7 +95,7 @@ def kafka_returns(_: int) -> None:
             assert eligible(first, name) == ([2] if name == "clean" else []), name
 
 
-def kafka_needed(_: int) -> None:
+def test_kafka_needed() -> None:
     """Strom does not take the place of a Kafka that has the only copy of a partition."""
     with beside_kafka() as (cluster, first, kafka):
         place(first, "single", [2])
@@ -124,7 +106,7 @@ def kafka_needed(_: int) -> None:
         assert "No other broker is in sync for single-0" in cluster.nodes[1].last_words()
 
 
-def kafka_lingers(_: int) -> None:
+def test_kafka_lingers() -> None:
     """A new node waits until Kafka is fenced and its session is over, although the controller calls it a duplicate."""
     with ThreadPoolExecutor() as pool, beside_kafka("inter.broker.listener.name=PLAINTEXT") as (cluster, first, kafka):
         # Without an address to probe, the quorum lets the new node fetch at once, as Kafka's does.
@@ -142,7 +124,7 @@ def kafka_lingers(_: int) -> None:
         assert started.result().node == 2
 
 
-def kafka_replaced(_: int) -> None:
+def test_kafka_replaced() -> None:
     """The metadata gets nothing of Strom's own until the migration is finished, also without a node of Kafka."""
     wishes = (
         "config set --topic plain strom.durability=async",

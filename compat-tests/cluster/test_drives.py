@@ -12,11 +12,12 @@ from tempfile import TemporaryDirectory
 
 from conformance.lib.broker import Closed, Connection, connect
 from conformance.lib.wire import batch
-from copies import copied, metrics, state
 from lib.cluster import Cluster, Node, until
 from lib.commands import said as strom
 from lib.timing import at_most
-from words import NAMES, await_voters, controller, create
+
+from .partitions import copied, metrics, state
+from .words import NAMES, await_voters, controller, create
 
 ALL = [1, 2, 3]
 
@@ -84,7 +85,7 @@ def refuses_clients(node: Node) -> bool:
         return connection.is_closed()
 
 
-def hanging_controller(_: int) -> None:
+def test_hanging_controller() -> None:
     """A controller whose drive hangs gives up the quorum and what others can take, and returns by itself."""
     with three_nodes() as (first, second, third):
         shared, own, old = topic(first, ALL), topic(first, [1]), topic(first, ALL)
@@ -105,7 +106,7 @@ def hanging_controller(_: int) -> None:
         assert write(first, own) == 0 and not first.reports("hanging")
 
 
-def blocked_controller(_: int) -> None:
+def test_blocked_controller() -> None:
     """A controller whose drive blocks writes gives up all within ten seconds, also from inside a write of metadata."""
     for is_deciding in (False, True):
         with three_nodes() as (first, second, third):
@@ -134,7 +135,7 @@ def await_release(connection: Connection) -> None:
         connection.receive(timeout=at_most(5, 15))
 
 
-def waiting_clients(_: int) -> None:
+def test_waiting_clients() -> None:
     """Producers, members of groups and administrators do not stay at a node whose drive hangs."""
     with three_nodes() as (first, second, _third), ExitStack() as stack:
         name = topic(first, ALL)
@@ -159,7 +160,7 @@ def waiting_clients(_: int) -> None:
             await_release(connection)
 
 
-def blocked_clients(_: int) -> None:
+def test_blocked_clients() -> None:
     """Clients do not stay at a leader that waits inside a write, whichever of its directories blocks."""
     for prefix in ("data", "second"):
         with three_nodes(prefix) as (first, _second, third), ExitStack() as stack:
@@ -178,7 +179,7 @@ def blocked_clients(_: int) -> None:
             until(partial(lambda node, name: state(node, name)[1] == ALL, third, name), "the node returns", 60)
 
 
-def hanging_together(_: int) -> None:
+def test_hanging_together() -> None:
     """Nothing changes when all drives hang at the same time."""
     with three_nodes() as nodes:
         names = [topic(node, ALL[index:] + ALL[:index]) for index, node in enumerate(nodes)]
@@ -196,7 +197,7 @@ def hanging_together(_: int) -> None:
         assert controller(nodes) is nodes[0]
 
 
-def hanging_directory(_: int) -> None:
+def test_hanging_directory() -> None:
     """Only the replicas in the directory that hangs leave their in-sync sets."""
     with three_nodes(prefix="second") as (first, second, _third):
         names = [topic(first, ALL) for _ in range(4)]
@@ -212,7 +213,7 @@ def hanging_directory(_: int) -> None:
             assert state(second, name) == (1, [1, 3] if name in stuck else ALL)
 
 
-def full_leader(_: int) -> None:
+def test_full_leader() -> None:
     """A node with a full drive gives up leading and following, and returns when there is room."""
     with three_nodes(prefix="data/topic-") as (first, _second, third):
         led, followed = topic(third, [3, 1, 2]), topic(first, ALL)
@@ -225,7 +226,7 @@ def full_leader(_: int) -> None:
         await_state(first, followed, 1, ALL)
 
 
-def full_follower(_: int) -> None:
+def test_full_follower() -> None:
     """A follower with a full drive does not fetch, and still deletes what its leader has deleted."""
     with three_nodes(prefix="data/topic-") as (first, _second, third):
         name = topic(first, ALL)
@@ -242,7 +243,7 @@ def full_follower(_: int) -> None:
         await_state(first, name, 1, ALL)
 
 
-def removed(_: int) -> None:
+def test_removed_directory() -> None:
     """A node stops when its data directory is removed, although its open files take writes."""
     with three_nodes() as (first, _second, third):
         name = topic(first, ALL)
@@ -253,7 +254,7 @@ def removed(_: int) -> None:
         await_state(first, name, 1, [1, 2])
 
 
-def failed_sync(_: int) -> None:
+def test_failed_sync() -> None:
     """A follower whose sync has failed leaves the in-sync set, and copies the log anew when the drive works."""
     with three_nodes(prefix="data/topic-") as (first, _second, third):
         name = topic(first, ALL)

@@ -2,30 +2,17 @@
 
 import subprocess
 
-from confluent_kafka import Consumer, Producer, TopicPartition
 from lib.cluster import Cluster, Node, until
 from lib.strom import binary
-from placement import OFFSETS, copied, strom
-from roles import voters_are
-from words import NAMES
+
+from .controllers import voters_are
+from .replicas import OFFSETS, SETTINGS, copied, strom, transact
+from .words import NAMES
 
 TRANSACTIONS, FEATURE = "__transaction_state", "strom.cluster.version"
-SETTINGS = ["offsets.topic.num.partitions=4", "transaction.state.log.num.partitions=4"]
 
 
-def transact(node: Node, topic: str) -> None:
-    """Commits a transaction with a record and an offset."""
-    consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": "g", "log_level": 0})
-    producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": next(NAMES), "log_level": 0})
-    producer.init_transactions(15)
-    producer.begin_transaction()
-    producer.produce(topic, b"x")
-    producer.send_offsets_to_transaction([TopicPartition(topic, 0, 1)], consumer.consumer_group_metadata(), 15)
-    producer.commit_transaction(15)
-    consumer.close()
-
-
-def visited(_: int) -> None:
+def test_second_broker_joins_and_stops() -> None:
     """A second broker joins and stops; transactions, offsets and new topics go on. A third one brings replicas."""
     for begins_alone in (True, False):
         with Cluster.joined(1, SETTINGS) as cluster:
@@ -46,17 +33,17 @@ def visited(_: int) -> None:
                 until(lambda: copied(first, TRANSACTIONS, {1, 2, 3}), "three replicas")  # noqa: B023
 
 
-def succeeded(_: int) -> None:
+def test_removed_voter_has_a_successor(cluster_of) -> None:
     """A voter is removed right after its stop, and a node that runs takes its place."""
-    with Cluster.joined(4) as cluster:
-        second = cluster.node(2)
-        until(lambda: voters_are(second, [1, 2, 3]), "three voters")
-        cluster.node(1).end()
-        strom(second, "cluster", "remove-voter", "1")
-        until(lambda: voters_are(second, [2, 3, 4]), "three voters again", 10)
+    cluster = cluster_of(4)
+    second = cluster.node(2)
+    until(lambda: voters_are(second, [1, 2, 3]), "three voters")
+    cluster.node(1).end()
+    strom(second, "cluster", "remove-voter", "1")
+    until(lambda: voters_are(second, [2, 3, 4]), "three voters again", 10)
 
 
-def held_back(_: int) -> None:
+def test_level_held_back() -> None:
     """A cluster begins without Strom's feature level if a setting says so. A command raises it, and none lowers it."""
 
     def level(node: Node) -> int:

@@ -1,16 +1,17 @@
 """Nodes that return with other addresses, and nodes that wait for others."""
 
 import os
-import signal
 import subprocess
 from contextlib import ExitStack
 
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node, until
 from lib.strom import binary
-from placement import copied, strom
-from processes import Process, folder, reserved_port
-from words import NAMES, await_voters, controller, create, produce
+
+from .leaders import cut_power
+from .processes import Process, folder, reserved_port
+from .replicas import copied, strom
+from .words import NAMES, await_voters, controller, create, produce
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 # Elections and changes of addresses take less time.
@@ -32,14 +33,7 @@ class NameServer:
         os.rename(f"{self.path}.new", self.path)
 
 
-def power_cut(cluster: Cluster) -> None:
-    for node in cluster.nodes:
-        node.pause()
-    for node in cluster.nodes:
-        node.end(signal.SIGKILL)
-
-
-def renumbered(_: int) -> None:
+def test_voters_return_on_new_ports() -> None:
     """All voters return on new ports, and two of them are told of the third; then they exchange their ports."""
     with ExitStack() as stack:
         first = Node(QUICK, port=reserved_port(stack)).start()
@@ -49,7 +43,7 @@ def renumbered(_: int) -> None:
         await_voters(cluster)
         name = next(NAMES)
         strom(first, "topic", "create", name)
-        power_cut(cluster)
+        cut_power(cluster.nodes)
         for node in cluster.nodes:
             node.port = reserved_port(stack)
         for node in cluster.nodes[1:]:
@@ -63,7 +57,7 @@ def renumbered(_: int) -> None:
 
         until(lambda: all(map(knows_only_new_addresses, cluster.nodes)), "the new ports in the metadata log")
         await_voters(cluster)
-        power_cut(cluster)
+        cut_power(cluster.nodes)
         ports = [node.port for node in cluster.nodes]
         for node, port in zip(cluster.nodes, ports[1:] + ports[:1], strict=True):
             node.port, node.arguments = port, []
@@ -72,7 +66,7 @@ def renumbered(_: int) -> None:
         produce(first, name, 1)
 
 
-def stale_names(_: int) -> None:
+def test_stale_names() -> None:
     """Three pods get each other's IP addresses while the name server still gives the old ones."""
     with ExitStack() as stack:
         names, port = NameServer(stack), reserved_port(stack)
@@ -105,7 +99,7 @@ def stale_names(_: int) -> None:
         until(lambda: all(pod.says("strom ready") for pod in pods), "the cluster again")
 
 
-def waiting(_: int) -> None:
+def test_a_waiting_node_says_why() -> None:
     """A node that waits says for whom, and why: at its start, and at its stop."""
     with ExitStack() as stack:
         names = NameServer(stack)

@@ -4,13 +4,13 @@ import itertools
 import tempfile
 from pathlib import Path
 
-from absences import put
 from conformance.lib.broker import connect
 from conformance.lib.logs import alter_topic, batches_of
-from copies import SETTINGS, copied, state
 from lib.cluster import Cluster, Node, until
-from placement import strom
-from words import await_voters
+
+from .partitions import SETTINGS, copied, put, state
+from .replicas import strom
+from .words import await_voters
 
 QUICK = ["remote.log.manager.task.interval.ms=100", "log.retention.check.interval.ms=100", "log.cleaner.backoff.ms=50"]
 COMPACTED = {"cleanup.policy": "compact", "delete.retention.ms": "1", "min.cleanable.dirty.ratio": "0"}
@@ -22,7 +22,7 @@ def table(node: Node) -> dict[bytes, bytes]:
     return {key: value for key, value in last.items() if value is not None}
 
 
-def compacted_differently(_: int) -> None:
+def test_compacted_differently() -> None:
     """TI9: a deleted key stays deleted if one leader uploads its value, and the next has purged its tombstone."""
     with tempfile.TemporaryDirectory() as store:
         shared = [*SETTINGS, *QUICK, f"strom.tier=file://{store}"]

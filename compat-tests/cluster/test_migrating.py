@@ -4,17 +4,15 @@ import itertools
 import json
 import subprocess
 
-from described_kafka import DescribedKafka
+from lib import commands
 from lib.cluster import until
-from lib.strom import binary
-from mixed import SETTINGS, beside_kafka, own_levels
+
+from .described_kafka import DescribedKafka
+from .kafka_double import SETTINGS, beside_kafka, own_levels
 
 
 def run(target, words: str, code: int = 0, answer: str = "") -> subprocess.CompletedProcess:
-    command = [binary(), *words.split(), "-b", target.bootstrap]
-    done = subprocess.run(command, input=answer, capture_output=True, text=True, timeout=120)
-    assert done.returncode == code, done
-    return done
+    return commands.run(target, *words.split(), text=answer, code=code, seconds=120)
 
 
 def step(target, flags: str = "", code: int = 0) -> tuple:
@@ -22,7 +20,7 @@ def step(target, flags: str = "", code: int = 0) -> tuple:
     return told["action"], told["node"]
 
 
-def migration_checked(_: int) -> None:
+def test_migration_checked() -> None:
     """`migrate check` fails for a blocker, and finds the topics that its user may not see."""
     with DescribedKafka() as kafka:
         assert "0 blockers, 0 warnings" in run(kafka, "migrate check --strict").stdout
@@ -36,7 +34,7 @@ def migration_checked(_: int) -> None:
         assert step(kafka, "--wait", 1) == ("blocked", None)
 
 
-def migration_doubted(_: int) -> None:
+def test_migration_doubted() -> None:
     """`migrate status` does not believe what the cluster remembers of a node's last process."""
     with DescribedKafka() as kafka:
         assert (step(kafka), step(kafka, "--back")) == (("replace", 2), ("done", None))
@@ -53,7 +51,7 @@ def migration_doubted(_: int) -> None:
         assert step(kafka) == ("vote", 3)
 
 
-def ended_observer(_: int) -> None:
+def test_ended_observer() -> None:
     """`add-voter` gives no vote to a process that has ended, which Kafka still lists and would accept."""
     with DescribedKafka() as kafka:
         kafka.clock = itertools.count(60_000)
@@ -63,7 +61,7 @@ def ended_observer(_: int) -> None:
         assert "the address of node 4 is not known" in run(kafka, "cluster add-voter 4", 1).stderr
 
 
-def migration_finished(_: int) -> None:
+def test_migration_finished() -> None:
     """Only `migrate finish` closes the way back, when Kafka is gone and the operator agrees."""
     with beside_kafka() as (cluster, first, kafka):
         kafka.stop()

@@ -4,13 +4,13 @@ import json
 import signal
 
 from conformance.lib.broker import connect
-from copies import metrics
-from directories import NodeWithDisks
-from kafka_double import FEATURES
 from lib.cluster import Cluster, Node, until
 from lib.commands import said as strom
-from mixed import beside_kafka, call
-from words import NAMES, await_voters, controller, produce
+
+from .kafka_double import FEATURES, beside_kafka, call
+from .partitions import metrics
+from .processes import NodeWithDisks
+from .words import NAMES, controller, produce
 
 SETTING = "cordoned.log.dirs"
 
@@ -46,7 +46,7 @@ def holders(node: Node, topic: dict) -> set[int]:
     return {broker for each in partitions for broker in each["ReplicaNodes"]}
 
 
-def cordoned_directory(_: int) -> None:
+def test_cordoned_directory() -> None:
     """A cordoned directory keeps its partitions, gets no others, and shows in the commands and metrics."""
     with Cluster([NodeWithDisks(["strom.admin.listener=HTTP://127.0.0.1:0"]).start()]) as cluster:
         node = cluster.nodes[0]
@@ -75,53 +75,52 @@ def cordoned_directory(_: int) -> None:
         assert "cordoned" not in strom(node, "cluster", "status")
 
 
-def cordoned_broker(_: int) -> None:
+def test_cordoned_broker(three_voters) -> None:
     """Neither the controller nor a plan gives replicas to a cordoned broker, also while it is down."""
-    with Cluster.joined(3) as cluster:
-        await_voters(cluster)
-        first, _second, third = cluster.nodes
-        kept = create(first, on=(3,))["Name"]
-        cordon(third, "*")
-        until(lambda: create(first, 3, tries=True)["ErrorCode"] == 38, "the report of the cordon")
-        topic = create(first, 2)
-        assert holders(first, topic) == {1, 2}
-        refused = create(first, on=(1, 3))
-        assert refused["ErrorCode"] == 39 and "cordoned" in refused["ErrorMessage"], refused
-        assert "cordoned" in strom(first, "topic", "reassign", f"{topic['Name']}:0", "--to", "1,3", succeeds=False)
-        assert "3 is cordoned" in strom(first, "topic", "reassign", topic["Name"], "--replicas", "3", succeeds=False)
-        assert "3 is cordoned" in strom(first, "cluster", "drain", "2", succeeds=False)
-        strom(first, "cluster", "rebalance", "--execute", "--wait")
-        assert holders(first, topic) == {1, 2}
-        strom(first, "topic", "reassign", f"{kept}:0", "--to", "3,1", "--wait")
+    cluster = three_voters()
+    first, _second, third = cluster.nodes
+    kept = create(first, on=(3,))["Name"]
+    cordon(third, "*")
+    until(lambda: create(first, 3, tries=True)["ErrorCode"] == 38, "the report of the cordon")
+    topic = create(first, 2)
+    assert holders(first, topic) == {1, 2}
+    refused = create(first, on=(1, 3))
+    assert refused["ErrorCode"] == 39 and "cordoned" in refused["ErrorMessage"], refused
+    assert "cordoned" in strom(first, "topic", "reassign", f"{topic['Name']}:0", "--to", "1,3", succeeds=False)
+    assert "3 is cordoned" in strom(first, "topic", "reassign", topic["Name"], "--replicas", "3", succeeds=False)
+    assert "3 is cordoned" in strom(first, "cluster", "drain", "2", succeeds=False)
+    strom(first, "cluster", "rebalance", "--execute", "--wait")
+    assert holders(first, topic) == {1, 2}
+    strom(first, "topic", "reassign", f"{kept}:0", "--to", "3,1", "--wait")
 
-        third.end()
-        first.restart()
-        running = cluster.others(3)
-        until(lambda: "cordoned" in create(controller(running), 3, tries=True)["ErrorMessage"], "the next controller")
-        third.start()
-        assert create(first, 3, tries=True)["ErrorCode"] == 38
-        cordon(third, "")
-        until(lambda: create(first, 3, tries=True)["ErrorCode"] == 0, "the end of the cordon")
+    third.end()
+    first.restart()
+    running = cluster.others(3)
+    until(lambda: "cordoned" in create(controller(running), 3, tries=True)["ErrorMessage"], "the next controller")
+    third.start()
+    assert create(first, 3, tries=True)["ErrorCode"] == 38
+    cordon(third, "")
+    until(lambda: create(first, 3, tries=True)["ErrorCode"] == 0, "the end of the cordon")
 
 
-def cordoned_early(_: int) -> None:
+def test_cordoned_early(cluster_of) -> None:
     """Below the level of Kafka 4.3 no cordon can be set, and that of the start's settings waits for the upgrade."""
-    with Cluster.joined(1, ["strom.feature.upgrade.enable=false", f"{SETTING}=*"]) as cluster:
-        node = cluster.nodes[0]
-        assert "4.3-IV0" in cordon(node, node.data, succeeds=False) and node.says("has no effect below")
-        assert cordoned(node) == [False] and holders(node, create(node)) == {1}
-        strom(node, "cluster", "upgrade", "--release-version", "4.3")
-        until(lambda: create(node, tries=True)["ErrorCode"] == 38, "the refusal of topics")
-        assert cordoned(node) == [True]
-        node.settings[-1] = f"{SETTING}=/nowhere"
-        node.restart()
-        assert node.says("/nowhere") and holders(node, create(node)) == {1}
-        node.settings[-1] = f"{SETTING}={node.data}"
-        node.restart()
-        assert create(node)["ErrorCode"] == 38, "the cordon holds from the first request on"
+    cluster = cluster_of(1, ["strom.feature.upgrade.enable=false", f"{SETTING}=*"])
+    node = cluster.nodes[0]
+    assert "4.3-IV0" in cordon(node, node.data, succeeds=False) and node.says("has no effect below")
+    assert cordoned(node) == [False] and holders(node, create(node)) == {1}
+    strom(node, "cluster", "upgrade", "--release-version", "4.3")
+    until(lambda: create(node, tries=True)["ErrorCode"] == 38, "the refusal of topics")
+    assert cordoned(node) == [True]
+    node.settings[-1] = f"{SETTING}=/nowhere"
+    node.restart()
+    assert node.says("/nowhere") and holders(node, create(node)) == {1}
+    node.settings[-1] = f"{SETTING}={node.data}"
+    node.restart()
+    assert create(node)["ErrorCode"] == 38, "the cordon holds from the first request on"
 
 
-def cordoned_kafka(_: int) -> None:
+def test_cordoned_kafka() -> None:
     """A broker of Kafka 4.2 keeps the level down; one of 4.3 reports cordons, and null changes nothing."""
     with beside_kafka() as (_, first, kafka):
         def raise_level() -> dict:

@@ -5,8 +5,9 @@ import threading
 import time
 
 from conformance.lib.broker import connect
-from lib.cluster import Cluster, Node
-from words import LOST, NAMES, TOPIC_EXISTS, Memory, await_images, await_voters, create, topics
+from lib.cluster import Node
+
+from .words import LOST, NAMES, TOPIC_EXISTS, Memory, await_images, await_voters, create, topics
 
 # REQUEST_TIMED_OUT and NOT_CONTROLLER: Kafka's clients send such a request again.
 RETRIED = {7, 41}
@@ -48,33 +49,33 @@ class Creator(threading.Thread):
         return None if code in RETRIED else code
 
 
-def rolling(rounds: int) -> None:
+def test_rolling_restart(three_voters, rounds: int, request) -> None:
     """A rolling restart loses no acknowledged topic; clients that retry see no error but that their topic exists."""
-    with Cluster.joined(3) as cluster:
-        await_voters(cluster)
-        creators = [Creator(cluster.nodes[start:] + cluster.nodes[:start]) for start in range(3)]
-        with Memory(cluster.nodes):
-            for creator in creators:
-                creator.start()
-            for _ in range(max(1, rounds // 5)):
-                for how in (signal.SIGTERM, signal.SIGKILL):
-                    for node in cluster.nodes:
-                        node.restart(how)
-                        await_voters(cluster)
-            for creator in creators:
-                creator.ended.set()
-            for creator in creators:
-                creator.join()
-        created = {name for creator in creators for name in creator.created}
-        errors = [code for creator in creators for code in creator.errors]
-        repeated, ends = sum(creator.repeated for creator in creators), 2 * len(cluster.nodes) * max(1, rounds // 5)
-        print(
-            f"  {len(created)} topics created, {sum(creator.again for creator in creators)} of them at the second try "
-            f"or later; the slowest took {max(creator.slowest for creator in creators):.1f} s"
-        )
-        assert not errors, f"clients saw the errors {errors}"
-        # Each client has one request under way when a controller ends.
-        assert repeated <= ends * len(creators), f"{repeated} topics existed at the first try, after {ends} restarts"
-        await_images(cluster)
-        for node in cluster.nodes:
-            assert created <= set(topics(node)), f"{node.node} lacks {sorted(created - set(topics(node)))[:5]}"
+    cluster = three_voters()
+    creators = [Creator(cluster.nodes[start:] + cluster.nodes[:start]) for start in range(3)]
+    with Memory(cluster.nodes):
+        for creator in creators:
+            creator.start()
+            request.addfinalizer(creator.ended.set)
+        for _ in range(max(1, rounds // 5)):
+            for how in (signal.SIGTERM, signal.SIGKILL):
+                for node in cluster.nodes:
+                    node.restart(how)
+                    await_voters(cluster)
+        for creator in creators:
+            creator.ended.set()
+        for creator in creators:
+            creator.join()
+    created = {name for creator in creators for name in creator.created}
+    errors = [code for creator in creators for code in creator.errors]
+    repeated, ends = sum(creator.repeated for creator in creators), 2 * len(cluster.nodes) * max(1, rounds // 5)
+    print(
+        f"  {len(created)} topics created, {sum(creator.again for creator in creators)} of them at the second try "
+        f"or later; the slowest took {max(creator.slowest for creator in creators):.1f} s"
+    )
+    assert not errors, f"clients saw the errors {errors}"
+    # Each client has one request under way when a controller ends.
+    assert repeated <= ends * len(creators), f"{repeated} topics existed at the first try, after {ends} restarts"
+    await_images(cluster)
+    for node in cluster.nodes:
+        assert created <= set(topics(node)), f"{node.node} lacks {sorted(created - set(topics(node)))[:5]}"

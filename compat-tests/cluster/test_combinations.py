@@ -1,7 +1,7 @@
 """Generated combinations of roles, listeners and quorum settings, none of which may crash the program.
 
 Each node must serve, wait with a line that says for whom and why, or end with an error. The number of combinations
-grows with --rounds.
+grows with the rounds.
 """
 
 import random
@@ -14,8 +14,9 @@ from contextlib import ExitStack
 from conformance.lib.broker import connect
 from lib.cluster import until
 from lib.strom import ROOT
-from processes import Process, folder, reserved_port
-from words import LOST
+
+from .processes import Process, folder, reserved_port
+from .words import LOST
 
 SEED, PER_ROUND = 29, 16
 LARGEST = 2**31 - 1
@@ -107,7 +108,7 @@ def check(node: Process) -> str:
     return found
 
 
-def combined(rounds: int) -> None:
+def test_no_combination_crashes(rounds: int) -> None:
     """No combination of roles, listeners and quorum settings crashes a node, at its first start or at a later one."""
     with ExitStack() as stack:
         shared = {name: reserved_port(stack) for name in ("absent", "running", "joinable")}
@@ -146,7 +147,7 @@ def combined(rounds: int) -> None:
         print("  " + ", ".join(f"{count} {name[:-1]}" for name, count in usual.items()))
 
 
-def extreme(rounds: int) -> None:
+def test_no_number_crashes(rounds: int) -> None:
     """No number crashes a broker: each setting gets the largest value of its type, and with more rounds 0 and -1."""
     with open(f"{ROOT}/docs/reference/configuration.md", encoding="utf-8") as page:
         tables = page.read().split("\n## Broker")[1]
@@ -168,7 +169,7 @@ def extreme(rounds: int) -> None:
         assert set(pool.map(run, settings)) == {"serves", "ends"}
 
 
-def sparse(_: int) -> None:
+def test_sparse_listeners() -> None:
     """A controller with only its own listener, and a broker that advertises no host, form a cluster."""
     with ExitStack() as stack:
         quorum, clients = reserved_port(stack), reserved_port(stack)

@@ -9,40 +9,15 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from conformance.lib.broker import connect
-from copies import SETTINGS, copied, state
-from disks import voters
-from identities import METADATA, launched, logs
-from insync import await_state
 from lib.cluster import Cluster, Node, until
 from lib.commands import said as strom
-from processes import reserved_port
-from words import NAMES, await_voters, controller, create, produce, quorum, topics
+
+from .controllers import voters
+from .partitions import SETTINGS, await_state, copied, state
+from .processes import METADATA, NodeWithDisks, launched, logs, reserved_port
+from .words import NAMES, await_voters, controller, create, produce, quorum, topics
 
 WAITING = "waiting for the cluster"
-
-
-class NodeWithDisks(Node):
-    """A node with the data directories `a` and `b`, or with those that `uses` names."""
-
-    uses = "ab"
-
-    @property
-    def data(self) -> str:
-        return ",".join(str(self.disk(name)) for name in self.uses)
-
-    def disk(self, name: str) -> Path:
-        return Path(self.home, name)
-
-    def files(self) -> dict[Path, bytes]:
-        return {path: path.read_bytes() for path in Path(self.home).glob("[ab]/**/*") if path.is_file()}
-
-    def refusal(self, uses: str = "ab") -> str:
-        """Why it does not start with these directories, which stay as they are."""
-        before, self.uses = self.files(), uses
-        told = strom(*self.command()[1:], succeeds=False)
-        assert self.files() == before, "the start has changed files"
-        self.uses = "ab"
-        return told
 
 
 def on_both_disks(node: NodeWithDisks, brokers: list[int]) -> dict[str, str]:
@@ -76,40 +51,40 @@ def start_in_vain(node: Node) -> None:
         assert not logs(node, "serving")
 
 
-def first_disk_replaced(_: int) -> None:
+def test_first_disk_replaced(cluster_of) -> None:
     """A voter whose first disk is new keeps its ids and its second disk, but no vote and no trust for the first."""
-    with Cluster.joined(2, SETTINGS) as cluster:
-        first, second = cluster.nodes
-        node = NodeWithDisks(SETTINGS, ["--join", first.bootstrap])
-        cluster.nodes.append(node.start())
-        await_voters(cluster)
-        before = voters(first)
-        only, shared = on_both_disks(node, [3]), on_both_disks(node, [3, 1, 2])
-        until(lambda: is_assigned(node.disk("a") / f"{only['a']}-0", first), "the controller knows the replica's directory")
-        node.end(signal.SIGKILL)
-        shutil.rmtree(node.disk("a"))
+    cluster = cluster_of(2, SETTINGS)
+    first, second = cluster.nodes
+    node = NodeWithDisks(SETTINGS, ["--join", first.bootstrap])
+    cluster.nodes.append(node.start())
+    await_voters(cluster)
+    before = voters(first)
+    only, shared = on_both_disks(node, [3]), on_both_disks(node, [3, 1, 2])
+    until(lambda: is_assigned(node.disk("a") / f"{only['a']}-0", first), "the controller knows the replica's directory")
+    node.end(signal.SIGKILL)
+    shutil.rmtree(node.disk("a"))
 
-        # Neither a start that reaches nobody founds a cluster, nor the next one, which is given no address.
-        node.arguments = []
-        assert "--join" in node.refusal()
-        for other in (first, second):
-            other.end(signal.SIGKILL)
-        for node.arguments in (["--join", first.bootstrap], []):
-            start_in_vain(node)
-        cluster.start()
-        assert (node.node, node.cluster) == (3, first.cluster)
+    # Neither a start that reaches nobody founds a cluster, nor the next one, which is given no address.
+    node.arguments = []
+    assert "--join" in node.refusal()
+    for other in (first, second):
+        other.end(signal.SIGKILL)
+    for node.arguments in (["--join", first.bootstrap], []):
+        start_in_vain(node)
+    cluster.start()
+    assert (node.node, node.cluster) == (3, first.cluster)
 
-        leader = controller(cluster.nodes)
-        assert voters(leader) == before and [each["ReplicaId"] for each in quorum(leader)["Observers"]] == [3]
-        for name in shared.values():
-            until(lambda name=name: state(first, name)[1] == [1, 2, 3], f"{name} is in sync")
-        await_state(first, only["b"], node, [node])
-        assert strom("consume", only["b"], "-b", first.bootstrap) == "0\n"
-        assert state(first, only["a"])[0] == -1, "the node leads without the records"
-        assert not list(node.disk("b").glob("*-stray"))
+    leader = controller(cluster.nodes)
+    assert voters(leader) == before and [each["ReplicaId"] for each in quorum(leader)["Observers"]] == [3]
+    for name in shared.values():
+        until(lambda name=name: state(first, name)[1] == [1, 2, 3], f"{name} is in sync")
+    await_state(first, only["b"], node, [node])
+    assert strom("consume", only["b"], "-b", first.bootstrap) == "0\n"
+    assert state(first, only["a"])[0] == -1, "the node leads without the records"
+    assert not list(node.disk("b").glob("*-stray"))
 
 
-def first_disks_replaced(_: int) -> None:
+def test_first_disks_replaced() -> None:
     """Named voters and bootstrap servers return with a new first disk, and found no cluster if all have one."""
     for setting, form in (("voters", "{}@127.0.0.1:{}"), ("bootstrap.servers", "127.0.0.1:{1}")):
         with ExitStack() as stack:
@@ -139,7 +114,7 @@ def first_disks_replaced(_: int) -> None:
                     assert not any(logs(node, "serving") for node in nodes)
 
 
-def first_directory_forgotten(_: int) -> None:
+def test_first_directory_forgotten() -> None:
     """A single broker does not start without its metadata log, and says what to do about two."""
     node = NodeWithDisks([])
     with Cluster([node.start()]):
@@ -163,7 +138,7 @@ def first_directory_forgotten(_: int) -> None:
             assert strom("consume", name, "-b", node.bootstrap) == "0\n"
 
 
-def first_start_interrupted(_: int) -> None:
+def test_first_start_interrupted() -> None:
     """A first start is repeated, whichever directories it has given their identity."""
     for kept in ("a", "b", "ab"):
         node = NodeWithDisks([])
@@ -181,7 +156,7 @@ def first_start_interrupted(_: int) -> None:
                 assert create(connection, "t") == 0
 
 
-def joined_early(_: int) -> None:
+def test_joined_early() -> None:
     """A new node waits for the cluster of --join, and gives up if nobody comes."""
     with ExitStack() as stack:
         first = Node([], port=reserved_port(stack))

@@ -6,25 +6,26 @@ import time
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from conformance.lib.broker import connect
-from copies import copied
-from lib.cluster import Cluster, Node, until
+from lib.cluster import Node, until
 from lib.timing import at_most
-from words import NAMES, await_voters, controller
+
+from .partitions import copied
+from .words import NAMES, await_voters, controller
 
 # On a busy machine an answer may name the old leader, but only after it has waited so long for the probe.
 PROBE_WAIT = 0.1
 
 
-def quick_failover(_: int) -> None:
+def test_quick_failover(cluster_of) -> None:
     """After kill -9 of a broker or of the controller, librdkafka's first question gets the new leader for an answer."""
-    with Cluster.joined(3) as cluster:
-        for is_controller in (False, True):
-            await_voters(cluster)
-            active = controller(cluster.nodes)
-            killed = active if is_controller else cluster.others(active.node)[0]
-            fail_over(killed, cluster.others(killed.node))
-            if not is_controller:
-                killed.start()
+    cluster = cluster_of(3)
+    for is_controller in (False, True):
+        await_voters(cluster)
+        active = controller(cluster.nodes)
+        killed = active if is_controller else cluster.others(active.node)[0]
+        fail_over(killed, cluster.others(killed.node))
+        if not is_controller:
+            killed.start()
 
 
 def fail_over(killed: Node, rest: list[Node]) -> None:

@@ -6,19 +6,14 @@ from concurrent.futures import ThreadPoolExecutor
 
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node, free_ports, until
-from words import NAMES, await_voters, brokers, consume, create, known, produce, quorum
+
+from .controllers import SHARED, separated, started, voters_are
+from .words import NAMES, await_voters, brokers, consume, create, known, produce, quorum
 
 CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
-# What Apache Kafka's compose file for separate controllers says, without what is the same for all.
-SHARED = (
-    "inter.broker.listener.name=PLAINTEXT",
-    "controller.listener.names=CONTROLLER",
-    "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
-    "group.initial.rebalance.delay.ms=0",
-)
 
 
-def separate(_: int) -> None:
+def test_separate_controllers() -> None:
     """Three controllers and two brokers as in Kafka's compose file, with CLUSTER_ID and without."""
     for given in (CLUSTER_ID, None):
         os.environ |= {"CLUSTER_ID": given} if given else {}
@@ -31,27 +26,6 @@ def separate(_: int) -> None:
                 lose_controller(cluster)
         finally:
             os.environ.pop("CLUSTER_ID", None)
-
-
-def separated(ports: list[int], found: str) -> list[Node]:
-    """Nodes 1 to 3 are controllers on these ports, 4 and 5 brokers; `found` is how they find each other."""
-    controllers = [
-        Node([*SHARED, found, "process.roles=controller", f"node.id={node}", f"listeners=CONTROLLER://127.0.0.1:{port}"])
-        for node, port in enumerate(ports, 1)
-    ]
-    return controllers + [Node([*SHARED, found, "process.roles=broker", f"node.id={node}"]) for node in (4, 5)]
-
-
-def started(nodes: list[Node]) -> Cluster:
-    """Starts all nodes at the same time."""
-    with ThreadPoolExecutor(len(nodes)) as pool:
-        list(pool.map(Node.start, nodes))
-    return Cluster(nodes)
-
-
-def voters_are(node: Node, expected: list[int]) -> bool:
-    """Whether these nodes vote, as this one knows."""
-    return sorted(voter["ReplicaId"] for voter in quorum(node)["CurrentVoters"]) == expected
 
 
 def use(cluster: Cluster) -> None:
@@ -85,7 +59,7 @@ def lose_controller(cluster: Cluster) -> None:
     use(cluster)
 
 
-def bootstrapped(_: int) -> None:
+def test_bootstrap_servers_form_a_cluster() -> None:
     """New nodes that have only controller.quorum.bootstrap.servers form one cluster, with CLUSTER_ID and without."""
     for given in (None, CLUSTER_ID):
         os.environ |= {"CLUSTER_ID": given} if given else {}
@@ -116,7 +90,7 @@ def newcomer(cluster: Cluster, found: str) -> None:
     assert voters_are(fourth, [1, 2, 3])
 
 
-def alone(_: int) -> None:
+def test_server_properties_of_kafka() -> None:
     """Apache Kafka's own server.properties, which names this node alone, starts a broker; others join it later."""
     client, controllers = free_ports(2)
     settings = [

@@ -7,12 +7,13 @@ from concurrent.futures import ThreadPoolExecutor
 from conformance.lib.broker import Connection, connect
 from lib.cluster import Cluster, Node, until
 from lib.timing import at_most
-from words import NAMES, await_voters, consume, create, known, produce, topics
+
+from .words import NAMES, await_voters, consume, create, known, produce, topics
 
 SETTINGS = ["group.initial.rebalance.delay.ms=0"]
 
 
-def configured(_: int) -> None:
+def test_named_voters_form_a_cluster() -> None:
     """Three new brokers that name each other form one cluster, with CLUSTER_ID and without."""
     for given in (None, "MkU3OEVBNTcwNTJENDM2Qk"):
         os.environ |= {"CLUSTER_ID": given} if given else {}
@@ -26,34 +27,34 @@ def configured(_: int) -> None:
             os.environ.pop("CLUSTER_ID", None)
 
 
-def joined(_: int) -> None:
+def test_two_brokers_join_at_once(cluster_of) -> None:
     """Two brokers join a third at the same time; all stay voters through restarts, also without --join."""
-    with Cluster.joined(1, SETTINGS) as cluster:
-        produce_old(cluster.nodes[0])
-        with ThreadPoolExecutor() as pool:
-            list(pool.map(lambda _: cluster.join(SETTINGS), range(2)))
-        await_voters(cluster)
-        share(cluster)
-        for how in (signal.SIGKILL, signal.SIGTERM):
-            restart(cluster, how)
-            for node in cluster.nodes:
-                node.arguments = []
-            restart(cluster, how)
-            consume(cluster.nodes[-1], "old", 1)
-        share(cluster)
+    cluster = cluster_of(1, SETTINGS)
+    produce_old(cluster.nodes[0])
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda _: cluster.join(SETTINGS), range(2)))
+    await_voters(cluster)
+    share(cluster)
+    for how in (signal.SIGKILL, signal.SIGTERM):
+        restart(cluster, how)
+        for node in cluster.nodes:
+            node.arguments = []
+        restart(cluster, how)
+        consume(cluster.nodes[-1], "old", 1)
+    share(cluster)
 
 
-def pair(_: int) -> None:
+def test_second_node_returns_without_join(cluster_of) -> None:
     """The second of two nodes returns without --join, and does not take itself for the only voter."""
-    with Cluster.joined(2) as cluster:
-        first, second = cluster.nodes
-        second.arguments = []
-        for node, how in ((second, signal.SIGKILL), (first, signal.SIGKILL), (second, signal.SIGTERM)):
-            node.restart(how)
-            name = next(NAMES)
-            with connect(to=second.bootstrap) as connection:
-                assert create(connection, name, on=[node.node]) == 0
-            known(first, name, 1)
+    cluster = cluster_of(2)
+    first, second = cluster.nodes
+    second.arguments = []
+    for node, how in ((second, signal.SIGKILL), (first, signal.SIGKILL), (second, signal.SIGTERM)):
+        node.restart(how)
+        name = next(NAMES)
+        with connect(to=second.bootstrap) as connection:
+            assert create(connection, name, on=[node.node]) == 0
+        known(first, name, 1)
 
 
 def produce_old(node: Node) -> None:

@@ -1,6 +1,5 @@
 """Metadata that goes back to a backup, while logs of partitions keep what was written since."""
 
-import os
 import shutil
 import signal
 from collections.abc import Sequence
@@ -8,33 +7,18 @@ from collections.abc import Sequence
 from confluent_kafka import Producer
 from conformance.lib.broker import connect
 from conformance.lib.logs import values
-from copies import SETTINGS, copied, state
-from identities import METADATA, start_all
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.commands import said as strom
-from roles import separated, started
-from words import NAMES, await_voters
+
+from .controllers import separated, started
+from .leaders import back_up, create, restore
+from .partitions import SETTINGS, state
+from .processes import METADATA
 
 
 def kill(nodes: Sequence[Node]) -> None:
     for node in nodes:
         node.end(signal.SIGKILL)
-
-
-def back_up(node: Node) -> None:
-    shutil.copytree(node.data, f"{node.home}/backup")
-
-
-def restore(node: Node) -> None:
-    shutil.rmtree(node.data)
-    os.rename(f"{node.home}/backup", node.data)
-
-
-def topic_on(nodes: Sequence[Node]) -> str:
-    name = next(NAMES)
-    with connect(to=nodes[0].bootstrap) as connection:
-        copied(connection, [node.node for node in nodes], name)
-    return name
 
 
 def send(nodes: Sequence[Node], name: str, value: bytes) -> None:
@@ -58,33 +42,32 @@ def await_copies(nodes: Sequence[Node], name: str, expected: list[bytes]) -> Non
         await_records(node, name, expected)
 
 
-def given_up(_: int) -> None:
+def test_newer_metadata_given_up(three_voters) -> None:
     """A node that gives up its newer metadata gives up the records that were written in its epochs too."""
-    with Cluster.joined(3, SETTINGS) as cluster:
-        await_voters(cluster)
-        *old, newer = nodes = cluster.nodes
-        name = topic_on(nodes)
-        send(nodes, name, b"before")
-        kill(nodes)
-        for node in old:
-            back_up(node)
-        cluster.start()
-        until(lambda: state(newer, name)[1] == [1, 2, 3], "all in sync")
-        send(nodes, name, b"abandoned")
-        kill(nodes)
-        for node in old:
-            restore(node)
-        start_all(old)
-        send(old, name, b"after")
-        shutil.rmtree(f"{newer.data}/{METADATA}")
-        newer.start()
-        await_copies(nodes, name, [b"before", b"after"])
+    cluster = three_voters(SETTINGS)
+    *old, newer = nodes = cluster.nodes
+    name = create(nodes)
+    send(nodes, name, b"before")
+    kill(nodes)
+    for node in old:
+        back_up(node)
+    cluster.start()
+    until(lambda: state(newer, name)[1] == [1, 2, 3], "all in sync")
+    send(nodes, name, b"abandoned")
+    kill(nodes)
+    for node in old:
+        restore(node)
+    Cluster(old).start()
+    send(old, name, b"after")
+    shutil.rmtree(f"{newer.data}/{METADATA}")
+    newer.start()
+    await_copies(nodes, name, [b"before", b"after"])
 
 
 def with_old_controller(cluster: Cluster) -> tuple[Node, list[Node], str]:
     """Leaves all nodes stopped: the controller's backup knows neither the last epochs nor the producer of `second`."""
     controller, *brokers = cluster.nodes
-    name = topic_on(brokers)
+    name = create(brokers)
     kill([controller])
     back_up(controller)
     controller.start()
@@ -103,7 +86,7 @@ def one_controller() -> list[Node]:
     return separated([port], f"controller.quorum.voters=1@127.0.0.1:{port}")
 
 
-def controller_restored(_: int) -> None:
+def test_controller_restored() -> None:
     """Brokers that give up their metadata for a controller's backup go on above the epochs and producers of their logs."""
     with started(one_controller()) as cluster:
         _controller, brokers, name = with_old_controller(cluster)
@@ -116,7 +99,7 @@ def controller_restored(_: int) -> None:
         await_copies(brokers, name, [b"first", b"second", *later])
 
 
-def newer_kept(_: int) -> None:
+def test_newer_metadata_kept() -> None:
     """A controller that comes from a backup is recovered with the newer metadata of a broker."""
     with started(one_controller()) as cluster:
         controller, brokers, name = with_old_controller(cluster)

@@ -56,9 +56,11 @@ def deleted_files(node: Node) -> list[str]:
     return [path for path in paths if path.endswith(".log (deleted)")]
 
 
-def few_descriptors(_: int) -> None:
+def test_few_descriptors(request) -> None:
     """With 1,024 descriptors, requests for 1,200 partitions work beside 700 connections, and refusals are logged."""
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+    request.addfinalizer(lambda: resource.setrlimit(resource.RLIMIT_NOFILE, limits))
+    resource.setrlimit(resource.RLIMIT_NOFILE, (limits[1],) * 2)
     node = LimitedNode([]).start()
     with Cluster([node]), ExitStack() as stack:
         client = stack.enter_context(connect(to=node.bootstrap, timeout=60))
@@ -81,7 +83,7 @@ def few_descriptors(_: int) -> None:
         until(lambda: "files could not be opened" in log(node), "a line about the files")
 
 
-def paused_consumer(_: int) -> None:
+def test_paused_consumer() -> None:
     """A consumer that does not read its reply keeps neither a deleted topic nor deleted segments on the disk."""
     settings = ["log.segment.delete.delay.ms=0", "log.retention.check.interval.ms=200", "log.initial.task.delay.ms=0"]
     with Cluster.joined(1, settings) as cluster, connect(to=cluster.bootstrap) as client, ExitStack() as stack:
