@@ -7,7 +7,8 @@ import tempfile
 from collections.abc import Sequence
 
 from lib.cluster import Cluster, Node, free_ports
-from links import Links
+
+from .links import Links
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 # Failures are noticed sooner than by default, so that a minute has more of them.
@@ -38,8 +39,10 @@ class FaultyNode(Node):
         self.slow_down(0)
         os.mkdir(self.disk)
         mount = ["mount", "-t", "tmpfs", "-o", f"size={self.disk_bytes}", "strom-test", self.disk]
-        self.has_own_disk = os.geteuid() == 0 and subprocess.run(mount, check=False, capture_output=True).returncode == 0
-        if not self.has_own_disk:
+        self.has_own_disk = os.geteuid() == 0
+        if self.has_own_disk:
+            subprocess.run(mount, check=True)
+        else:
             print(f"skipped: needs root, to give node {number} a small disk that can be full")
 
     @property
@@ -115,5 +118,6 @@ class FaultyCluster(Cluster):
             node.resume()
             node.end()
             node.unmount()
+        self.links.close()
         super().__exit__(*reason)
         self.scratch.cleanup()

@@ -16,7 +16,7 @@ phantom               a reader got a record that nobody had sent
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterator
 
-from history import History, Record, View
+from .history import History, Record, View
 
 Anomaly = tuple[str, str]
 

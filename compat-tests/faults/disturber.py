@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 
-from brokers import FaultyCluster, FaultyNode
+from .brokers import FaultyCluster, FaultyNode
 
 Undo = Callable[[], object]
 SECONDS = (0.1, 1, 4, 10)

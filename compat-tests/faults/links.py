@@ -23,7 +23,16 @@ class Links:
         self.gates: dict[Link, asyncio.Event] = {}
         self.doors: dict[int, tuple[int, int]] = {}
         self.servers: dict[int, asyncio.Server] = {}
-        threading.Thread(target=self.loop.run_forever, daemon=True).start()
+        self.thread = threading.Thread(target=self.loop.run_forever, daemon=True)
+        self.thread.start()
+
+    def close(self) -> None:
+        """Ends the proxies and their thread. The brokers must have ended."""
+        self.restore(*self.gates)
+        self.run(self._drain())
+        self.loop.call_soon_threadsafe(self.loop.stop)
+        self.thread.join()
+        self.loop.close()
 
     def add(self, number: int, node: Node, door: int, port: int) -> None:
         """Puts a proxy at the port `door` in front of a broker that listens at `port`."""
@@ -52,6 +61,11 @@ class Links:
 
     def run(self, work: Coroutine[Any, Any, None]) -> None:
         asyncio.run_coroutine_threadsafe(work, self.loop).result(10)
+
+    async def _drain(self) -> None:
+        for server in self.servers.values():
+            server.close()
+        await asyncio.gather(*asyncio.all_tasks() - {asyncio.current_task()})
 
     async def _accept(self, number: int) -> None:
         door, port = self.doors[number]

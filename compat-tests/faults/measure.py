@@ -1,18 +1,24 @@
-"""How long producers wait when a broker ends, and what clients notice of a rolling restart."""
+"""How long producers wait when a broker ends, and what clients notice of a rolling restart.
+
+Run it as `python -m faults.measure ROUNDS`. With STROM_BEFORE the restart leads from that build to this one.
+"""
 
 import contextlib
 import itertools
+import os
 import signal
+import sys
 import threading
 import time
 from statistics import median
 
 from cluster.words import LOST, await_voters
-from conformance.lib.broker import connect
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic
+from conformance.lib.broker import connect
 from lib.cluster import Cluster, Node, until
-from rounds import Round
+
+from .rounds import Round
 
 TOPIC = "gap"
 PAUSE = 0.002
@@ -139,3 +145,7 @@ def roll(cluster: Cluster) -> None:
     met = sorted({error for client in this.everyone if client is not this.watch for _, error in client.met})
     print(f"rolling restart: {this.summary}")
     assert not anomalies and not met, (anomalies[:5], met)
+
+
+if __name__ == "__main__":
+    measure(int(sys.argv[1]), os.environ.get("STROM_BEFORE"))

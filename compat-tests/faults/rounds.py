@@ -6,12 +6,13 @@ import traceback
 from collections import Counter
 from collections.abc import Callable
 
-import checker
 from confluent_kafka.admin import AdminClient, NewTopic
-from history import History
 from lib import clients
 from lib.cluster import Cluster, until
-from workload import Client, Tail, Transactor, Watch, Writer, view
+
+from . import checker
+from .history import History
+from .workload import Client, Tail, Transactor, Watch, Writer, view
 
 PARTITIONS = 6
 SETTLED_WITHIN = 90
@@ -47,7 +48,8 @@ class Round:
             disturb()
         except Exception as problem:  # pylint: disable=broad-except
             self.complaints.append(("failed-broker", repr(problem)))
-        self.settle()
+        finally:
+            self.settle()
         self.collect()
         self.admin.delete_topics([self.topic])[self.topic].result(30)
         return self.anomalies()

@@ -8,8 +8,9 @@ from collections import deque
 
 from confluent_kafka import KafkaError, KafkaException, Message, Producer
 from confluent_kafka.admin import AdminClient
-from history import End, Record, Sent, View
 from lib import clients
+
+from .history import End, Record, Sent, View
 
 # Transactions stay open for a shorter time than this, whatever happens to brokers.
 TRANSACTION_SECONDS = 60

@@ -3,8 +3,10 @@
 from collections.abc import Callable
 from copy import deepcopy
 
-from checker import CHECKS, check
-from history import End, History, Record, Sent, View
+import pytest
+
+from .checker import CHECKS, check
+from .history import End, History, Record, Sent, View
 
 PLAIN = [Record("plain", number, 0) for number in range(4)]
 COMMITTED = [Record("transactional", number, 1) for number in (1, 2)]
@@ -112,18 +114,18 @@ PLANTED: list[tuple[Callable[[History], None], set[str]]] = [
 ]
 
 
-def prove() -> None:
-    """Fails unless the checker names each planted anomaly, and none in a sound history."""
-    assert not check(sound()), check(sound())
-    for plant, expected in PLANTED:
-        history = deepcopy(sound())
-        plant(history)
-        found = check(history)
-        assert {name for name, _ in found} == expected, f"{plant.__name__}: {found}"
+def test_a_sound_history_has_no_anomaly() -> None:
+    assert not check(sound())
+
+
+@pytest.mark.parametrize(("plant", "expected"), PLANTED, ids=[plant.__name__ for plant, _ in PLANTED])
+def test_a_planted_anomaly_is_named(plant, expected) -> None:
+    history = deepcopy(sound())
+    plant(history)
+    found = check(history)
+    assert {name for name, _ in found} == expected, found
+
+
+def test_each_anomaly_is_planted() -> None:
     missing = {name for name, _ in CHECKS} - {name for _, names in PLANTED for name in names}
     assert not missing, f"no history has {missing}"
-
-
-if __name__ == "__main__":
-    prove()
-    print(f"the checker names {len(PLANTED)} planted anomalies")
