@@ -10,8 +10,10 @@ from datetime import UTC, datetime
 from typing import Any, TypeVar
 
 from conformance.lib.broker import Closed, NoAnswer
-from lib.strom import binary
-from machines import ADMIN_PORT, Fleet, Machine
+from lib import commands
+from lib.strom import Broker, binary
+
+from .machines import ADMIN_PORT, Fleet, Machine
 
 Result = TypeVar("Result")
 # No wait is a measurement: this is long enough for a busy machine, and ends the test of a cluster that is stuck.
@@ -177,3 +179,8 @@ def run(words: list[str]) -> subprocess.CompletedProcess[str]:
 def succeed(words: list[str]) -> None:
     done = run(words)
     assert done.returncode == 0, f"`strom {' '.join(words[1:])}` has failed:\n{done.stdout}{done.stderr}"
+
+
+def strom(broker: Broker, line: str, text: str = "") -> str:
+    environment = {"STROM_REGISTRY": f"http://{broker.admin}", "STROM_BOOTSTRAP": broker.bootstrap}
+    return commands.strom(*line.split(), text=text, environment=environment, seconds=120)

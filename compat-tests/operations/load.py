@@ -7,11 +7,12 @@ from contextlib import contextmanager
 
 from confluent_kafka import KafkaError, Message, Producer
 from confluent_kafka.admin import AdminClient
-from console import PATIENCE, Console, NotYet
+from faults.rounds import PARTITIONS, Round
+from faults.workload import Client, Tail, Transactor, Watch, Writer
 from lib import clients
-from replicas import Replica, replicas_of
-from rounds import PARTITIONS, Round
-from workload import Client, Tail, Transactor, Watch, Writer
+
+from .console import PATIENCE, Console, NotYet
+from .replicas import Replica, replicas_of
 
 # By default librdkafka waits up to ten seconds before it tries a broker again, and ten for one that is silent.
 EAGER = {"reconnect.backoff.max.ms": 500, "retry.backoff.max.ms": 500, "api.version.request.timeout.ms": 2000}

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager
 
-from brokers import SETTINGS, FaultyNode, slow_disk_library
+from faults.brokers import SETTINGS, FaultyNode, slow_disk_library
 from lib.cluster import Cluster, private_network
 
 # Below the ports that the kernel gives to connections, so that none takes the port of a stopped node.

@@ -12,12 +12,13 @@ import time
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
 
-from console import PATIENCE, Console, NotYet
 from lib.proxy import Proxy
 from lib.strom import NotReady
-from load import Load
-from machines import MOST_MACHINES, Machine
-from replicas import replicas_of
+
+from .console import PATIENCE, Console, NotYet
+from .load import Load
+from .machines import MOST_MACHINES, Machine
+from .replicas import replicas_of
 
 
 class Operator:

@@ -7,8 +7,9 @@ from typing import Any, NamedTuple
 
 from conformance.lib import wire
 from conformance.lib.broker import Connection, connect
-from console import NotYet
-from machines import Fleet, Machine
+
+from .console import NotYet
+from .machines import Fleet, Machine
 
 OUT_OF_RANGE = 1
 

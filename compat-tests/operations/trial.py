@@ -2,23 +2,19 @@
 
 import os
 import shutil
-import signal
 import tempfile
 import time
-import traceback
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 
-from console import Console, run
-from load import Load
-from machines import Fleet
-from procedures import Operator, Procedure
+import pytest
+
+from .console import Console, run
+from .load import Load
+from .machines import Fleet
+from .procedures import Operator, Procedure
 
 LOG_LINES = 25
-
-
-class Failed(Exception):
-    """A trial has failed, and its report is printed."""
 
 
 class Trial:
@@ -39,9 +35,9 @@ class Trial:
 
 
 @contextmanager
-def trial(fleet: Fleet, seed: int, again: str) -> Iterator[Trial]:
-    """Founds a cluster and starts its clients. `again` is the command that repeats what follows."""
-    with reported(fleet, again) as console:
+def trial(fleet: Fleet, seed: int) -> Iterator[Trial]:
+    """Founds a cluster and starts its clients."""
+    with reported(fleet) as console:
         fleet.found()
         console.await_three_voters()
         with Load(console, seed) as load:
@@ -52,27 +48,18 @@ def trial(fleet: Fleet, seed: int, again: str) -> Iterator[Trial]:
 
 
 @contextmanager
-def reported(fleet: Fleet, again: str) -> Iterator[Console]:
-    """Ends the nodes whatever happens. Turns an error into a report and `Failed`."""
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+def reported(fleet: Fleet) -> Iterator[Console]:
+    """Ends the nodes whatever happens. Prints a report after an error or a time-out."""
     console = Console(fleet)
     with fleet:
         try:
             yield console
-        except Exception as problem:
-            report(console, problem, again)
-            raise Failed from None
+        except (Exception, pytest.fail.Exception):
+            report(console)
+            raise
 
 
-def leave(main: Callable[[], None]) -> None:
-    """Runs a program of trials. After a failure or a signal it does not wait for clients whose cluster is gone."""
-    try:
-        main()
-    except (Failed, KeyboardInterrupt):
-        os._exit(1)
-
-
-def report(console: Console, problem: Exception, again: str) -> None:
+def report(console: Console) -> None:
     """Prints the steps so far and the ends of the logs, and keeps the whole logs."""
     kept = tempfile.mkdtemp(prefix="strom-operator-failed-")
     with open(f"{kept}/steps", "w", encoding="utf-8") as file:
@@ -90,5 +77,4 @@ def report(console: Console, problem: Exception, again: str) -> None:
     for line in ("cluster status", "topic describe --under-replicated") if console.fleet.running else ():
         done = run(console.words(f"{line} --timeout 5"))
         print(f"\n-- strom {line}\n{done.stdout}{done.stderr}", end="")
-    reason = str(problem) if isinstance(problem, AssertionError) else "".join(traceback.format_exception(problem))
-    print(f"\nFAILED: {reason}\nThe logs are in {kept}. This repeats it: {again}", flush=True)
+    print(f"\nThe logs are in {kept}.", flush=True)

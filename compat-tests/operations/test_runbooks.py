@@ -1,22 +1,17 @@
-#!/usr/bin/env python3
 """Types the commands of docs/how-to/runbooks.md and the pages that it lists into one shell, and checks their output.
 
-compat-tests/operator/runbooks              checks the pages
-compat-tests/operator/runbooks --rewrite    puts the actual output into the pages, for review
+`python -m operations.test_runbooks` puts the actual output into the pages, for review.
 
 The nodes get another loopback address than 127.0.0.1. `old/strom` is the program in STROM_BEFORE if that is version 0.1.0; otherwise
 it is the program under test, with its levels held back.
 """
 
-import argparse
 import os
 import shlex
-import signal
-import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import pytest
 from lib.cluster import private_network
 from lib.pages import Page, Shell
 from lib.strom import ROOT, binary, upgrades_first_release
@@ -51,11 +46,7 @@ def install_old(folder: Path) -> None:
         old.chmod(0o755)
 
 
-def main() -> None:
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--rewrite", action="store_true", help="write the actual output into the pages")
-    rewrites = options.parse_args().rewrite
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
+def type_pages(rewrites: bool) -> None:
     pages = [Page(Path(ROOT, f"docs/how-to/{name}.md"), VARYING, repeated="^strom cluster status") for name in PAGES]
     with tempfile.TemporaryDirectory(prefix="strom-runbooks-") as folder:
         install_old(Path(folder))
@@ -63,13 +54,23 @@ def main() -> None:
         try:
             for page in pages:
                 page.run(shell, rewrites)
-        except AssertionError as problem:
+        except AssertionError:
             shell.print_logs()
-            sys.exit(f"\nFAILED: {problem}")
+            raise
         finally:
             shell.close()
     print(f"runbooks: {sum(page.command_count for page in pages)} commands print what the pages say")
 
 
+def test_commands_print_what_the_runbooks_say(monkeypatch) -> None:
+    monkeypatch.delenv("STROM_BEFORE", raising=False)
+    type_pages(rewrites=False)
+
+
+@pytest.mark.upgrade
+def test_runbooks_with_a_release() -> None:
+    type_pages(rewrites=False)
+
+
 if __name__ == "__main__":
-    main()
+    type_pages(rewrites=True)

@@ -1,43 +1,30 @@
-#!/usr/bin/env python3
 """Opens the data directory that a released broker has left in a power loss, in Tests/Golden/services.
 
-compat-tests/operator/golden-services                             checks each archive
-STROM=PROGRAM compat-tests/operator/golden-services --write NAME  adds the archive of that build
+`STROM=PROGRAM python -m operations.test_golden_services NAME` adds the archive of that build.
 
 The directory has records that are only in the journal, schemas, a table, an upsert table, an index and a queue.
 Each must give what it had, and then go on.
 """
 
-import argparse
 import functools
 import glob
 import json
 import os
-import runpy
 import sys
 import tarfile
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-VENV = os.path.realpath(f"{HERE}/../.venv")
-if os.path.exists(f"{VENV}/bin/python3") and os.path.realpath(sys.prefix) != VENV:
-    os.execv(f"{VENV}/bin/python3", [f"{VENV}/bin/python3", *sys.argv])
-sys.path.insert(1, os.path.dirname(HERE))
-from lib import commands
-from lib.cases import run_cases
+import pytest
+from journal import power
 from lib.lake import attached
 from lib.strom import ROOT, Broker
 
+from .console import strom
+
 ARCHIVES = f"{ROOT}/Tests/Golden/services"
-JOURNAL = runpy.run_path(f"{HERE}/../journal/run")
 # Nothing may expire, however old the archives become.
-SETTINGS = [*JOURNAL["SETTINGS"], "strom.admin.services=all",
+SETTINGS = [*power.SETTINGS, "strom.admin.services=all",
             "log.retention.ms=-1", "offsets.retention.minutes=2000000000",
             "offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1"]
-
-
-def strom(broker: Broker, line: str, text: str = "") -> str:
-    environment = {"STROM_REGISTRY": f"http://{broker.admin}", "STROM_BOOTSTRAP": broker.bootstrap}
-    return commands.strom(*line.split(), text=text, environment=environment, seconds=120)
 
 
 def write(archive: str) -> None:
@@ -58,23 +45,24 @@ def write(archive: str) -> None:
         # The tables and the queue are behind their logs.
         run("produce jobs", "waiting\n")
         run("produce sales --schema", '{"item": "coffee", "price": 4}\n')
-        run(f"topic create {JOURNAL['TOPIC']} --partitions {JOURNAL['PARTITIONS']}")
-        rounds = len(JOURNAL["lose_power"](broker))
+        run(f"topic create {power.TOPIC} --partitions {power.PARTITIONS}")
+        rounds = len(power.lose_power(broker))
         os.makedirs(ARCHIVES, exist_ok=True)
         with tarfile.open(archive, "w:xz", pax_headers={"comment": str(rounds)}) as file:
             # RocksDB's log of its own work is no data.
             file.add(broker.data, "data", filter=lambda entry: None if entry.name.endswith("/LOG") else entry)
 
 
-def check(archive: str) -> None:
+@pytest.mark.parametrize("archive", sorted(glob.glob(f"{ARCHIVES}/*.tar.xz")), ids=os.path.basename)
+def test_released_services_go_on(archive: str) -> None:
     broker = Broker(SETTINGS, seconds=60)
     with tarfile.open(archive) as file:
         file.extractall(broker.home)
         rounds = int(file.pax_headers["comment"])
-    assert JOURNAL["format_of"](broker) == 2, "the archive has no journal"
+    assert power.format_of(broker) == 2, "the archive has no journal"
     with broker:
         run = functools.partial(strom, broker)
-        JOURNAL["check_records"](broker, [b"round-%d" % number for number in range(rounds)])
+        power.check_records(broker, [b"round-%d" % number for number in range(rounds)])
         assert [json.loads(line)["item"] for line in run("consume sales --decode").splitlines()] == ["tea", "coffee"]
         assert run("get people ann") == "Oslo\n"
         assert run("consume jobs --share workers") == "waiting\n"
@@ -90,10 +78,4 @@ def check(archive: str) -> None:
 
 
 if __name__ == "__main__":
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--write", metavar="NAME", help="write the archive with this name")
-    if name := options.parse_args().write:
-        write(f"{ARCHIVES}/{name}.tar.xz")
-    else:
-        archives = sorted(glob.glob(f"{ARCHIVES}/*.tar.xz"))
-        sys.exit(run_cases([(f"{os.path.basename(path)} opens", functools.partial(check, path)) for path in archives]))
+    write(f"{ARCHIVES}/{sys.argv[1]}.tar.xz")

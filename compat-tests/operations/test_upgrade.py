@@ -1,51 +1,37 @@
-#!/usr/bin/env python3
 """Upgrades clusters of an earlier build node by node, while clients write and read.
-
-STROM_BEFORE=PROGRAM compat-tests/operator/upgrade       one cluster whose nodes joined, and one with named voters
-make upgrade                                             builds that program from the repository's history first
 
 While the builds are mixed, each leads the quorum, and nodes of both restart. When all have the new build and have used it, all go back.
 `strom cluster upgrade` must wait for the last node. After it the cluster must survive what only the new level lets it.
 """
 
-import argparse
 import json
 import os
-import random
 import subprocess
-import sys
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-VENV = os.path.realpath(f"{HERE}/../.venv")
-if os.path.exists(f"{VENV}/bin/python3") and os.path.realpath(sys.prefix) != VENV:
-    os.execv(f"{VENV}/bin/python3", [f"{VENV}/bin/python3", *sys.argv])
-sys.path[1:1] = [os.path.dirname(HERE), f"{os.path.dirname(HERE)}/faults"]
-import procedures
-from console import NotYet, run
+import pytest
 from lib.strom import binary, level_before
-from machines import Fleet, Machine
-from procedures import Operator
-from trial import leave, trial
+
+from . import procedures
+from .console import NotYet, run
+from .machines import Fleet, Machine
+from .procedures import Operator
+from .trial import trial
 
 AFTERWARDS = (procedures.dead_machine, procedures.backup_after_power_cut, procedures.new_disks, procedures.growth)
 # The level of strom.cluster.version that each of these settings of a topic needs.
 NEEDED_LEVELS = {"strom.lake=iceberg": 1, "confluent.value.schema.validation=true": 1, "strom.pinned=true": 2}
 
 
-def main() -> None:
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--seed", type=int, default=random.randrange(1 << 32))
-    seed = options.parse_args().seed
-    if not (before := os.environ.get("STROM_BEFORE")):
-        options.error("STROM_BEFORE must name the program of the earlier build")
-    for has_named_voters in (False, True):
-        print(f"upgrade --seed {seed}: {'the settings name the voters' if has_named_voters else 'the nodes join'}", flush=True)
-        fleet = Fleet(has_named_voters, os.path.abspath(before))
-        with trial(fleet, seed, f"STROM_BEFORE={before} compat-tests/operator/upgrade --seed {seed}") as this:
-            for step in (upgrade_node, mixed_restarts, upgrade_node, mixed_restarts, take_node_back, upgrade_node,
-                         upgrade_node, procedures.power_cut, new_features, *[take_node_back] * 3, mixed_restarts,
-                         upgrade_node, upgrade_node, refused_upgrade, upgrade_node, procedures.power_cut, raise_levels, *AFTERWARDS):
-                this.perform(step)
+@pytest.mark.upgrade
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("has_named_voters", [False, True], ids=["joined_voters", "named_voters"])
+def test_upgrade_under_load(has_named_voters, seed) -> None:
+    print(f"upgrade --seed {seed}")
+    with trial(Fleet(has_named_voters, os.path.abspath(os.environ["STROM_BEFORE"])), seed) as this:
+        for step in (upgrade_node, mixed_restarts, upgrade_node, mixed_restarts, take_node_back, upgrade_node,
+                     upgrade_node, procedures.power_cut, new_features, *[take_node_back] * 3, mixed_restarts,
+                     upgrade_node, upgrade_node, refused_upgrade, upgrade_node, procedures.power_cut, raise_levels, *AFTERWARDS):
+            this.perform(step)
 
 
 def restart_as(operator: Operator, machine: Machine, program: str | None) -> None:
@@ -112,7 +98,3 @@ def raise_levels(operator: Operator) -> None:
     operator.fleet.program = None
     assert operator.console.cluster_version() == level_before(), "the level has risen by itself"
     operator.console.raise_levels()
-
-
-if __name__ == "__main__":
-    leave(main)

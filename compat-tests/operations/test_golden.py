@@ -1,14 +1,11 @@
-#!/usr/bin/env python3
 """Opens the data directories that three nodes of a released build have left, in Tests/Golden/clusters.
 
-compat-tests/operator/golden                          checks each archive
-STROM=PROGRAM compat-tests/operator/golden --write NAME   adds the archives of that build
+`STROM=PROGRAM python -m operations.test_golden NAME` adds the archives of that build.
 
 The directories have topics with settings, a deleted topic, tombstones, committed offsets, and transactions that are
 committed, aborted and open. One cluster was stopped. The other names its voters, and lost power while a node was behind.
 """
 
-import argparse
 import glob
 import os
 import shutil
@@ -16,21 +13,18 @@ import socket
 import sys
 import tarfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-VENV = os.path.realpath(f"{HERE}/../.venv")
-if os.path.exists(f"{VENV}/bin/python3") and os.path.realpath(sys.prefix) != VENV:
-    os.execv(f"{VENV}/bin/python3", [f"{VENV}/bin/python3", *sys.argv])
-sys.path[1:1] = [os.path.dirname(HERE), f"{os.path.dirname(HERE)}/faults"]
+import pytest
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
-from console import PATIENCE, Console, NotYet
 from lib import clients
 from lib.strom import ROOT
-from machines import Fleet
-from replicas import replicas_of
-from trial import leave, reported
+
+from .console import PATIENCE, Console, NotYet
+from .machines import Fleet
+from .replicas import replicas_of
+from .trial import reported
 
 ARCHIVES = f"{ROOT}/Tests/Golden/clusters"
 # The metadata has the nodes' addresses, so they are the same in each run.
@@ -45,19 +39,16 @@ LEVELS = {"20ceb15": 0, "af1d1d95": 1, "a78bd698": 2}
 ROWS = {b"kept": b"new"}
 
 
-def main() -> None:
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--write", metavar="NAME", help="write archives that begin with this name")
-    name = options.parse_args().write
-    archives = [f"{ARCHIVES}/{name}-{end}.tar.xz" for end in ("stopped", "power-cut")] if name else glob.glob(f"{ARCHIVES}/*.tar.xz")
-    assert archives, f"there is no archive in {ARCHIVES}"
-    with own_network():
-        for archive in sorted(archives):
-            fleet = Fleet(has_named_voters="power-cut" in os.path.basename(archive), network=NETWORK)
-            fleet.settings += LASTING
-            with reported(fleet, "compat-tests/operator/golden") as console:
-                (write if name else check)(console, archive)
-            print(f"{os.path.basename(archive)}: {'written' if name else 'opens, and is upgraded'}", flush=True)
+@pytest.mark.parametrize("archive", sorted(glob.glob(f"{ARCHIVES}/*.tar.xz")), ids=os.path.basename)
+def test_a_released_cluster_opens_and_is_upgraded(archive: str) -> None:
+    with_fleet(check, archive)
+
+
+def with_fleet(work: Callable[[Console, str], None], archive: str) -> None:
+    fleet = Fleet(has_named_voters="power-cut" in os.path.basename(archive), network=NETWORK)
+    fleet.settings += LASTING
+    with own_network(), reported(fleet) as console:
+        work(console, archive)
 
 
 @contextmanager
@@ -175,4 +166,5 @@ def check_contents(console: Console, orders: list[bytes]) -> None:
 
 
 if __name__ == "__main__":
-    leave(main)
+    for end in "power-cut", "stopped":
+        with_fleet(write, f"{ARCHIVES}/{sys.argv[1]}-{end}.tar.xz")

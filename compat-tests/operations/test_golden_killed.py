@@ -1,42 +1,33 @@
-#!/usr/bin/env python3
 """Opens what killed brokers of a released build have left, in Tests/Golden/killed.
 
-compat-tests/operator/golden-killed                             checks each archive
-STROM=PROGRAM compat-tests/operator/golden-killed --write NAME  adds the archives of that build
+`STROM=PROGRAM python -m operations.test_golden_killed NAME` adds the archives of that build.
 
 NAME-directory has a data directory whose segments lack their tails, which only the journal has, and a table with mapping 2.
 NAME-bucket has the object store of a cluster without volumes: its metadata, its tier and its write-ahead logs.
 Both have a prepared transaction and a table's definition. They are opened at their own feature level, and then upgraded.
 """
 
-import argparse
 import functools
 import json
-import os
-import runpy
 import signal
 import sys
 import tarfile
 from datetime import date
 from pathlib import Path
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-VENV = os.path.realpath(f"{HERE}/../.venv")
-if os.path.exists(f"{VENV}/bin/python3") and os.path.realpath(sys.prefix) != VENV:
-    os.execv(f"{VENV}/bin/python3", [f"{VENV}/bin/python3", *sys.argv])
-sys.path[1:1] = [os.path.dirname(HERE), f"{os.path.dirname(HERE)}/diskless"]
+import pytest
 from confluent_kafka import Producer
-from lib import commands
+from diskless.nodes import WITHOUT_VOLUMES, Nodes
+from journal import power
 from lib.api import SERVED, Api
-from lib.cases import run_cases
 from lib.cluster import until
 from lib.lake import attached
 from lib.strom import ROOT, Broker
-from nodes import WITHOUT_VOLUMES, Nodes
+
+from .console import strom
 
 ARCHIVES = Path(ROOT, "Tests/Golden/killed")
 DEFINITION = Path(ROOT, "Tests/Golden/definitions/a78bd698.json").read_text().strip()
-JOURNAL = runpy.run_path(f"{HERE}/../journal/run")
 # The level of strom.cluster.version that each release has written.
 LEVELS = {"a78bd698": 2}
 # Nothing may expire, however old the archives become.
@@ -47,11 +38,6 @@ HELD_BACK = "strom.feature.upgrade.enable=false"
 # Only a segment that has grown to about this size keeps a tail in memory.
 FILLER_BYTES = 70_000
 PERSON = {"type": "record", "name": "Person", "fields": [{"name": "born", "type": {"type": "int", "connect.name": "io.debezium.time.Date"}}]}
-
-
-def strom(broker: Broker, line: str, text: str = "") -> str:
-    environment = {"STROM_REGISTRY": f"http://{broker.admin}", "STROM_BOOTSTRAP": broker.bootstrap}
-    return commands.strom(*line.split(), text=text, environment=environment, seconds=120)
 
 
 def level_of(broker: Broker) -> int:
@@ -103,7 +89,7 @@ def upgrade(broker: Broker, archive: Path, commit: dict) -> None:
 
 
 def lacks_tails(broker: Broker, last: bytes) -> bool:
-    return any(last not in path.read_bytes() for path in Path(broker.data).glob(f"{JOURNAL['TOPIC']}-*/*.log"))
+    return any(last not in path.read_bytes() for path in Path(broker.data).glob(f"{power.TOPIC}-*/*.log"))
 
 
 def write_directory(archive: Path) -> None:
@@ -114,21 +100,22 @@ def write_directory(archive: Path) -> None:
         run("produce people --schema", '{"born": 7305}\n')
         run("lake flush people")
         commit = leave_sink(broker)
-        run(f"topic create {JOURNAL['TOPIC']} --partitions {JOURNAL['PARTITIONS']}")
-        JOURNAL["write_rounds"](broker, lambda count: count < 1, FILLER_BYTES)
-        values = JOURNAL["write_rounds"](broker, lambda count: count < 5 or JOURNAL["journal_syncs"](broker) < 20)
+        run(f"topic create {power.TOPIC} --partitions {power.PARTITIONS}")
+        power.write_rounds(broker, lambda count: count < 1, FILLER_BYTES)
+        values = power.write_rounds(broker, lambda count: count < 5 or power.journal_syncs(broker) < 20)
         broker.end(signal.SIGKILL)
         assert lacks_tails(broker, values[-1]), "a checkpoint has just written the tails: try again"
         pack(archive, Path(broker.data), "data", {"commit": commit, "rounds": len(values)})
 
 
-def check_directory(archive: Path) -> None:
+@pytest.mark.parametrize("archive", [ARCHIVES / f"{release}-directory.tar.xz" for release in LEVELS], ids=list(LEVELS))
+def test_a_released_directory_opens(archive: Path) -> None:
     broker = Broker([*SETTINGS, HELD_BACK], seconds=60)
     notes = unpack(archive, Path(broker.home))
     values = [b"round-0".ljust(FILLER_BYTES), *(b"round-%d" % number for number in range(notes["rounds"]))]
     assert lacks_tails(broker, values[-1]), "the segments of the archive are whole"
     with broker:
-        JOURNAL["check_records"](broker, values)
+        power.check_records(broker, values)
         upgrade(broker, archive, notes["commit"])
         strom(broker, "produce people --schema", '{"born": 0}\n')
         strom(broker, "lake flush people")
@@ -156,7 +143,8 @@ def write_bucket(archive: Path) -> None:
         pack(archive, cluster.bucket, ".", notes)
 
 
-def check_bucket(archive: Path) -> None:
+@pytest.mark.parametrize("archive", [ARCHIVES / f"{release}-bucket.tar.xz" for release in LEVELS], ids=list(LEVELS))
+def test_a_released_bucket_opens(archive: Path) -> None:
     with Nodes(*WITHOUT_VOLUMES, *SETTINGS, *GUARDED, HELD_BACK, "strom.require.data=true") as cluster:
         notes = unpack(archive, cluster.bucket)
         cluster.written += range(notes["records"])
@@ -171,13 +159,5 @@ def check_bucket(archive: Path) -> None:
 
 
 if __name__ == "__main__":
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--write", metavar="NAME", help="write archives that begin with this name")
-    if name := options.parse_args().write:
-        write_directory(ARCHIVES / f"{name}-directory.tar.xz")
-        write_bucket(ARCHIVES / f"{name}-bucket.tar.xz")
-    else:
-        sys.exit(run_cases([
-            (f"{release}-{kind}.tar.xz opens", functools.partial(check, ARCHIVES / f"{release}-{kind}.tar.xz"))
-            for release in LEVELS for kind, check in (("directory", check_directory), ("bucket", check_bucket))
-        ]))
+    write_directory(ARCHIVES / f"{sys.argv[1]}-directory.tar.xz")
+    write_bucket(ARCHIVES / f"{sys.argv[1]}-bucket.tar.xz")
