@@ -1,15 +1,14 @@
 """A cluster whose balancer acts within seconds, and what its users see of it."""
 
 import json
-import subprocess
 from collections import Counter
 from pathlib import Path
 from urllib.request import urlopen
 
-from conformance.lib.broker import connect
 from confluent_kafka import Producer
+from conformance.lib.broker import connect
 from lib.cluster import Cluster, until
-from lib.strom import binary
+from lib.commands import run
 
 QUICK = ["strom.balance.interval.ms=200", "strom.balance.max.disk.percent=99", "leader.imbalance.check.interval.seconds=1"]
 MIB = 1 << 20
@@ -21,8 +20,7 @@ class Balanced(Cluster):
         return [node for node in self.nodes if node.process.poll() is None and "process.roles=controller" not in node.settings]
 
     def attempt(self, line, node=None):
-        command = [binary(), *line.split(), "-b", (node or self.running[0]).bootstrap]
-        return subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
+        return run(node or self.running[0], *line.split(), seconds=120)
 
     def do(self, line):
         done = self.attempt(line)

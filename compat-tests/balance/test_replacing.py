@@ -8,8 +8,9 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from balanced import MIB, QUICK, Balanced
 from lib.cluster import Node, until
+
+from .balanced import MIB, QUICK, Balanced
 
 REPLACING = "strom.balance=on strom.balance.replace.after.ms=0"
 
@@ -67,7 +68,7 @@ def folders(node: Node, pattern: str) -> list[Path]:
     return [path for path in Path(node.data).glob(pattern) if ".cut-" not in path.name]
 
 
-def cramped() -> None:
+def test_no_disk_is_overfilled() -> None:
     """No command and no replacement fills a disk beyond the limit, and each says that there is no room."""
     with joined("aaaa", disks={3: 40 * MIB}) as cluster:
         small, limit = cluster.node(3), 20 * MIB
@@ -94,7 +95,7 @@ def cramped() -> None:
         assert max(peak, small.used()) <= limit and 0 < cluster.counts()[3] < 24, (peak, cluster.counts())
 
 
-def outvoted() -> None:
+def test_vote_stays_in_its_rack() -> None:
     """A dead voter's vote goes to an observer in its rack, and `status` names what shares a rack."""
     with joined("abcac") as cluster:
         cluster.create([[1, 2, 3], [1, 2, 4]])
@@ -115,7 +116,7 @@ def outvoted() -> None:
         until(lambda: "the voters 1,4 share rack a" in suggestions(cluster), "a better place for a vote", pause=0.1)
 
 
-def returned() -> None:
+def test_replaced_broker_returns() -> None:
     """A broker that returns deletes the logs that others have; `status` names the only copy of records."""
     with joined("aaaa") as cluster:
         lost = cluster.node(4)
@@ -144,7 +145,7 @@ def returned() -> None:
         until(lambda: "stray" not in suggestions(cluster), "the folder is forgotten", pause=0.2)
 
 
-def pinned() -> None:
+def test_pinned_topic() -> None:
     """Only a reassignment that names a pinned topic moves it."""
     with joined("aaaa") as cluster:
         places = [[1, 4]] * 4

@@ -1,18 +1,14 @@
-#!/usr/bin/env python3
-"""Automatic balancing with real processes: compat-tests/balance/run [--long | CASE...]"""
+"""Which replicas the balancer moves, at what rate, and when it pauses."""
 
-import os
 import signal
-import sys
 import time
 from collections import Counter
 from pathlib import Path
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from balanced import MIB, QUICK, Balanced
-from lib.cases import run_cases
+import pytest
 from lib.cluster import Node, free_ports, until
-from replacing import cramped, outvoted, pinned, returned
+
+from .balanced import MIB, QUICK, Balanced
 
 SLOWLY = f"strom.balance.bytes.per.second={MIB}"
 
@@ -31,7 +27,7 @@ def separate(controllers, racks, common=()):
     return cluster
 
 
-def filled():
+def test_empty_node_is_filled():
     """An empty node is filled by the plan that `rebalance` shows; a dead one is replaced in its rack."""
     with separate(1, "aabb") as cluster:
         places = [[1, 3], [3, 2]] * 4
@@ -57,7 +53,7 @@ def filled():
         assert all(cluster.stored(4, index) > MIB / 8 for index in range(8))
 
 
-def succeeded():
+def test_move_outlasts_its_controller():
     """A move keeps its rate under the next controller, and an operator's throttle stays as it is."""
     with separate(3, "ab") as cluster:
         cluster.create([[1], [1]])
@@ -84,7 +80,9 @@ def succeeded():
         assert found == [1, 0, 0], found
 
 
-def withheld():
+@pytest.mark.long
+@pytest.mark.timeout(300)
+def test_moves_are_withheld():
     """Nothing goes to a full disk or a node in maintenance; switching off cancels only the balancer's moves."""
     with separate(1, "abc") as cluster:
         cluster.create([[1]] * 3)
@@ -108,7 +106,9 @@ def withheld():
         assert cluster.places("own") == [[2, 1]]
 
 
-def outrun():
+@pytest.mark.long
+@pytest.mark.timeout(300)
+def test_move_ends_under_fast_producers():
     """A move ends although producers write faster than its rate."""
     with separate(1, "ab") as cluster:
         cluster.create([[1], [1]])
@@ -125,7 +125,7 @@ def outrun():
         assert producer.flush(60) == 0
 
 
-def spared():
+def test_dead_node_is_spared():
     """A dead node is not replaced while it is in maintenance, and keeps a partition that no other node has."""
     with separate(1, "abc") as cluster:
         cluster.create([[1, 3]])
@@ -139,7 +139,9 @@ def spared():
         cluster.await_state("paused: node 3 is down, and its replicas have no source")
 
 
-def unblocked():
+@pytest.mark.long
+@pytest.mark.timeout(300)
+def test_stuck_move_blocks_no_repair():
     """A move whose only source has died does not keep other partitions from being repaired."""
     with separate(1, "abc") as cluster:
         cluster.crawl([[3]] * 3)
@@ -150,7 +152,7 @@ def unblocked():
         cluster.await_state("paused: node 3 is down, and its replicas have no source")
 
 
-def interrupted():
+def test_commands_during_a_plan():
     """`rebalance --execute` does not take the throttle off a plan, and `decommission` does not wait for the plan's end."""
     with separate(1, "abc") as cluster:
         cluster.crawl([[1]] * 3)
@@ -162,7 +164,7 @@ def interrupted():
         cluster.do(f"cluster decommission {idle} --timeout 30")
 
 
-def counted():
+def test_equal_numbers_and_memory():
     """Without the balancer, `rebalance` makes the numbers equal. With it, the ledger has its memory until it is off."""
     with separate(1, "abc", ["strom.admin.listener=HTTP://127.0.0.1:0"]) as cluster:
         places = [[1, 2]] * 90
@@ -175,10 +177,3 @@ def counted():
         until(lambda: cluster.memory(1) and cluster.memory(11), "memory in the ledger", pause=0.1)
         cluster.set("strom.balance=off")
         until(lambda: cluster.memory(1) == cluster.memory(11) == 0, "an empty account", pause=0.1)
-
-
-if __name__ == "__main__":
-    SHORT = [filled, succeeded, spared, interrupted, counted, cramped, outvoted, returned, pinned]
-    LONG = [withheld, outrun, unblocked]
-    CHOSEN = [case for case in SHORT + LONG if case.__name__ in sys.argv or "--long" in sys.argv] if sys.argv[1:] else SHORT
-    sys.exit(run_cases([(f"{case.__name__}: {case.__doc__}", case) for case in CHOSEN], seconds=300))

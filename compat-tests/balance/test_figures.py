@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""How even four brokers become under a skewed load, and what that copies: compat-tests/balance/figures [REPLICAS...]
+"""How even four brokers become under a skewed load, and what that copies. `pytest -s` shows the figures.
 
 Size and traffic of partition N of 48 are in proportion to 1 / (N + 2). Broker 1 leads the 16 busiest, and broker 4 is empty.
 Traffic is what the producer had acknowledged, by the leaders of its partitions. The least that must be copied is what the
@@ -7,16 +6,15 @@ brokers lack of an equal share. Each replica that the balancer's log names count
 """
 
 import json
-import os
 import re
-import sys
 import threading
 import time
 from collections import Counter
 from pathlib import Path
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from balanced import MIB, QUICK, Balanced
+import pytest
+
+from .balanced import MIB, QUICK, Balanced
 
 WEIGHTS = [1 / (index + 2) for index in range(48)]
 
@@ -55,7 +53,10 @@ def moves(cluster):
     return [(int(re.search(r"=t-(\d+)", line)[1]), len(brokers("to", line) - brokers("from", line))) for line in found]
 
 
-def measure(copies):
+@pytest.mark.long
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("copies", [1, 2, 3])
+def test_skewed_load_becomes_even(copies):
     with Balanced.joined(4, [*QUICK[1:], "strom.balance.interval.ms=1000"]) as cluster:
         before = [[(index // 16 + step) % 3 + 1 for step in range(copies)] for index in range(48)]
         cluster.create(before)
@@ -77,16 +78,10 @@ def measure(copies):
         least = sum(max(sum(sizes) * copies / 4 - share, 0) for share in shares(before, sizes))
         ratio = sum(sizes[index] * added for index, added in moves(cluster)) / least
         busy, full = busiest(leaders, traffic), busiest(cluster.places(), sizes)
+        print("| replicas | busiest leader / mean | fullest disk / mean | copied / least | moves in the next 20 s |")
         print(
             f"| {copies} | {busiest([place[:1] for place in before], traffic):.2f} → {busy:.2f} | "
             f"{busiest(before, sizes):.2f} → {full:.2f} | {ratio:.2f} | {len(moves(cluster)) - settled} |",
             flush=True,
         )
-        return max(busy, full) <= 1.2 and ratio <= 1.5 and not traffic[-1]
-
-
-if __name__ == "__main__":
-    print("| replicas | busiest leader / mean | fullest disk / mean | copied / least | moves in the next 20 s |")
-    print("|--:|--:|--:|--:|--:|")
-    RESULTS = [measure(int(copies)) for copies in sys.argv[1:] or (1, 2, 3)]
-    sys.exit(0 if all(RESULTS) else "a goal was missed, or a record was not acknowledged")
+        assert max(busy, full) <= 1.2 and ratio <= 1.5 and not traffic[-1]

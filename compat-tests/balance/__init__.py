@@ -1,0 +1,1 @@
+"""Automatic balancing with real processes."""
