@@ -1,31 +1,22 @@
-#!/usr/bin/env python3
 """Transactions whose coordinator, partitions and group are on different brokers, while one broker is killed.
-
-    compat-tests/transactions/across [--brokers 3] [--rounds 12] [--no-kill]
 
 Each producer writes a record to every partition and commits an offset, and aborts every second transaction.
 Checked: a reader of committed records gets to the end of each partition, and sees the records of the committed
 transactions there, each once, and no others; the committed offset of each group is that of its last committed
 transaction.
 """
-import argparse
-import os
 import signal
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor, TimeoutError
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-PYTHON = f"{HERE}/../.venv/bin/python3"
-if os.path.exists(PYTHON) and os.path.realpath(sys.prefix) != os.path.realpath(f"{HERE}/../.venv"):
-    os.execv(PYTHON, [PYTHON, *sys.argv])
-sys.path.insert(0, os.path.dirname(HERE))
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from lib.clients import PATIENCE, Reader, insist, stable_ends, within
-from lib.cluster import Cluster, until
+from lib.cluster import until
 
 TOPIC, PARTITIONS, PRODUCERS = "across", 6, 6
+# The transactions of each producer before the kill, and again during it.
+ROUNDS = 6
 PLACES = [(TOPIC, partition) for partition in range(PARTITIONS)]
 
 
@@ -33,7 +24,7 @@ class Writer:
     """A transactional id with a group of its own, and what it has committed."""
 
     def __init__(self, bootstrap, number):
-        self.number, self.committed, self.attempts, self.failed = number, [], 0, 0
+        self.number, self.committed, self.attempts = number, [], 0
         self.bootstrap, self.replaced = bootstrap, 0
         self.consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": f"across-{number}", "log_level": 0})
         self.new_producer()
@@ -65,14 +56,12 @@ class Writer:
                     insist(self.producer.abort_transaction, PATIENCE)
                 return
             except TimeoutError:
-                self.failed += 1
                 self.replaced += 1
                 assert self.replaced < 2, "new producers cannot send offsets either"
                 self.new_producer()
             except KafkaException as problem:
                 if not problem.args[0].txn_requires_abort():
                     raise
-                self.failed += 1
                 insist(self.producer.abort_transaction, PATIENCE)
 
     def run(self, rounds):
@@ -97,39 +86,24 @@ def check(cluster, writers):
     for writer in writers:
         found = until(writer.committed_offset, f"the offset of group {writer.number}")
         assert found == writer.committed[-1], f"group {writer.number}: {found} instead of {writer.committed[-1]}"
-    return len(expected)
 
 
-def main():
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--brokers", type=int, default=3)
-    options.add_argument("--rounds", type=int, default=12, help="transactions of each producer")
-    options.add_argument("--no-kill", action="store_true")
-    options = options.parse_args()
-    begun = time.monotonic()
-    with Cluster.joined(options.brokers) as cluster:
-        admin = AdminClient({"bootstrap.servers": cluster.bootstrap, "log_level": 0})
-        admin.create_topics([NewTopic(TOPIC, PARTITIONS, 1)])[TOPIC].result(30)
-        partitions = until(lambda: admin.list_topics(TOPIC, 10).topics[TOPIC].partitions, "the asked broker knows the topic")
-        leaders = {p.leader for p in partitions.values()}
-        assert len(leaders) == options.brokers, f"all partitions are on {leaders}"
-        with ThreadPoolExecutor(PRODUCERS) as pool:
-            writers = list(pool.map(lambda number: Writer(cluster.bootstrap, number), range(PRODUCERS)))
-            print(f"across: {PRODUCERS} producers after {time.monotonic() - begun:.1f} s", flush=True)
-            half = options.rounds // 2
-            list(pool.map(lambda writer: writer.run(half), writers))
-            count = check(cluster, writers)
-            print(f"across: {count} transactions committed after {time.monotonic() - begun:.1f} s", flush=True)
-            work = [pool.submit(writer.run, options.rounds - half) for writer in writers]
-            if not options.no_kill:
-                time.sleep(0.05)
-                cluster.nodes[-1].restart(signal.SIGKILL)
-            for each in work:
-                each.result()
-        count = check(cluster, writers)
-    print(f"across: {count} transactions committed, {sum(writer.failed for writer in writers)} begun anew, "
-          f"in {time.monotonic() - begun:.1f} s")
-
-
-if __name__ == "__main__":
-    main()
+def test_transactions_across_brokers(cluster_of, request):
+    cluster = cluster_of(3)
+    admin = AdminClient({"bootstrap.servers": cluster.bootstrap, "log_level": 0})
+    admin.create_topics([NewTopic(TOPIC, PARTITIONS, 1)])[TOPIC].result(30)
+    partitions = until(lambda: admin.list_topics(TOPIC, 10).topics[TOPIC].partitions, "the asked broker knows the topic")
+    leaders = {p.leader for p in partitions.values()}
+    assert len(leaders) == 3, f"all partitions are on {leaders}"
+    with ThreadPoolExecutor(PRODUCERS) as pool:
+        writers = list(pool.map(lambda number: Writer(cluster.bootstrap, number), range(PRODUCERS)))
+        for writer in writers:
+            request.addfinalizer(writer.consumer.close)
+        list(pool.map(lambda writer: writer.run(ROUNDS), writers))
+        check(cluster, writers)
+        work = [pool.submit(writer.run, ROUNDS) for writer in writers]
+        time.sleep(0.05)
+        cluster.nodes[-1].restart(signal.SIGKILL)
+        for each in work:
+            each.result()
+    check(cluster, writers)

@@ -1,0 +1,1 @@
+"""Transactions while brokers and clients are killed."""
