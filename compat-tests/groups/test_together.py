@@ -1,20 +1,8 @@
-#!/usr/bin/env python3
-"""Ten classic consumers that start together share a topic at once, on a new broker too: they need no second rebalance.
-
-    compat-tests/groups/together [--consumers 10]
-"""
-import argparse
-import os
+"""Ten classic consumers that start together share a topic at once, on a new broker too: they need no second rebalance."""
 import statistics
-import sys
 import threading
 import time
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-PYTHON = f"{HERE}/../.venv/bin/python3"
-if os.path.exists(PYTHON) and os.path.realpath(sys.prefix) != os.path.realpath(f"{HERE}/../.venv"):
-    os.execv(PYTHON, [PYTHON, *sys.argv])
-sys.path.insert(0, os.path.dirname(HERE))
 from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient, NewTopic
 from lib.strom import Broker
@@ -51,10 +39,8 @@ def seconds_to_share(broker, count, partitions):
     return took
 
 
-def main():
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--consumers", type=int, default=10)
-    count, times = options.parse_args().consumers, []
+def test_consumers_that_start_together_share_at_once():
+    count, times = 10, []
     for _ in range(5):
         with Broker() as broker:
             admin = AdminClient({"bootstrap.servers": broker.bootstrap})
@@ -64,7 +50,3 @@ def main():
     assert max(times) < 30, "they never shared it"
     # Without a gathering of those who start together it takes a heartbeat interval, 3 s.
     assert statistics.median(times) < at_most(2), "they took a second rebalance"
-
-
-if __name__ == "__main__":
-    main()

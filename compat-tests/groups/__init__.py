@@ -1,0 +1,1 @@
+"""Groups of consumers and of Kafka Streams, whose members come and go."""
