@@ -1,26 +1,31 @@
-#!/usr/bin/env python3
-"""Requests on three healthy brokers, none of which may wait until a follower's fetch has timed out.
-
-compat-tests/wake-ups/under [--delays] compat-tests/.venv/bin/python3 compat-tests/wake-ups/cases
-"""
+"""Requests on three healthy brokers, none of which may wait until a follower's fetch has timed out."""
 
 import contextlib
-import functools
-import os
 import signal
-import sys
 import time
 from collections.abc import Iterator
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import pytest
 from confluent_kafka import Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
-from lib.cases import run_cases
 from lib.clients import PATIENCE, insist
 from lib.cluster import Cluster, until
 from lib.timing import at_most
 
+pytestmark = pytest.mark.occasional
 SETTINGS = ["transaction.state.log.num.partitions=3", "offsets.topic.num.partitions=3"]
+
+
+@pytest.fixture(scope="module")
+def cluster(program: str) -> Iterator[Cluster]:
+    """Its end fails if a follower has had to repair itself."""
+    with Cluster.joined(3, SETTINGS, program) as three:
+        yield three
+
+
+@pytest.fixture
+def admin(cluster: Cluster) -> AdminClient:
+    return AdminClient({"bootstrap.servers": cluster.bootstrap, "log_level": 0})
 
 
 @contextlib.contextmanager
@@ -48,7 +53,7 @@ def write(producer: Producer, topic: str, partitions: int) -> None:
     assert producer.flush(PATIENCE) == 0 and errors == {None}, errors
 
 
-def transactions(cluster: Cluster, admin: AdminClient) -> None:
+def test_prompt_transactions(cluster: Cluster, admin: AdminClient) -> None:
     """Transactions follow each other on three partitions."""
     create(admin, "paid", 3)
     producer = connect(cluster, {"transactional.id": "payer"})
@@ -60,7 +65,7 @@ def transactions(cluster: Cluster, admin: AdminClient) -> None:
             insist(producer.commit_transaction, PATIENCE)
 
 
-def new_partitions(cluster: Cluster, admin: AdminClient) -> None:
+def test_prompt_new_partitions(cluster: Cluster, admin: AdminClient) -> None:
     """New partitions are copied at once, although fetches of other partitions are waiting."""
     producer = connect(cluster, {})
     for number in range(10):
@@ -69,7 +74,7 @@ def new_partitions(cluster: Cluster, admin: AdminClient) -> None:
             write(producer, f"new-{number}", 30)
 
 
-def deletions(cluster: Cluster, admin: AdminClient) -> None:
+def test_prompt_deletions(cluster: Cluster, admin: AdminClient) -> None:
     """Followers learn at once that records are deleted, and of the records that follow."""
     create(admin, "short", 1)
     producer = connect(cluster, {})
@@ -80,7 +85,7 @@ def deletions(cluster: Cluster, admin: AdminClient) -> None:
                 assert deletion.result(PATIENCE).low_watermark == number
 
 
-def returns(cluster: Cluster, admin: AdminClient) -> None:
+def test_prompt_return(cluster: Cluster, admin: AdminClient) -> None:
     """A broker that was killed joins the in-sync sets of idle partitions."""
     create(admin, "idle", 3)
     write(connect(cluster, {}), "idle", 3)
@@ -93,17 +98,3 @@ def returns(cluster: Cluster, admin: AdminClient) -> None:
     cluster.nodes[2].start()
     with promptly("the return"):
         until(lambda: in_sync() == {3}, "the broker returns", PATIENCE)
-
-
-def no_repairs(cluster: Cluster, _: AdminClient) -> None:
-    """No follower has had to repair itself."""
-    for node in cluster.nodes:
-        with open(f"{node.home}/log", encoding="utf-8") as log:
-            assert not [line for line in log if "had stopped copying" in line]
-
-
-if __name__ == "__main__":
-    with Cluster.joined(3, SETTINGS) as three:
-        client = AdminClient({"bootstrap.servers": three.bootstrap, "log_level": 0})
-        cases = (transactions, new_partitions, deletions, returns, no_repairs)
-        sys.exit(run_cases([(case.__doc__, functools.partial(case, three, client)) for case in cases]))
