@@ -1,6 +1,6 @@
 package import Arrow
 import Bytes
-import Filtering
+package import Filtering
 import KafkaProtocol
 import Parquet
 
@@ -8,12 +8,18 @@ import Parquet
 ///
 /// A comparison with a null is neither true nor false, and neither is its negation. So `not` is moved down to the
 /// comparisons while parsing, and each of those is evaluated for a whole column at once.
-package indirect enum ColumnFilter {
+package indirect enum ColumnFilter: FilterTree {
     case all([ColumnFilter])
     case any([ColumnFilter])
     case isNull(PlacedField, Bool)
     /// Whether comparing the value with one of the literals gives a result (-1, 0 or 1) in the range.
     case order(PlacedField, ClosedRange<Int>, [Literal], Bool)
+    case like(PlacedField, TextPattern, Bool)
+
+    /// A value is so large that a pattern could take many seconds for it.
+    package struct TooCostly: Error {
+        package let column: String
+    }
 
     /// A literal in the type of its column.
     package enum Literal {
@@ -25,17 +31,27 @@ package indirect enum ColumnFilter {
 
     /// Parses a filter; `find` returns the column of a name, whose errors pass through.
     package init(_ text: String, find: @escaping (ColumnName) throws -> PlacedField) throws {
-        var parser = ColumnFilterParser(reader: try FilterReader(text), find: find)
+        var parser = ColumnDialect(reader: try FilterReader(text), find: find)
         self = try parser.filter()
     }
 
-    var negated: ColumnFilter {
-        switch self {
-        case .all(let parts): .any(parts.map(\.negated))
-        case .any(let parts): .all(parts.map(\.negated))
+    package static func not(_ inner: ColumnFilter) -> ColumnFilter {
+        switch inner {
+        case .all(let parts): .any(parts.map(not))
+        case .any(let parts): .all(parts.map(not))
         case .isNull(let column, let wanted): .isNull(column, !wanted)
         case .order(let column, let orders, let literals, let wanted):
             .order(column, orders, literals, !wanted)
+        case .like(let column, let pattern, let wanted): .like(column, pattern, !wanted)
+        }
+    }
+
+    /// The memory to reserve for its compiled patterns.
+    var byteCount: Int {
+        switch self {
+        case .all(let parts), .any(let parts): parts.reduce(0) { $0 + $1.byteCount }
+        case .isNull, .order: 0
+        case .like: TextPattern.maxBytes
         }
     }
 
@@ -64,21 +80,43 @@ package indirect enum ColumnFilter {
                 }
             }
         case .order(let column, let orders, let literals, let wanted):
-            rows.withEntries(of: column.leaf) { levels, values in
-                var start: Int = 0
-                for row in 0..<levels.byteCount / 2 {
-                    let isPresent: Bool =
-                        levels.levels(ofEntry: row).definition == column.definition
-                    results.append(
-                        isPresent
-                            && literals.contains { orders ~= $0.order(of: values, at: start) }
-                                == wanted
-                    )
-                    if isPresent { start = values.end(ofValueAt: start) }
+            rows.test(column, into: &results) { values, start in
+                literals.contains { orders ~= $0.order(of: values, at: start) } == wanted
+            }
+        case .like(let column, let pattern, let wanted):
+            var steps: Int = 0
+            try rows.test(column, into: &results) { values, start in
+                let text: RawSpan = values.bytes.extracting(
+                    start + 4..<values.end(ofValueAt: start))
+                let cost: Int = pattern.steps(for: text)
+                guard cost <= Filter.maxSteps else { throw TooCostly(column: column.field.name) }
+                // Many values together can take long too, so the caller gets chances to give up.
+                steps += cost
+                if steps > Filter.maxSteps {
+                    steps = cost
+                    try proceed()
                 }
+                return pattern.occurs(in: text) == wanted
             }
         }
         return results
+    }
+}
+
+extension RowGroup {
+    /// Appends for each row whether `holds` is true for its value in a column outside of lists; a null gives false.
+    @inline(always) fileprivate func test(
+        _ column: PlacedField, into results: inout [Bool],
+        _ holds: (PlainValues, _ start: Int) throws -> Bool
+    ) rethrows {
+        try withEntries(of: column.leaf) { levels, values in
+            var start: Int = 0
+            for row in 0..<levels.byteCount / 2 {
+                let isPresent: Bool = levels.levels(ofEntry: row).definition == column.definition
+                results.append(isPresent ? try holds(values, start) : false)
+                if isPresent { start = values.end(ofValueAt: start) }
+            }
+        }
     }
 }
 

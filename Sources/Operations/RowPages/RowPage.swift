@@ -182,7 +182,8 @@ package final class RowPage {
     }
 
     private func results(of filter: ColumnFilter) throws -> [Bool] {
-        try filter.results(in: rows) { try reserve(3 * reservedBytes) }
+        let byteCount: Int = 3 * reservedBytes + filter.byteCount
+        return try filter.results(in: rows) { try reserve(byteCount) }
     }
 
     /// About what these columns of all rows take in Arrow.

@@ -148,8 +148,11 @@ extension RowGroup {
     }
 
     /// Shows the entries of a leaf: a byte for the repetition level and one for the definition level of each, and the values.
-    package func withEntries(of leaf: Int, _ body: (_ levels: RawSpan, PlainValues) -> Void) {
-        body(self[leaf].levels.bytes, PlainValues(self[leaf].values.bytes, width: self[leaf].width))
+    package func withEntries(of leaf: Int, _ body: (_ levels: RawSpan, PlainValues) throws -> Void)
+        rethrows
+    {
+        try body(
+            self[leaf].levels.bytes, PlainValues(self[leaf].values.bytes, width: self[leaf].width))
     }
 
     /// The values of a leaf of `Int32` or `Int64`, without its nulls.

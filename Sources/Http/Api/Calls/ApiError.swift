@@ -5,6 +5,7 @@ import KafkaClient
 import KafkaProtocol
 import LakeService
 import RecordScanning
+import RowPages
 import SchemaClient
 import Syscalls
 
@@ -35,6 +36,10 @@ struct ApiError: Error {
         case let own as ApiError: self = own
         case let failure as Failure: self.init(400, because: failure)
         case let mistake as InputError: self.init(400, mistake.description)
+        case let costly as ColumnFilter.TooCostly:
+            self.init(
+                400, "a value of \(costly.column) is too large for this filter",
+                advice: "Use a shorter pattern.")
         case let index as KeyReader.Unfinished:
             self.init(503, index.description, advice: "Try again later.")
             progress = .object([("indexed", JSON(index.indexed)), ("total", JSON(index.total))])

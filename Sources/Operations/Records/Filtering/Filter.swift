@@ -29,7 +29,7 @@ package final class Filter {
     /// The budget of one record, which bounds the time of matching.
     ///
     /// A pattern is charged the size of its program for each byte of text, which is RE2's worst case.
-    private static var maxSteps: Int { 1 << 29 }
+    package static var maxSteps: Int { 1 << 29 }
 
     /// Compiles a condition and a search text, either of which may be empty.
     ///
@@ -37,11 +37,15 @@ package final class Filter {
     package init(
         _ text: String, search: String = "", time: @escaping (String) -> Int64?
     ) throws(FilterError) {
-        var parser = try FilterParser(text, time: time)
-        condition = try parser.filter()
+        var parser = RecordDialect(reader: try FilterReader(text), time: time)
+        do { condition = try parser.filter() } catch let mistake as FilterError {
+            throw mistake
+        } catch {
+            preconditionFailure("the dialect of records has thrown \(error)")
+        }
         flat = FlatCondition(condition)
         paths = parser.paths
-        byteCount = (parser.patternCount + (search.isEmpty ? 0 : 1)) << 20
+        byteCount = (flat.patterns.count + (search.isEmpty ? 0 : 1)) * TextPattern.maxBytes
         let reader = try FilterReader(search)
         self.search =
             search.isEmpty ? nil : TextPattern(containing: Array(search.utf8), inAnyCase: true)

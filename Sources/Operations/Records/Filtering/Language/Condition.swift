@@ -2,7 +2,7 @@ import Fields
 import Security
 
 /// A filter as a tree.
-indirect enum Condition {
+indirect enum Condition: FilterTree {
     case all([Condition])
     case any([Condition])
     case not(Condition)
@@ -91,11 +91,14 @@ struct Literal {
 }
 
 /// What `matches`, `like`, `contains` and a search look for; RE2 takes linear time for all of them.
-struct TextPattern {
+package struct TextPattern {
     let compiled: CompiledPattern
     /// The steps that each byte of text is charged in the filter's budget.
     private let cost: Int
     let clue: Clue
+
+    /// The memory that RE2 may take for one.
+    package static var maxBytes: Int { 1 << 20 }
 
     init?(expression: [UInt8]) {
         self.init(expression, isLiteral: false, Clue(expression: expression))
@@ -116,7 +119,7 @@ struct TextPattern {
         self.init(flags + text.flatMap(Self.quoted), isLiteral: true, Clue(text))
     }
 
-    init?(like text: [UInt8]) {
+    package init?(like text: [UInt8]) {
         var expression = Array("(?s)^".utf8)
         var rest = text[...]
         while let byte = rest.popFirst() {
@@ -132,7 +135,13 @@ struct TextPattern {
             Clue(text, without: "%_\\"))
     }
 
-    @inline(always) func steps(for text: RawSpan) -> Int { cost * text.byteCount + 16 }
+    /// Whether the text has a match.
+    package func occurs(in text: RawSpan) -> Bool {
+        clue.occurs(in: text) && compiled.occurs(in: text)
+    }
+
+    /// What matching the text may cost at worst.
+    @inline(always) package func steps(for text: RawSpan) -> Int { cost * text.byteCount + 16 }
 
     private static func quoted(_ byte: UInt8) -> [UInt8] {
         byte < 0x80 ? Array("\\x{\(String(byte, radix: 16))}".utf8) : [byte]

@@ -1,116 +1,109 @@
-/// Makes a ``Condition`` of a filter's text, by recursive descent.
-struct FilterParser {
-    private var reader: FilterReader
-    private let time: (String) -> Int64?
-    private(set) var paths: [FieldPath] = []
-    private(set) var patternCount: Int = 0
+/// The conditions that a ``FilterParser`` joins.
+package protocol FilterTree {
+    static func all(_ parts: [Self]) -> Self
+    static func any(_ parts: [Self]) -> Self
+    /// The negation, which decides what a null means: it passes in a filter of records, and fails in SQL.
+    static func not(_ inner: Self) -> Self
+}
 
-    /// The limit on patterns in one filter, which bounds the memory of their compiled programs.
-    private static let maxPatterns: Int = 16
-    private static let orders: [(sign: String, orders: ClosedRange<Int>)] = [
-        ("<=", -1...0), (">=", 0...1), ("<", -1 ... -1), (">", 1...1),
-    ]
+/// The grammar of the filters of records and of rows, parsed by recursive descent.
+///
+///     filter     = term {"or" term}
+///     term       = factor {"and" factor}
+///     factor     = "not" factor | "(" filter ")" | subject comparison
+///     comparison = sign constant | "is" ["not"] "null" | ["not"] ("in" "(" constants ")" | own test)
+///
+/// A conforming type is a *dialect*. It reads the subjects and the constants, because a column has a type that tells how
+/// to read its constants, while a field of a record has none.
+package protocol FilterParser {
+    associatedtype Tree: FilterTree
+    associatedtype Subject
+    associatedtype Constant
 
-    init(_ text: String, time: @escaping (String) -> Int64?) throws(FilterError) {
-        reader = try FilterReader(text)
-        self.time = time
-    }
+    var reader: FilterReader { get set }
+    /// Whether `= null` means `is null`.
+    static var equatesNull: Bool { get }
+    /// Whether a subject may be called `not` without quotes.
+    static var allowsNotAsName: Bool { get }
 
-    /// The whole filter; an empty one lets all records pass.
-    mutating func filter() throws(FilterError) -> Condition {
+    mutating func readSubject() throws -> Subject
+    mutating func readConstant(for subject: Subject) throws -> Constant
+    /// Reads one of the dialect's own tests, such as `between 1 and 2`; it throws if none comes next.
+    mutating func readOwnTest(of subject: Subject) throws -> Tree
+    /// The condition that the subject is not null.
+    func presence(of subject: Subject) -> Tree
+    /// The condition that comparing the subject with one of the constants gives a result (-1, 0 or 1) in the range.
+    func ordering(of subject: Subject, in orders: ClosedRange<Int>, _ constants: [Constant]) -> Tree
+}
+
+/// A sign stands before the shorter ones with which it begins.
+private let signs: [(text: String, orders: ClosedRange<Int>, isNegated: Bool)] = [
+    ("<>", 0...0, true), ("!=", 0...0, true), ("==", 0...0, false), ("=", 0...0, false),
+    ("<=", -1...0, false), (">=", 0...1, false), ("<", -1 ... -1, false), (">", 1...1, false),
+]
+
+extension FilterParser {
+    /// Reads the whole filter; an empty one lets everything pass.
+    package mutating func filter() throws -> Tree {
         guard !reader.isAtEnd else { return .all([]) }
         let condition = try alternatives(depth: 0)
         guard reader.isAtEnd else { throw reader.expected("`and`, `or` or the end") }
         return condition
     }
 
-    private mutating func alternatives(depth: Int) throws(FilterError) -> Condition {
-        var any: [Condition] = []
+    private mutating func alternatives(depth: Int) throws -> Tree {
+        var any: [Tree] = []
         repeat {
-            var all: [Condition] = []
+            var all: [Tree] = []
             repeat { all.append(try factor(depth: depth)) } while reader.take("and")
             any.append(all.count == 1 ? all[0] : .all(all))
         } while reader.take("or")
         return any.count == 1 ? any[0] : .any(any)
     }
 
-    private mutating func factor(depth: Int) throws(FilterError) -> Condition {
+    private mutating func factor(depth: Int) throws -> Tree {
         guard depth <= FilterReader.maxDepth else {
             throw reader.error("a filter has at most \(FilterReader.maxDepth) levels")
         }
-        if reader.take("not") { return .not(try factor(depth: depth + 1)) }
+        if takesNegation() { return .not(try factor(depth: depth + 1)) }
         if reader.take("(") {
             let inner = try alternatives(depth: depth + 1)
             try reader.require(")")
             return inner
         }
-        guard paths.count < FilterReader.maxFields else {
-            throw reader.error("a filter has at most \(FilterReader.maxFields) conditions")
-        }
-        paths.append(try FieldPath(from: &reader))
-        return try comparison(of: paths.count - 1)
+        return try comparison(of: readSubject())
     }
 
-    private mutating func comparison(of path: Int) throws(FilterError) -> Condition {
-        if reader.take("!=") || reader.take("<>") { return .not(try equality(of: path)) }
-        if reader.take("==") || reader.take("=") { return try equality(of: path) }
-        for (sign, orders) in Self.orders where reader.take(sign) {
-            return .field(path, .order(orders, [try literal()]))
+    /// Takes a `not`, unless it is the name of a subject.
+    private mutating func takesNegation() -> Bool {
+        var next: FilterReader = reader
+        let isName: Bool =
+            Self.allowsNotAsName && next.take("not")
+            && (next.take(".") || signs.contains { next.take($0.text) })
+        return !isName && reader.take("not")
+    }
+
+    private mutating func comparison(of subject: Subject) throws -> Tree {
+        for sign in signs where reader.take(sign.text) {
+            let test: Tree =
+                Self.equatesNull && sign.orders == 0...0 && reader.take("null")
+                ? .not(presence(of: subject))
+                : ordering(of: subject, in: sign.orders, [try readConstant(for: subject)])
+            return sign.isNegated ? .not(test) : test
         }
-        let isNullTest = reader.take("is")
-        let isNegated = reader.take("not")
+        let isNullTest: Bool = reader.take("is")
+        let isNegated: Bool = reader.take("not")
         if isNullTest { try reader.require("null") }
-        let condition = Condition.field(path, isNullTest ? .present : try wordedTest())
-        return isNegated == isNullTest ? condition : .not(condition)
+        let test: Tree = isNullTest ? presence(of: subject) : try wordedTest(of: subject)
+        return isNegated == isNullTest ? test : .not(test)
     }
 
-    private mutating func equality(of path: Int) throws(FilterError) -> Condition {
-        if reader.take("null") { return .not(.field(path, .present)) }
-        return .field(path, .order(0...0, [try literal()]))
-    }
-
-    private mutating func wordedTest() throws(FilterError) -> Condition.Test {
-        if reader.take("contains") { return try pattern { TextPattern(containing: $0) } }
-        if reader.take("like") { return try pattern { TextPattern(like: $0) } }
-        if reader.take("matches") { return try pattern { TextPattern(expression: $0) } }
-        guard reader.take("in") else {
-            throw reader.expected("a comparison, such as =, >, in, contains or is null")
-        }
+    private mutating func wordedTest(of subject: Subject) throws -> Tree {
+        guard reader.take("in") else { return try readOwnTest(of: subject) }
         try reader.require("(")
-        var literals: [Literal] = []
-        repeat { literals.append(try literal()) } while reader.take(",")
+        var constants: [Constant] = []
+        repeat { constants.append(try readConstant(for: subject)) } while reader.take(",")
         try reader.require(")")
-        return .order(0...0, literals)
-    }
-
-    private mutating func pattern(
-        _ compile: ([UInt8]) -> TextPattern?
-    ) throws(FilterError) -> Condition.Test {
-        let start = reader.position
-        patternCount += 1
-        guard patternCount <= Self.maxPatterns else {
-            throw reader.error("a filter has at most \(Self.maxPatterns) patterns")
-        }
-        guard let text = try reader.quoted() else { throw reader.expected("a text in quotes") }
-        guard let pattern = compile(text) else {
-            throw reader.error("this is no expression of RE2, or it is too large", at: start)
-        }
-        return .pattern(pattern)
-    }
-
-    private mutating func literal() throws(FilterError) -> Literal {
-        let start = reader.position
-        if let number = reader.number() { return number }
-        for word in ["true", "false"] where reader.take(word) {
-            return Literal(text: Array(word.utf8), time: time)
-        }
-        guard let text = try reader.quoted() else {
-            throw reader.expected("a number, a text in quotes, true or false")
-        }
-        guard paths.last?.root == .timestamp else { return Literal(text: text, time: time) }
-        guard let milliseconds = time(String(decoding: text, as: UTF8.self)),
-            let number = Literal(number: Array(String(milliseconds).utf8))
-        else { throw reader.error("expected a time, such as '2026-12-01T10:00Z'", at: start) }
-        return number
+        return ordering(of: subject, in: 0...0, constants)
     }
 }

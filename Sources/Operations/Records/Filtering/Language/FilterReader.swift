@@ -13,6 +13,7 @@ package struct FilterReader {
     package private(set) var position: Int = 0
     /// The position after the last token, before its white space.
     private var end: Int = 0
+    private var patternCount: Int = 0
 
     /// The limit on nested conditions and on the levels of a path, which bounds the recursion.
     package static let maxDepth: Int = 32
@@ -20,6 +21,8 @@ package struct FilterReader {
     package static let maxFields: Int = 64
     /// The limit on the text of a filter, which bounds the work of parsing it.
     private static let maxTextBytes: Int = 4096
+    /// The limit on patterns in one filter, which bounds the memory of their compiled programs.
+    private static let maxPatterns: Int = 16
 
     package init(_ text: String) throws(FilterError) {
         bytes = Array(text.utf8)
@@ -89,6 +92,24 @@ package struct FilterReader {
             text.append(byte)
         }
         throw error("this quote is not closed")
+    }
+
+    /// Reads a text in quotes, and compiles it.
+    package mutating func pattern(
+        inSingleQuotes: Bool = false, _ compile: ([UInt8]) -> TextPattern?
+    ) throws(FilterError) -> TextPattern {
+        let start = position
+        patternCount += 1
+        guard patternCount <= Self.maxPatterns else {
+            throw error("a filter has at most \(Self.maxPatterns) patterns")
+        }
+        guard let text = try inSingleQuotes ? quoted(by: "'") : quoted() else {
+            throw expected(inSingleQuotes ? "a text in single quotes" : "a text in quotes")
+        }
+        guard let pattern = compile(text) else {
+            throw error("this is no expression of RE2, or it is too large", at: start)
+        }
+        return pattern
     }
 
     /// Reads a number, as its text; nil if none comes next.
