@@ -79,13 +79,14 @@ final class WalSealer: @unchecked Sendable {
     private func start(_ job: Job, _ body: @escaping @Sendable (WalSealer) async throws -> Void) {
         guard running.insert(job).inserted else { return }
         context.runner.start { [self] in
-            defer { running.remove(job) }
             do {
                 try await body(self)
             } catch let error as ObjectStoreError {
                 waits[job]?.note(error)
             }
             try await context.runner.sleep(until: context.runner.next(500).upperBound)
+            // This is no `defer`, because a stop unwinds the task on another thread.
+            running.remove(job)
         }
     }
 
