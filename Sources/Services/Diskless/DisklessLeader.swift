@@ -46,6 +46,7 @@ final class DisklessLeader: @unchecked Sendable {
     }
 
     func proceed() {
+        context.runner.preconditionOnQueue()
         let broker: BrokerCore = context.runner.broker
         let image: MetadataImage = broker.image
         guard let own = image.brokers[broker.nodeID], own.incarnation == broker.incarnation else {

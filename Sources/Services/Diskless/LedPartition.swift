@@ -72,6 +72,8 @@ final class LedPartition: @unchecked Sendable {
         _ position: WalPosition, byteCount: Int, beginsSegment: Bool, in number: Int64,
         at now: Instant
     ) {
+        precondition(stage == .leading, "a partition that does not lead writes to the WAL")
+        precondition(number + 1 >= endObject, "an entry is packed into an earlier object")
         if beginsSegment || runs.isEmpty {
             runs.append(Run(firstObject: number, began: now, position: position))
         }

@@ -65,6 +65,7 @@ struct WalReplay {
     private var active: [Member] { members.values.filter(\.isActive) }
 
     func run() async throws {
+        context.runner.preconditionOnQueue()
         let began: Instant = context.runner.now
         do {
             try await emptyLogs()
@@ -75,6 +76,7 @@ struct WalReplay {
         }
         context.metrics.replayMs.add(Int(context.runner.now.milliseconds(since: began)))
         for member in members.values {
+            precondition(member.partition.stage != .waiting, "a partition is in two replays")
             var outage: Outage = member.partition.outage ?? Outage(since: began)
             if let error = member.error { outage.note(error) }
             member.partition.outage = member.error == nil ? nil : outage
@@ -221,6 +223,7 @@ struct WalReplay {
     }
 
     private func append(_ download: Download, _ bytes: [UInt8]?) {
+        context.runner.preconditionOnQueue()
         let number: Int64 = download.number
         guard let index = download.index else {
             for member in active where member.objects.contains(number) {
@@ -273,6 +276,10 @@ struct WalReplay {
 
     /// Lets a partition lead; returns false while the tier's records are being downloaded for its coordinator.
     private func lead(_ member: Member) -> Bool {
+        context.runner.preconditionOnQueue()
+        precondition(
+            member.partition.spans.isEmpty && member.doubt == nil,
+            "a partition leads before its replay is complete")
         let partition: LedPartition = member.partition
         let replica: Replica = partition.replica
         do throws(ReplicaError) {

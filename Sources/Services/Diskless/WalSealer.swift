@@ -44,6 +44,7 @@ final class WalSealer: @unchecked Sendable {
     }
 
     func proceed() {
+        context.runner.preconditionOnQueue()
         let broker: BrokerCore = context.runner.broker
         // A node that does not control the cluster has nothing to do or to report.
         let image: MetadataImage =
@@ -106,6 +107,7 @@ final class WalSealer: @unchecked Sendable {
             try Self.end(of: wal, in: context.folder, $0)
         }.get()
         let broker: BrokerCore = context.runner.broker
+        precondition(end >= wal.floor, "a seal lies below the floor")
         guard broker.controller.latestImage.wals[wal.id].map({ $0.seal == nil }) == true,
             (try? broker.controller.sealWal(wal.id, at: end, now: broker.wallTime)) != nil
         else { return }
@@ -186,6 +188,7 @@ final class WalSealer: @unchecked Sendable {
 
     /// The open WALs whose writers cannot use the store or do not resign, if another broker could take over.
     private var stuckWals: [WalImage] {
+        context.runner.preconditionOnQueue()
         let controller: Controller = context.runner.broker.controller
         let image: MetadataImage = controller.latestImage
         let now: Instant = context.runner.now

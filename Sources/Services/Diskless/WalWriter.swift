@@ -61,6 +61,7 @@ final class WalWriter: @unchecked Sendable {
 
     /// Confirms nothing more, and sends the waiting clients to the next leaders.
     func close() {
+        context.runner.preconditionOnQueue()
         isClosed = true
         for partition in partitions.values { partition.resign(confirmedEnd: confirmedEnd) }
         for object in unconfirmed { context.memory.enter(-object.bytes.count) }
@@ -75,6 +76,7 @@ final class WalWriter: @unchecked Sendable {
     ///
     /// The interval counts from the previous object, so the first record after a pause leaves at once.
     func proceed() {
+        context.runner.preconditionOnQueue()
         guard !isClosed else { return }
         for (key, count) in inbox.takeGrowth() {
             if let partition = partitions[key] { enqueue(partition, byteCount: count) }
@@ -88,6 +90,9 @@ final class WalWriter: @unchecked Sendable {
         {
             nextDeparture = now.advanced(byMilliseconds: settings.commitIntervalMs)
             unconfirmed.append(object)
+            precondition(
+                unconfirmed.count <= WalLimits.maxUnconfirmed,
+                "more objects are unconfirmed than a seal expects")
             context.memory.enter(object.bytes.count)
             context.runner.startHere { [self] in try await upload(object) }
         }
@@ -154,7 +159,10 @@ final class WalWriter: @unchecked Sendable {
     }
 
     private func confirmStored() {
+        context.runner.preconditionOnQueue()
+        precondition(!isClosed, "a closed WAL confirms an object")
         while let object = unconfirmed.first, object.isStored {
+            precondition(object.number == confirmedEnd, "an object is confirmed out of order")
             unconfirmed.removeFirst()
             confirmedEnd += 1
             for (replica, position) in object.positions { replica.confirm(position) }
@@ -171,6 +179,7 @@ final class WalWriter: @unchecked Sendable {
 
     /// Closes the segments that would make a replay long, or fill the disk.
     func rollSegments() {
+        context.runner.preconditionOnQueue()
         let now: Instant = context.runner.now
         let limits: WalLimits = context.limits
         var open: [(partition: LedPartition, byteCount: Int)] = []

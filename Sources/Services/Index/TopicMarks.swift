@@ -33,8 +33,9 @@ struct PartitionMark: Equatable {
             && (isFirstPass || next >= log.cleanedInTier)
     }
 
-    /// Updates the mark with the log's present start, purges and high watermark; ``continues(in:)`` must be true.
+    /// Updates the mark with the log's present start, purges and high watermark; it is new, or ``continues(in:)`` is true.
     mutating func follow(_ log: StableRecords) {
+        precondition(log.start >= start, "an index goes on although its log has earlier records")
         start = log.start
         next = max(next, log.start)
         if !unreviewed.isEmpty { unreviewed = unreviewed.clamped(to: start..<next) }

@@ -43,6 +43,7 @@ package struct PushQueue: Sendable {
     private mutating func enter(_ change: Int, of sender: Int) {
         byteCount += change
         let sum = (held[sender] ?? 0) + change
+        precondition(sum >= 0, "a push has left the queue twice")
         held[sender] = sum == 0 ? nil : sum
     }
 }

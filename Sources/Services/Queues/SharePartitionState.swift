@@ -100,6 +100,7 @@ struct SharePartitionState: Sendable {
 
     /// Ends a call; a read that has succeeded goes on with ``take(_:check:logEnd:epochs:)``.
     mutating func end(_ call: Call, with code: ErrorCode, now: Instant) {
+        precondition(nextCall == .distantFuture, "a call ends that is not under way")
         guard code == .none else {
             if case .write(let changes, _) = call { inFlight?.putBack(changes.batches) }
             callFailure = (callFailure?.since ?? now, code)
@@ -112,6 +113,7 @@ struct SharePartitionState: Sendable {
         lastAnswer = now
         defer { if !wasRead || self.revision == storedRevision { callFailure = nil } }
         guard case .write(let changes, let revision) = call else { return }
+        precondition(revision > storedRevision, "writes are stored out of order")
         storedRevision = revision
         storedStart = changes.startOffset
         unstoredEpochs = EpochHistory()

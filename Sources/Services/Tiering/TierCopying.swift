@@ -88,23 +88,28 @@ struct TierCopying {
 
     /// Ends a round that has changed nothing.
     mutating func end() {
-        stage = .idle
+        endRound(as: .idle)
         failures = 0
         retryAt = nil
     }
 
     /// Ends a round that has failed.
     mutating func fail(at now: Instant, backoff: Backoff) {
-        stage = .idle
+        endRound(as: .idle)
         failures += 1
         retryAt = now.advanced(byMilliseconds: backoff.delayMs(afterFailures: failures))
     }
 
     /// Ends a round whose new pointer now awaits the controller's decision.
     mutating func propose(_ proposal: Proposal) {
-        stage = .proposing(proposal)
+        endRound(as: .proposing(proposal))
         failures = 0
         retryAt = nil
+    }
+
+    private mutating func endRound(as next: Stage) {
+        guard case .atWork = stage else { preconditionFailure("a round ends that has not begun") }
+        stage = next
     }
 
     /// Ends the proposal once the metadata shows a changed pointer or leader epoch.

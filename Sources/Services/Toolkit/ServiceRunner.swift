@@ -22,6 +22,7 @@ package final class ServiceRunner: Sendable {
         /// How many steps are queued or running, and since when none has ended.
         var steps = 0
         var stalledSince: Instant?
+        var runningSteps = 0
     }
 
     private weak let owner: BrokerCore?
@@ -55,6 +56,14 @@ package final class ServiceRunner: Sendable {
         return start..<start.advanced(byMilliseconds: max(milliseconds, 0))
     }
 
+    /// Stops the program unless the queue is running a step; code that has no lock of its own calls it.
+    ///
+    /// A simulation has one thread, so there it finds every call from outside. A process misses one that overlaps a step.
+    package func preconditionOnQueue() {
+        precondition(
+            state.withLock { $0.runningSteps > 0 }, "a service's state is used outside its queue")
+    }
+
     // MARK: Starting and stopping
 
     /// Queues work that needs only one step.
@@ -65,8 +74,10 @@ package final class ServiceRunner: Sendable {
         }
         guard !isStopped else { return }
         queue.add { [self] in
+            state.withLock { $0.runningSteps += 1 }
             defer {
                 state.withLock { state in
+                    state.runningSteps -= 1
                     state.steps -= 1
                     state.stalledSince = nil
                 }

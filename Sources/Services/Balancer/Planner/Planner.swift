@@ -147,6 +147,10 @@ struct Planner {
     }
 
     mutating func make(_ change: Change) {
+        precondition(isFree[change.partition], "a plan changes a partition that must stay")
+        precondition(
+            change.from == change.to || canTake(change.to, change.partition),
+            "a plan gives a replica to a broker that cannot take it")
         let index = change.partition
         for kind in Goal.Kind.allCases {
             let ((from, to), amount) = (ends(of: change, kind), amount(kind, of: index))

@@ -179,7 +179,10 @@ final class Committer: Sendable {
             let result = try await sync.run(with: &maintenance)
             report(result, since: now, to: waiting)
             try await maintain(after: result, &maintenance)
-            state.withLock { [maintenance] in $0.maintenance = maintenance }
+            state.withLock { [maintenance] state in
+                precondition(state.isBusy, "two tasks have worked on one table")
+                state.maintenance = maintenance
+            }
             serveWaiting()
         }
     }

@@ -93,6 +93,8 @@ struct InFlightRecords: Sendable {
         let lock = rules.lock(for: demand.owner, now: now)
         for range in choice.ranges {
             records.update(range.offsets) { _, delivery in
+                precondition(
+                    delivery.phase == .available, "a record is delivered that is not available")
                 if delivery.count == 0 { delivery.batchSize = Int32(clamping: range.offsets.count) }
                 delivery.phase = lock
                 delivery.count = range.deliveryCount

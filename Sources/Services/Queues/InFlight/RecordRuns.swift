@@ -93,6 +93,9 @@ struct RecordRuns: Sendable {
         nextDeadline = .distantFuture
         for index in runs.indices {
             var run = runs[index]
+            precondition(
+                run.offsets.lowerBound == (kept > 0 ? runs[kept - 1].offsets.upperBound : start),
+                "the runs have a gap or an overlap")
             if run.delivery.isFinished {
                 guard kept > 0 else {
                     start = run.offsets.upperBound

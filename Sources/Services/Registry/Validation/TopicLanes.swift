@@ -33,6 +33,7 @@ final class TopicLanes: Sendable {
         queue.add { [self] in
             work()
             let next: Work? = lanes.withLock { lanes in
+                precondition(lanes[topic] != nil, "a topic's work has run outside its lane")
                 if let next = lanes[topic]?.popFirst() { return next }
                 lanes[topic] = nil
                 return nil
