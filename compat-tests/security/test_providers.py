@@ -5,9 +5,7 @@ import contextlib
 import json
 import os
 import pathlib
-import socket
 import ssl
-import struct
 import tempfile
 from unittest import mock
 
@@ -15,6 +13,7 @@ from lib.certificates import Certificates
 from lib.cluster import until
 from lib.provider import Key, Provider, openssl, settings, text
 from lib.strom import Broker, NotReady
+from security.oauth import logs_in
 
 BASE = ["listeners=SASL_PLAINTEXT://127.0.0.1:0", "sasl.enabled.mechanisms=OAUTHBEARER"]
 
@@ -24,19 +23,6 @@ def module(**options):
     words = " ".join(f'{name.replace("_", ".")}="{value}"' for name, value in options.items())
     return ("listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config="
             f"org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required {words};")
-
-
-def logs_in(broker, token):
-    with socket.create_connection(("127.0.0.1", broker.port), timeout=30) as connection, \
-            connection.makefile("rb") as answers:
-        def ask(key, body):
-            connection.sendall(struct.pack(">ihhih", 10 + len(body), key, 1, 0, 0) + body)
-            return answers.read(struct.unpack(">i", answers.read(4))[0])[4:]
-
-        ask(17, b"\0\x0bOAUTHBEARER")
-        message = f"n,,\1auth=Bearer {token}\1\1".encode()
-        answer = ask(36, struct.pack(">i", len(message)) + message)
-        return answer[:2] == b"\0\0" and b"invalid_token" not in answer
 
 
 @contextlib.contextmanager
@@ -51,7 +37,7 @@ def broker_of(provider, *more):
         yield broker
 
 
-def kubernetes_gives_its_keys_to_a_service_account():
+def test_kubernetes_gives_its_keys_to_a_service_account():
     with tempfile.TemporaryDirectory() as home:
         certificates = Certificates(home)
         with Provider(certificates.broker("127.0.0.1")) as provider:
@@ -63,7 +49,7 @@ def kubernetes_gives_its_keys_to_a_service_account():
                 assert logs_in(broker, provider.token("system:serviceaccount:shop:orders")), broker.last_words()
 
 
-def keys_are_read_as_kafka_reads_them():
+def test_keys_are_read_as_kafka_reads_them():
     with Provider() as provider:
         rsa, curve = provider.keys[0], Key(provider.home, "curve", "P-521")
         # In every second key the coordinate begins with a zero.
@@ -90,7 +76,7 @@ def keys_are_read_as_kafka_reads_them():
             assert "weak" in log and "1024 bits" in log, log
 
 
-def the_options_of_the_login_module_decide_about_tls():
+def test_the_options_of_the_login_module_decide_about_tls():
     with tempfile.TemporaryDirectory() as home, tempfile.TemporaryDirectory() as other:
         certificates, strangers = Certificates(home), Certificates(other)
         own = {"ssl_keystore_location": certificates.client("broker1")}
@@ -114,7 +100,7 @@ def the_options_of_the_login_module_decide_about_tls():
                     assert logs_in(broker, token) == works, (options, broker.last_words())
 
 
-def a_missing_library_or_certificate_stops_the_start():
+def test_a_missing_library_or_certificate_stops_the_start():
     def refusal(*lines):
         try:
             with Broker([*BASE, *lines]):
@@ -134,11 +120,3 @@ def a_missing_library_or_certificate_stops_the_start():
             keys.write_text(json.dumps(provider.document()), encoding="ascii")
             with Broker([*BASE, *settings(provider, f"file://{keys}")]) as broker:
                 assert logs_in(broker, provider.token())
-
-
-CASES = [
-    kubernetes_gives_its_keys_to_a_service_account,
-    keys_are_read_as_kafka_reads_them,
-    the_options_of_the_login_module_decide_about_tls,
-    a_missing_library_or_certificate_stops_the_start,
-]

@@ -12,22 +12,10 @@ from lib import commands
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.provider import CLIENT, Key, Provider, settings
 from lib.strom import Broker, NotReady
+from security.oauth import BASE, UNSECURED, endpoint
 
 MECHANISM = "sasl.enabled.mechanisms=OAUTHBEARER"
 LISTENER = "listeners=SASL_PLAINTEXT://127.0.0.1:0"
-UNSECURED = "sasl.server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler"
-BASE = {"security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": "OAUTHBEARER"}
-
-
-def endpoint(provider, secret=CLIENT[1]):
-    """The properties of librdkafka for a provider."""
-    return {
-        **BASE,
-        "sasl.oauthbearer.method": "oidc",
-        "sasl.oauthbearer.client.id": CLIENT[0],
-        "sasl.oauthbearer.client.secret": secret,
-        "sasl.oauthbearer.token.endpoint.url": f"{provider.url}/token",
-    }
 
 
 def strom(bootstrap, properties, *words, text=""):
@@ -92,7 +80,7 @@ def aiokafka(bootstrap, topic, provider):
     return asyncio.run(run())
 
 
-def clients_log_in_with_tokens_of_a_provider():
+def test_clients_log_in_with_tokens_of_a_provider():
     with Provider() as provider, Broker([LISTENER, MECHANISM, *settings(provider)]) as broker:
         own = {**BASE, "oauth_cb": lambda _: (provider.token("alice"), time.time() + 3600)}
         clients = {
@@ -106,7 +94,7 @@ def clients_log_in_with_tokens_of_a_provider():
         assert "/token" in provider.requests
 
 
-def kcat_logs_in_with_unsecured_tokens():
+def test_kcat_logs_in_with_unsecured_tokens():
     login = {**BASE, "enable.sasl.oauthbearer.unsecure.jwt": "true", "sasl.oauthbearer.config": "principal=alice"}
     options = [word for key, value in login.items() for word in ("-X", f"{key}={value}")]
     with Broker([LISTENER, MECHANISM, UNSECURED]) as broker:
@@ -119,7 +107,7 @@ def kcat_logs_in_with_unsecured_tokens():
         assert done.returncode == 0 and "t" in done.stdout, done.stderr
 
 
-def commands_get_their_tokens_from_a_provider_or_a_file():
+def test_commands_get_their_tokens_from_a_provider_or_a_file():
     with Provider() as provider, Broker([LISTENER, MECHANISM, *settings(provider)]) as broker:
         kafka = {
             **BASE,
@@ -143,7 +131,7 @@ def commands_get_their_tokens_from_a_provider_or_a_file():
         assert broker.says("for another audience")
 
 
-def new_keys_and_a_token_that_ends_interrupt_nobody():
+def test_new_keys_and_a_token_that_ends_interrupt_nobody():
     """The producer gets a new token every few seconds, and the provider a new key meanwhile."""
     import confluent_kafka
 
@@ -161,7 +149,7 @@ def new_keys_and_a_token_that_ends_interrupt_nobody():
         assert provider.requests.count("/token") > 2 and provider.requests.count("/keys") == 2, provider.requests
 
 
-def brokers_log_in_to_each_other_with_tokens():
+def test_brokers_log_in_to_each_other_with_tokens():
     with Provider() as provider:
         own = [
             f"sasl.oauthbearer.token.endpoint.url={provider.url}/token",
@@ -180,7 +168,7 @@ def brokers_log_in_to_each_other_with_tokens():
             until(lambda: "1,2" in strom(cluster.bootstrap, endpoint(provider), "topic", "describe", "t").stdout.replace("2,1", "1,2"), "both are in sync")
 
 
-def settings_that_would_accept_every_token_stop_the_start():
+def test_settings_that_would_accept_every_token_stop_the_start():
     """SE9, CVE-2026-110985."""
     with Provider() as provider:
         given = settings(provider)
@@ -196,13 +184,3 @@ def settings_that_would_accept_every_token_stop_the_start():
                 raise AssertionError("it starts without keys")
         except NotReady as problem:
             assert os.path.basename(keys) in str(problem), problem
-
-
-CASES = [
-    clients_log_in_with_tokens_of_a_provider,
-    kcat_logs_in_with_unsecured_tokens,
-    commands_get_their_tokens_from_a_provider_or_a_file,
-    new_keys_and_a_token_that_ends_interrupt_nobody,
-    brokers_log_in_to_each_other_with_tokens,
-    settings_that_would_accept_every_token_stop_the_start,
-]

@@ -1,22 +1,15 @@
 """What works but lets more in than it seems to: the log and the status name it, and the check of health passes."""
 
-import json
 from pathlib import Path
 
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
-from lib.commands import run as strom
+from lib.provider import openssl
 from lib.strom import ROOT, Broker
-from stores import openssl, shown
+from security.keystores import shown, suggested
 
 
-def suggested(broker: Broker, properties: str) -> list[str]:
-    done = strom("cluster", "status", "--check", "--json", "-b", f"localhost:{broker.port}", "--command-config", properties)
-    assert done.returncode == 0, done
-    return [each["kind"] for each in json.loads(done.stdout)["suggestions"] if each["kind"]]
-
-
-def a_trust_store_with_certificates_that_java_skips_is_named() -> None:
+def test_a_trust_store_with_certificates_that_java_skips_is_named() -> None:
     certificates = Certificates()
     own, alice, store = certificates.broker(), certificates.client("alice"), f"{certificates.home}/trust.p12"
     # The authority is in it only as the chain of a key.
@@ -31,7 +24,7 @@ def a_trust_store_with_certificates_that_java_skips_is_named() -> None:
         until(lambda: shown(broker.port, certificates, alice) and not suggested(broker, properties), "the new store")
 
 
-def the_secure_example_forms_a_cluster() -> None:
+def test_the_secure_example_forms_a_cluster() -> None:
     certificates = Certificates()
     stores = [f"ssl.keystore.location={certificates.broker()}", f"ssl.truststore.location={certificates.authority}"]
     ports = list(free_ports(2))
@@ -42,6 +35,3 @@ def the_secure_example_forms_a_cluster() -> None:
             settings = [*stores, voters, f"node.id={number}", f"listeners={places}", f"advertised.listeners={places}"]
             cluster.nodes.append(Node(settings, ["--config", f"{ROOT}/examples/secure.properties"]).start())
         assert cluster.nodes[0].cluster == cluster.nodes[1].cluster
-
-
-CASES = [a_trust_store_with_certificates_that_java_skips_is_named, the_secure_example_forms_a_cluster]

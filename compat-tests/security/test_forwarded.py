@@ -1,10 +1,9 @@
 """An OffsetFetch that a broker forwards to the coordinator."""
 
 from conformance.lib.broker import Connection
-from identities import scram
 from lib.cluster import Cluster, Node, free_ports, until
-from nodes import at, own_login
-from rights import AUTHORIZER
+from security.plain import AUTHORIZER
+from security.scram import at, own_login, scram
 
 TOPIC, GROUP, CLUSTER = 2, 3, 4
 DESCRIBE, CLUSTER_ACTION = 8, 9
@@ -44,7 +43,7 @@ def commit(cluster: Cluster, topics: list[str]) -> Node | None:
     return None if any(topic["Partitions"][0]["ErrorCode"] for topic in answer["Topics"]) else owner
 
 
-def forwarded_offsets_obey_the_rights_of_the_client() -> None:
+def test_forwarded_offsets_obey_the_rights_of_the_client() -> None:
     """The brokers' own user has nothing but CLUSTER_ACTION."""
     ports = list(free_ports(2))
     with Cluster([]) as cluster:
@@ -67,6 +66,3 @@ def forwarded_offsets_obey_the_rights_of_the_client() -> None:
         with logged_in(owner, "alice", "strom-peer") as named_like_a_node:
             until(lambda: fetch(named_like_a_node)["ErrorCode"] == 0, "the right counts at the coordinator")
             assert [topic["Name"] for topic in fetch(named_like_a_node)["Topics"]] == ["open"]
-
-
-CASES = [forwarded_offsets_obey_the_rights_of_the_client]

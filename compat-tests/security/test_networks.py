@@ -5,6 +5,7 @@ import http.client
 import json
 import socket
 
+import pytest
 from lib.api import SERVED, Api
 from lib.cluster import until
 from lib.commands import run, said, strom
@@ -31,24 +32,23 @@ def named(broker):
     return [each["problem"] for each in status["suggestions"] if each["kind"] == "ineffectiveAcl"]
 
 
-def rules_apply_to_the_addresses_of_their_networks():
-    with Broker(OPEN) as broker:
-        strom(broker, "topic", "create", "t")
-        for permission, host in ("allow", "127.0.0.0/16"), ("deny", "127.0.1.0/24"), ("allow", "::ffff:127.2.0.0/112"), ("deny", "::/0"):
-            assert not add(broker, permission, host)
-        sources = "127.0.0.1", "127.0.1.1", "127.1.0.1", "127.2.0.1"
-        assert [is_admitted(broker, source) for source in sources] == [True, False, False, True]
-        rights = Api(broker).get("/acls/rights", principal="ann")["rights"]
-        assert {row["host"]: bool(row["operations"]) for row in rights} == {
-            "*": False, "127.0.0.0/16": True, "127.0.1.0/24": False, "::ffff:127.2.0.0/112": True}
+def test_rules_apply_to_the_addresses_of_their_networks(broker_with):
+    broker = broker_with(OPEN)
+    strom(broker, "topic", "create", "t")
+    for permission, host in ("allow", "127.0.0.0/16"), ("deny", "127.0.1.0/24"), ("allow", "::ffff:127.2.0.0/112"), ("deny", "::/0"):
+        assert not add(broker, permission, host)
+    sources = "127.0.0.1", "127.0.1.1", "127.1.0.1", "127.2.0.1"
+    assert [is_admitted(broker, source) for source in sources] == [True, False, False, True]
+    rights = Api(broker).get("/acls/rights", principal="ann")["rights"]
+    assert {row["host"]: bool(row["operations"]) for row in rights} == {
+        "*": False, "127.0.0.0/16": True, "127.0.1.0/24": False, "::ffff:127.2.0.0/112": True}
 
 
-def a_client_of_version_6_is_in_no_network_of_version_4():
+def test_a_client_of_version_6_is_in_no_network_of_version_4():
     try:
         socket.create_server(("::1", 0), family=socket.AF_INET6).close()
     except OSError:
-        print("skipped: needs IPv6")
-        return
+        pytest.skip("needs IPv6")
     with Broker([*OPEN[1:], "strom.admin.listener=HTTP://[::1]:0"]) as broker:
         for topic, host in ("six", "::/64"), ("four", "0.0.0.0/0"):
             strom(broker, "topic", "create", topic)
@@ -56,7 +56,7 @@ def a_client_of_version_6_is_in_no_network_of_version_4():
         assert [is_admitted(broker, "::1", topic, "::1") for topic in ("six", "four")] == [True, False]
 
 
-def an_earlier_allow_grants_only_when_it_is_added_again():
+def test_an_earlier_allow_grants_only_when_it_is_added_again():
     with Broker([*OPEN, "strom.feature.upgrade.enable=false"]) as old, Broker(OPEN) as copy:
         for topic in "t", "denied":
             strom(old, "topic", "create", topic)
@@ -79,19 +79,15 @@ def an_earlier_allow_grants_only_when_it_is_added_again():
         until(lambda: not named(old), "the end of the warning")
 
 
-def a_rule_that_matches_nobody_gets_a_warning():
-    with Broker(OPEN) as broker:
-        for host, user in ("example.org", "*"), ("10.0.0.0/33", "*"), ("0.0.0.0", "*"), ("*", "Group:staff"):
-            assert "matches nobody" in add(broker, "deny", host, user=user)
-        until(lambda: len(named(broker)) == 4, "the warnings")
-        assert broker.says("from example.org")
-        api = Api(broker)
-        many = [{"resource_type": "TOPIC", "name": "t", "principal": "ann", "operation": "READ", "host": f"host{n}"} for n in range(20)]
-        assert all("warning" in acl for acl in api.post("/acls", {"acls": many}, 201))
-        until(lambda: named(broker)[-1].startswith("24 ACLs"), "the count")
-        api.post("/acls/delete", {"acls": api.get("/acls")})
-        until(lambda: not named(broker), "the end of the warnings")
-
-
-CASES = [rules_apply_to_the_addresses_of_their_networks, a_client_of_version_6_is_in_no_network_of_version_4,
-         an_earlier_allow_grants_only_when_it_is_added_again, a_rule_that_matches_nobody_gets_a_warning]
+def test_a_rule_that_matches_nobody_gets_a_warning(broker_with):
+    broker = broker_with(OPEN)
+    for host, user in ("example.org", "*"), ("10.0.0.0/33", "*"), ("0.0.0.0", "*"), ("*", "Group:staff"):
+        assert "matches nobody" in add(broker, "deny", host, user=user)
+    until(lambda: len(named(broker)) == 4, "the warnings")
+    assert broker.says("from example.org")
+    api = Api(broker)
+    many = [{"resource_type": "TOPIC", "name": "t", "principal": "ann", "operation": "READ", "host": f"host{n}"} for n in range(20)]
+    assert all("warning" in acl for acl in api.post("/acls", {"acls": many}, 201))
+    until(lambda: named(broker)[-1].startswith("24 ACLs"), "the count")
+    api.post("/acls/delete", {"acls": api.get("/acls")})
+    until(lambda: not named(broker), "the end of the warnings")

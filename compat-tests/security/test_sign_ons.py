@@ -77,7 +77,7 @@ def browser(*settings):
         yield Browser(broker, provider)
 
 
-def an_address_that_is_not_verified_names_no_user():
+def test_an_address_that_is_not_verified_names_no_user():
     with browser("sasl.oauthbearer.sub.claim.name=email") as tab:
         ann = {"email": "ann@example.com"}
         assert tab.log_in(**ann, email_verified=False) != {} and tab.user() is None
@@ -87,7 +87,7 @@ def an_address_that_is_not_verified_names_no_user():
         assert tab.sign_on(email="bob@example.com") == "User:bob@example.com"
 
 
-def an_id_token_with_a_further_audience_must_name_its_client():
+def test_an_id_token_with_a_further_audience_must_name_its_client():
     with browser() as tab:
         assert "further audience" in tab.sign_on(aud=[AUDIENCE, "other"])
         assert "another client" in tab.sign_on(aud=[AUDIENCE, "other"], azp="other")
@@ -95,7 +95,7 @@ def an_id_token_with_a_further_audience_must_name_its_client():
         assert tab.sign_on(subject="bob", aud=[AUDIENCE]) == "User:bob"
 
 
-def a_member_of_many_groups_has_a_session():
+def test_a_member_of_many_groups_has_a_session():
     def groups(count):
         return [str(uuid.uuid4()) for _ in range(count)]
 
@@ -109,7 +109,3 @@ def a_member_of_many_groups_has_a_session():
         assert tab.sign_on(subject="bob", groups=groups(246)) == "User:bob" and len(tab.cookies) == 4
         assert tab.sign_on(subject="eve") == "User:eve" and len(tab.cookies) == 1
         assert "leave groups" in tab.log_in(groups=groups(300))["error"]["advice"]
-
-
-CASES = [an_address_that_is_not_verified_names_no_user, an_id_token_with_a_further_audience_must_name_its_client,
-         a_member_of_many_groups_has_a_session]

@@ -1,57 +1,21 @@
 """Key and trust stores, and other settings of security: they take effect whole, or are refused with their place and cause."""
 
 import os
-import pathlib
 import shutil
-import socket
 import ssl
-import subprocess
 import time
-from collections.abc import Sequence
 
 from lib import jks
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.commands import run as strom
+from lib.provider import openssl
 from lib.strom import Broker
-
-PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
-
-
-def write(certificates: Certificates, name: str, content: bytes | Sequence[str]) -> str:
-    path = pathlib.Path(certificates.home, name)
-    path.write_bytes(content if isinstance(content, bytes) else "\n".join(content).encode())
-    return str(path)
+from security.keystores import read, shown, write
+from security.plain import PLAIN
 
 
-def read(path: str) -> bytes:
-    return pathlib.Path(path).read_bytes()
-
-
-def shown(port: int, certificates: Certificates, own: str | None = None, ciphers: str | None = None) -> bytes | None:
-    """The broker's certificate, if the broker answers a request of this client."""
-    context = ssl.create_default_context(cafile=certificates.authority)
-    if own:
-        context.load_cert_chain(own)
-    if ciphers:
-        context.maximum_version = ssl.TLSVersion.TLSv1_2
-        context.set_ciphers(ciphers)
-    try:
-        with (
-            socket.create_connection(("127.0.0.1", port), 30) as plain,
-            context.wrap_socket(plain, server_hostname="localhost") as line,
-        ):
-            line.sendall(bytes.fromhex("0000000a0012000000000001ffff"))
-            return line.getpeercert(True) if line.recv(4) else None
-    except OSError:
-        return None
-
-
-def openssl(*words: str) -> bytes:
-    return subprocess.run(["openssl", *words], check=True, capture_output=True).stdout
-
-
-def brokers_and_commands_read_jks() -> None:
+def test_brokers_and_commands_read_jks() -> None:
     certificates = Certificates()
     home, own, alice = certificates.home, certificates.broker(), certificates.client("alice")
     signed = ["-CA", certificates.authority, "-CAkey", f"{home}/ca.key", "-addext", "subjectAltName=DNS:localhost"]
@@ -98,7 +62,7 @@ def brokers_and_commands_read_jks() -> None:
             assert listed.returncode == 0, listed.stderr
 
 
-def keys_with_old_ciphers_are_read_or_the_cipher_is_named() -> None:
+def test_keys_with_old_ciphers_are_read_or_the_cipher_is_named() -> None:
     certificates = Certificates()
     own = certificates.broker()
     old = ["-in", own, "-passout", "pass:secret", "-provider", "legacy", "-provider", "default"]
@@ -139,7 +103,7 @@ def unusable_files(certificates: Certificates) -> list[tuple[str, str]]:
     return [*files, (f"{certificates.home}/missing", "cannot read")]
 
 
-def every_unusable_store_is_refused_with_its_place_and_cause() -> None:
+def test_every_unusable_store_is_refused_with_its_place_and_cause() -> None:
     certificates = Certificates()
     files = unusable_files(certificates)
     own = certificates.broker()
@@ -172,7 +136,7 @@ def every_unusable_store_is_refused_with_its_place_and_cause() -> None:
         assert before and shown(broker.port, certificates) == before
 
 
-def a_setting_for_a_listener_counts_in_any_spelling_and_beside_flags() -> None:
+def test_a_setting_for_a_listener_counts_in_any_spelling_and_beside_flags() -> None:
     certificates = Certificates()
     lines = [
         "listeners=OUT_SIDE://:1",
@@ -208,7 +172,7 @@ def a_setting_for_a_listener_counts_in_any_spelling_and_beside_flags() -> None:
         assert shown(broker.port, certificates)
 
 
-def a_changed_demand_for_certificates_holds_after_a_restart_without_its_trust_store() -> None:
+def test_a_changed_demand_for_certificates_holds_after_a_restart_without_its_trust_store() -> None:
     certificates = Certificates()
     own, alice = certificates.broker(), certificates.client("alice")
     trust = write(certificates, "trust.pem", read(certificates.authority))
@@ -235,7 +199,7 @@ def a_changed_demand_for_certificates_holds_after_a_restart_without_its_trust_st
         assert shown(broker.port, certificates) is None
 
 
-def brokers_use_new_stores_and_passwords_for_their_own_connections() -> None:
+def test_brokers_use_new_stores_and_passwords_for_their_own_connections() -> None:
     old, new = Certificates(), Certificates()
     first, second = old.broker("127.0.0.1"), new.broker("127.0.0.1")
     both = write(old, "both.pem", read(old.authority) + read(new.authority))
@@ -295,13 +259,3 @@ def brokers_use_new_stores_and_passwords_for_their_own_connections() -> None:
         for partition in "0", "1":
             done = strom("produce", "orders", "--partition", partition, *reach, text="one\n")
             assert done.returncode == 0, (done, [node.last_words() for node in nodes])
-
-
-CASES = [
-    brokers_and_commands_read_jks,
-    keys_with_old_ciphers_are_read_or_the_cipher_is_named,
-    every_unusable_store_is_refused_with_its_place_and_cause,
-    a_setting_for_a_listener_counts_in_any_spelling_and_beside_flags,
-    a_changed_demand_for_certificates_holds_after_a_restart_without_its_trust_store,
-    brokers_use_new_stores_and_passwords_for_their_own_connections,
-]

@@ -11,7 +11,7 @@ from pathlib import Path
 from lib.certificates import Certificates
 from lib.cluster import until
 from lib.strom import Broker
-from risks import suggested
+from security.keystores import suggested
 
 VERSIONS = [ssl.TLSVersion.TLSv1, ssl.TLSVersion.TLSv1_1, ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3]
 
@@ -38,7 +38,7 @@ def shakes_hands(port: int, context: ssl.SSLContext) -> bool:
     return True
 
 
-def the_admin_listener_keeps_to_the_versions_and_ciphers_of_the_settings() -> None:
+def test_the_admin_listener_keeps_to_the_versions_and_ciphers_of_the_settings() -> None:
     suite = "ECDHE-ECDSA-AES256-GCM-SHA384"
     with tempfile.TemporaryDirectory() as home:
         certificates = Certificates(home)
@@ -51,7 +51,7 @@ def the_admin_listener_keeps_to_the_versions_and_ciphers_of_the_settings() -> No
                 assert shakes_hands(port, client(certificates.authority, VERSIONS[2], f"ALL:!{suite}")) == (not more), more
 
 
-def the_admin_listener_names_the_suites_that_it_accepts_beyond_the_list() -> None:
+def test_the_admin_listener_names_the_suites_that_it_accepts_beyond_the_list() -> None:
     listed = ["ECDHE-ECDSA-AES256-GCM-SHA384", "TLS_AES_128_GCM_SHA256"]
     with tempfile.TemporaryDirectory() as home:
         certificates = Certificates(home)
@@ -103,7 +103,7 @@ def resumed_sessions(port: int, home: str, end: float) -> list[tuple[ssl.SSLCont
     return clients
 
 
-def a_session_is_not_resumed_after_a_certificate_has_expired() -> None:
+def test_a_session_is_not_resumed_after_a_certificate_has_expired() -> None:
     with tempfile.TemporaryDirectory() as home:
         certificates = Certificates(home)
         with Broker(certificates.listener(certificates.broker(), "ssl.client.auth=required")) as broker:
@@ -115,7 +115,3 @@ def a_session_is_not_resumed_after_a_certificate_has_expired() -> None:
             assert all(is_resumed for _, _, is_resumed in clients), clients
             until(lambda: time.time() > end + 1.1, "the certificates expire", 60)
             assert [served(broker.port, context, session)[0] for context, session, _ in clients] == [None] * 4
-
-
-CASES = [the_admin_listener_keeps_to_the_versions_and_ciphers_of_the_settings, the_admin_listener_names_the_suites_that_it_accepts_beyond_the_list,
-         a_session_is_not_resumed_after_a_certificate_has_expired]

@@ -9,44 +9,48 @@ import struct
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from conformance.lib import wire
 from conformance.lib.broker import Closed, connect, eventually, expect
 from lib.cluster import Cluster
+from lib.commands import run
 from lib.secured import Secured
 from lib.strom import Broker, NotReady, binary
-from limits import opened
-from operators import run
-from rights import ALL, ALLOW, COMMON, DENY, NO_TOPIC_RIGHT, NONE, SETTINGS, TOPIC, WRITE, login, rule
+from security.plain import ALL, ALLOW, COMMON, DENY, NONE, NO_TOPIC_RIGHT, SETTINGS, TOPIC, WRITE, login, opened, rule
 
 PUSH_TELEMETRY, INVALID_REQUEST = 72, 42
 ALTERING = "AlterConfigs", "IncrementalAlterConfigs"
-BOMB = gzip.compress(bytes(256 << 20), 9)
 
 
-def telemetry_is_not_decompressed():
+@pytest.fixture(scope="module")
+def bomb():
+    return gzip.compress(bytes(256 << 20), 9)
+
+
+def test_telemetry_is_not_decompressed(bomb):
     """CVE-2026-111073."""
     with Broker() as broker, connect(to=broker.bootstrap) as connection:
         before = broker.memory()[1]
         assert PUSH_TELEMETRY not in connection.versions()
         header = struct.pack(">hhihx", PUSH_TELEMETRY, 0, 1, 0)
         with contextlib.suppress(Closed):
-            connection.send_frame(header + bytes(21) + b"\1" + wire.uvarint(len(BOMB) + 1) + BOMB + b"\0")
+            connection.send_frame(header + bytes(21) + b"\1" + wire.uvarint(len(bomb) + 1) + bomb + b"\0")
         assert connection.is_closed(60) and broker.memory()[1] - before < 32
 
 
-def nothing_is_decompressed_before_a_login():
+def test_nothing_is_decompressed_before_a_login(bomb):
     """SE3, CVE-2026-27571."""
     listener = Secured(binary())
     with Broker(listener.settings) as broker, opened(broker, listener.enter) as member:
         topic, before = member.create_topic(), broker.memory()[1]
         with opened(broker, listener.encrypt) as stranger:
             with contextlib.suppress(Closed):
-                stranger.produce(topic, wire.batch([None], codec=1, records=BOMB))
+                stranger.produce(topic, wire.batch([None], codec=1, records=bomb))
                 raise AssertionError("it was answered")
         assert broker.memory()[1] - before < 8
 
 
-def records_on_their_way_never_share_a_buffer():
+def test_records_on_their_way_never_share_a_buffer():
     """CVE-2026-35554: each topic has its own records, though all are sent at once and some senders leave."""
 
     def send(number):
@@ -67,7 +71,7 @@ def records_on_their_way_never_share_a_buffer():
             assert not any(record.value.replace(topic.encode(), b"") for each in found for record in each.records)
 
 
-def logins_cannot_be_changed_to_what_the_broker_cannot_use():
+def test_logins_cannot_be_changed_to_what_the_broker_cannot_use():
     """CVE-2025-27819. A broker that is not the controller checks its own settings too."""
     prefix = "listener.name.sasl_plaintext."
     wrong = {f"{prefix}plain.sasl.jaas.config": "com.sun.security.auth.module.JndiLoginModule required;",
@@ -81,7 +85,7 @@ def logins_cannot_be_changed_to_what_the_broker_cannot_use():
                 expect(admin.call(api, 1, {"Resources": [resource]})["Responses"][0]["ErrorCode"], INVALID_REQUEST)
 
 
-def a_misspelt_setting_does_not_turn_encryption_off():
+def test_a_misspelt_setting_does_not_turn_encryption_off():
     """SE9, CVE-2023-30450."""
     listener = Secured(binary())
     for line in ("ssl.client.auth=requierd", "ssl.enabled.protocols=TLS1.3", "listener.security.protocol.map=SASL_SSL:SLL"):
@@ -97,7 +101,7 @@ def a_misspelt_setting_does_not_turn_encryption_off():
         assert done.returncode == 64 and "security.protocol" in done.stderr, done
 
 
-def a_command_takes_no_memory_for_what_a_server_announces():
+def test_a_command_takes_no_memory_for_what_a_server_announces():
     """CVE-2026-10142."""
     for size in (-1, (1 << 30) - 1, (1 << 31) - 1):
         with socket.create_server(("127.0.0.1", 0)) as server:
@@ -116,7 +120,7 @@ def reserved(pid):
     return int(pathlib.Path(f"/proc/{pid}/statm").read_text().split()[5]) * os.sysconf("SC_PAGESIZE")
 
 
-def a_mirror_over_tls_keeps_every_acl():
+def test_a_mirror_over_tls_keeps_every_acl():
     """CVE-2024-27309: the ACL that denies is among several of one resource."""
     listener = Secured(binary())
     both = ["listeners=SASL_PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:0", f"ssl.keystore.location={listener.own}",
@@ -139,10 +143,3 @@ def a_mirror_over_tls_keeps_every_acl():
             eventually(lambda: expect(alice.fetch("t")["ErrorCode"], NONE))
             assert [record.value for record in alice.fetch("t")["batches"][0].records] == [b"secret"]
             expect(alice.produce("t", [b"x"])["ErrorCode"], NO_TOPIC_RIGHT)
-
-
-CASES = [
-    telemetry_is_not_decompressed, nothing_is_decompressed_before_a_login, records_on_their_way_never_share_a_buffer,
-    logins_cannot_be_changed_to_what_the_broker_cannot_use, a_misspelt_setting_does_not_turn_encryption_off,
-    a_command_takes_no_memory_for_what_a_server_announces, a_mirror_over_tls_keeps_every_acl,
-]

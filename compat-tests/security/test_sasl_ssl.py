@@ -12,7 +12,7 @@ from lib.commands import strom
 from lib.provider import Provider, settings
 from lib.secured import Secured
 from lib.strom import Broker, binary
-from tokens import UNSECURED, endpoint
+from security.oauth import UNSECURED, endpoint
 
 MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"]
 VALUE = b"hello"
@@ -79,7 +79,7 @@ def with_aiokafka(login, topic):
     return asyncio.run(run())
 
 
-def every_client_logs_in_by_every_mechanism():
+def test_every_client_logs_in_by_every_mechanism():
     listener = Secured(binary())
     with Provider() as provider:
         broker = Broker([*listener.settings, f"sasl.enabled.mechanisms={','.join(MECHANISMS)}", *settings(provider)])
@@ -96,6 +96,3 @@ def every_client_logs_in_by_every_mechanism():
             login.librdkafka |= {"sasl.mechanism": "OAUTHBEARER", "enable.sasl.oauthbearer.unsecure.jwt": "true",
                                  "sasl.oauthbearer.config": "principal=alice"}
             assert with_kcat(login, "t") == VALUE
-
-
-CASES = [every_client_logs_in_by_every_mechanism]

@@ -10,11 +10,11 @@ from pathlib import Path
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.commands import run as strom
-from lib.provider import Provider, settings
-from nodes import SCRAM, at, is_closed_by, logged_in, own_login
-from providers import logs_in
-from rights import AUTHORIZER
-from stores import PLAIN, openssl, read, shown, write
+from lib.provider import Provider, openssl, settings
+from security.keystores import read, shown, write
+from security.oauth import logs_in
+from security.plain import AUTHORIZER, PLAIN
+from security.scram import SCRAM, at, is_closed_by, logged_in, own_login
 
 PREFIX = "listener.name.sasl_plaintext."
 
@@ -49,7 +49,7 @@ def admits(broker: Node, user: str) -> bool:
         return not connection.call("SaslAuthenticate", 2, {"AuthBytes": f"\0{user}\0secret".encode()})["ErrorCode"]
 
 
-def changed_logins_hold_and_can_be_taken_back() -> None:
+def test_changed_logins_hold_and_can_be_taken_back() -> None:
     alice = f'{PREFIX}plain.sasl.jaas.config={PLAIN} user_alice="secret"'
     mechanisms = "sasl.enabled.mechanisms"
     lines = [f"{mechanisms}=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512", f'{alice} user_bob="secret";']
@@ -74,7 +74,7 @@ def changed_logins_hold_and_can_be_taken_back() -> None:
         succeeds("config", "set", "--broker", "all", "my.plugin=1", *reach)
 
 
-def the_status_tells_of_a_provider_without_keys() -> None:
+def test_the_status_tells_of_a_provider_without_keys() -> None:
     with Provider() as provider:
         token, keys = provider.token(), provider.keys
         lines = ["sasl.enabled.mechanisms=OAUTHBEARER", "sasl.oauthbearer.jwks.endpoint.refresh.ms=100"]
@@ -88,7 +88,7 @@ def the_status_tells_of_a_provider_without_keys() -> None:
             until(lambda: logs_in(broker, token), "the broker has the keys again")
 
 
-def the_status_tells_of_an_expired_certificate() -> None:
+def test_the_status_tells_of_an_expired_certificate() -> None:
     certificates = Certificates()
     own = certificates.broker()
     store = write(certificates, "store", read(certificates.expired()))
@@ -104,7 +104,7 @@ def the_status_tells_of_an_expired_certificate() -> None:
         assert b"BEGIN CERTIFICATE" in sent and b"other" not in sent, sent
 
 
-def rights_are_not_lost_without_a_word() -> None:
+def test_rights_are_not_lost_without_a_word() -> None:
     with Node([AUTHORIZER, "super.users=User:ANONYMOUS"]) as broker:
         succeeds("acl", "add", "--allow", "alice", "--producer", "--topic", "orders", "-b", broker.bootstrap)
         broker.settings = []
@@ -115,7 +115,7 @@ def rights_are_not_lost_without_a_word() -> None:
         assert done.returncode == 1 and "meta.properties is missing" in done.stderr, done
 
 
-def a_flag_does_not_hand_the_controller_to_clients() -> None:
+def test_a_flag_does_not_hand_the_controller_to_clients() -> None:
     lines = [*SCRAM, "listeners=SASL_PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"]
     config = write(Certificates(), "server", [*lines, "controller.listener.names=CONTROLLER"])
     with Node([], ["--config", config]) as broker, logged_in(broker.port, "alice") as alice:
@@ -123,7 +123,7 @@ def a_flag_does_not_hand_the_controller_to_clients() -> None:
         assert "no other node can join" in log(broker)
 
 
-def controllers_ask_brokers_in_the_protocol_of_their_listener() -> None:
+def test_controllers_ask_brokers_in_the_protocol_of_their_listener() -> None:
     certificates = Certificates()
     stores = certificates.listener(certificates.broker("127.0.0.1"))[1:]
     (port,) = free_ports(1)
@@ -142,13 +142,3 @@ def controllers_ask_brokers_in_the_protocol_of_their_listener() -> None:
         broker.settings[-1] = f"listeners=INSIDE://{broker.bootstrap}"
         broker.restart(signal.SIGKILL).end()
         assert "handshake" not in log(broker), log(broker)
-
-
-CASES = [
-    changed_logins_hold_and_can_be_taken_back,
-    the_status_tells_of_a_provider_without_keys,
-    the_status_tells_of_an_expired_certificate,
-    rights_are_not_lost_without_a_word,
-    a_flag_does_not_hand_the_controller_to_clients,
-    controllers_ask_brokers_in_the_protocol_of_their_listener,
-]

@@ -3,57 +3,29 @@ import shutil
 import signal
 import socket
 import struct
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 
-from conformance.lib.broker import Closed, Connection, connect, expect
-from identities import add, attempt, scram
+from conformance.lib.broker import Connection, expect
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.commands import strom
 from lib.strom import NotReady
-from logins import properties
-from rights import AUTHORIZER, LOGIN_FAILED, NONE, UNKNOWN_TOPIC
+from security.plain import AUTHORIZER, LOGIN_FAILED, NONE, UNKNOWN_TOPIC
+from security.scram import SCRAM, add, at, attempt, is_closed_by, logged_in, own_login, properties, scram
 
-MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule"
-SCRAM = ["sasl.enabled.mechanisms=SCRAM-SHA-256", "connection.failed.authentication.delay.ms=1",
-         "strom.add.scram=SCRAM-SHA-256=[name=alice,password=alice-secret]"]
 CONTROLLER = ["controller.listener.names=CONTROLLER", "listener.security.protocol.map=CLIENT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT"]
 OPEN = [AUTHORIZER, "allow.everyone.if.no.acl.found=true"]
 FOR_CONTROLLER = ["Vote", "BeginQuorumEpoch", "EndQuorumEpoch", "FetchSnapshot", "Envelope", "AlterPartition", "BrokerRegistration",
                   "BrokerHeartbeat", "AllocateProducerIds", "ControllerRegistration", "AssignReplicasToDirs", "UpdateRaftVoter"]
 
 
-def own_login(*listeners: str) -> list[str]:
-    return [f'listener.name.{name}.scram-sha-256.sasl.jaas.config={MODULE} required username="node" password="node-secret";'
-            for name in listeners]
-
-
-def at(port: int) -> Connection:
-    return connect(to=f"127.0.0.1:{port}", timeout=60)
-
-
-def logged_in(port: int, user: str) -> Connection:
-    connection = at(port)
-    expect(scram(connection, user), NONE, user)
-    return connection
-
-
-def is_closed_by(request: Callable[[], object]) -> bool:
-    try:
-        request()
-    except Closed:
-        return True
-    return False
-
-
 def remove(connection: Connection, user: str) -> dict:
     return connection.call("AlterUserScramCredentials", 0, {"Deletions": [{"Name": user, "Mechanism": 1}]})["Results"][0]
 
 
-def the_login_of_the_settings_counts_only_between_nodes() -> None:
+def test_the_login_of_the_settings_counts_only_between_nodes() -> None:
     inside, = free_ports(1)
     settings = [*SCRAM, f"listeners=OUTSIDE://127.0.0.1:0,INSIDE://127.0.0.1:{inside}", "inter.broker.listener.name=INSIDE",
                 "listener.security.protocol.map=OUTSIDE:SASL_PLAINTEXT,INSIDE:SASL_PLAINTEXT", *own_login("inside", "outside")]
@@ -70,7 +42,7 @@ def the_login_of_the_settings_counts_only_between_nodes() -> None:
         assert broker.says("a client sent a request without a login", 60)
 
 
-def a_listener_for_clients_does_not_serve_the_controller() -> None:
+def test_a_listener_for_clients_does_not_serve_the_controller() -> None:
     port, = free_ports(1)
     shared = [*SCRAM, *CONTROLLER, *own_login("client", "controller")]
     first = Node([*shared, f"listeners=CLIENT://127.0.0.1:0,CONTROLLER://127.0.0.1:{port}"])
@@ -100,7 +72,7 @@ def a_listener_for_clients_does_not_serve_the_controller() -> None:
         cluster.nodes.append(Node([*shared, "process.roles=broker", "listeners=CLIENT://127.0.0.1:0"], ["--join", first.bootstrap]).start())
 
 
-def a_starting_node_judges_no_client() -> None:
+def test_a_starting_node_judges_no_client() -> None:
     ports = list(free_ports(6))
     voters = ",".join(f"{number}@127.0.0.1:{port}" for number, port in enumerate(ports[3:], 1))
     shared = [*SCRAM, *CONTROLLER, *OPEN, *own_login("client", "controller"), "super.users=User:node", f"controller.quorum.voters={voters}"]
@@ -136,12 +108,12 @@ def a_starting_node_judges_no_client() -> None:
         expect(attempt(late, "bob"), LOGIN_FAILED)
 
 
-def nodes_that_are_no_super_users_still_form_a_cluster() -> None:
+def test_nodes_that_are_no_super_users_still_form_a_cluster() -> None:
     with Cluster.configured(2, OPEN) as cluster:
         assert "super.users lacks the principal of this node" in Path(cluster.nodes[0].home, "log").read_text(encoding="utf-8")
 
 
-def a_first_broker_without_a_login_says_so() -> None:
+def test_a_first_broker_without_a_login_says_so() -> None:
     alone = [*SCRAM, "listeners=SASL_PLAINTEXT://127.0.0.1:0"]
     login, key = own_login("sasl_plaintext"), "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config"
     first = Node(alone)
@@ -165,7 +137,3 @@ def a_first_broker_without_a_login_says_so() -> None:
         first.settings.pop()
         first.restart()
         until(lambda: key in strom("cluster", "status", "-b", first.bootstrap, "--command-config", admin), "the status names the setting")
-
-
-CASES = [the_login_of_the_settings_counts_only_between_nodes, a_listener_for_clients_does_not_serve_the_controller,
-         a_starting_node_judges_no_client, nodes_that_are_no_super_users_still_form_a_cluster, a_first_broker_without_a_login_says_so]

@@ -9,6 +9,7 @@ import uuid
 from lib.cluster import Cluster, Node, free_ports
 from lib.commands import strom
 from lib.strom import Broker
+from security.scram import properties
 
 MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"]
 PASSWORD = "s3cret, with = and \u00e4"
@@ -83,13 +84,6 @@ def check(client, bootstrap, mechanism):
 
 
 # ---------------------------------------------------------------- the commands
-def properties(home, mechanism, user, password):
-    path = f"{home}/{mechanism}-{user}.properties"
-    with open(path, "w", encoding="utf-8") as file:
-        file.write(f"security.protocol=SASL_PLAINTEXT\nsasl.mechanism={mechanism}\nsasl.username={user}\nsasl.password={password}\n")
-    return path
-
-
 def commands(broker, home):
     alice = properties(home, "SCRAM-SHA-512", "alice", PASSWORD)
     to = ["-b", broker.bootstrap, "--command-config"]
@@ -107,7 +101,7 @@ def commands(broker, home):
     strom("topic", "list", "-b", broker.bootstrap, "--timeout", "2", code=1)
 
 
-def clients_and_commands_log_in():
+def test_clients_and_commands_log_in():
     home = tempfile.mkdtemp(prefix="strom-sasl-")
     clients = [confluent, kafka_python, aiokafka, kcat]
     broker = Broker(SETTINGS)
@@ -123,7 +117,7 @@ def clients_and_commands_log_in():
         shutil.rmtree(home, ignore_errors=True)
 
 
-def the_first_user_exists_at_the_first_start():
+def test_the_first_user_exists_at_the_first_start():
     """SE11. By a setting, by the option of Kafka's tool, and on the nodes of a cluster that start together."""
     user = f"SCRAM-SHA-512=[name=admin,password={PASSWORD.split(',')[0]}]"
     home = tempfile.mkdtemp(prefix="strom-scram-")
@@ -149,6 +143,3 @@ def the_first_user_exists_at_the_first_start():
             assert "admin" in strom("user", "list", "-b", cluster.bootstrap, "--command-config", admin)
     finally:
         shutil.rmtree(home, ignore_errors=True)
-
-
-CASES = [clients_and_commands_log_in, the_first_user_exists_at_the_first_start]

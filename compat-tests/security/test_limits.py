@@ -4,21 +4,15 @@ import struct
 import time
 
 from conformance.lib import wire
-from conformance.lib.broker import Closed, connect, eventually, expect
+from conformance.lib.broker import Closed, eventually, expect
 from lib.secured import Secured
 from lib.strom import Broker, binary
-from rights import ALL, NO_CLUSTER_RIGHT, NO_TOPIC_RIGHT, NONE, SETTINGS, TOPIC, login, rule
+from security.plain import ALL, NONE, NO_CLUSTER_RIGHT, NO_TOPIC_RIGHT, SETTINGS, TOPIC, login, opened, rule
 
 NO_TRANSACTION_RIGHT = 53
 
 
-def opened(broker, stage=lambda plain: plain):
-    connection = connect(to=broker.bootstrap, timeout=60)
-    connection.socket = stage(connection.socket)
-    return connection
-
-
-def a_login_has_a_deadline():
+def test_a_login_has_a_deadline():
     """SE4, CVE-2026-58210."""
     listener, deadline = Secured(binary()), "strom.sasl.login.timeout.ms=4000"
     with Broker([*listener.settings, deadline]) as broker, Broker([*SETTINGS, deadline]) as plain, \
@@ -35,7 +29,7 @@ def a_login_has_a_deadline():
         assert broker.says("did not log in within 4000 ms", 60)
 
 
-def lengths_and_counts_are_checked_before_and_after_a_login():
+def test_lengths_and_counts_are_checked_before_and_after_a_login():
     """SE1, SE2, CVE-2022-34917, CVE-2026-111108, CVE-2026-111115."""
     listener, many = Secured(binary()), wire.uvarint(1 << 30)
     with Broker([*listener.settings, "strom.sasl.login.timeout.ms=600000"]) as broker:
@@ -54,7 +48,7 @@ def lengths_and_counts_are_checked_before_and_after_a_login():
         assert broker.memory()[1] - before < 32
 
 
-def a_snappy_chunk_cannot_announce_more_than_it_has():
+def test_a_snappy_chunk_cannot_announce_more_than_it_has():
     """SE3, CVE-2023-34455."""
     listener = Secured(binary())
     with Broker(listener.settings) as broker, opened(broker, listener.enter) as connection:
@@ -66,7 +60,7 @@ def a_snappy_chunk_cannot_announce_more_than_it_has():
         assert broker.memory()[1] - before < 32
 
 
-def rights_on_a_topic_are_none_of_a_replica_or_a_transaction():
+def test_rights_on_a_topic_are_none_of_a_replica_or_a_transaction():
     """SE8, CVE-2018-1288, CVE-2018-17196."""
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "admin") as admin, login(broker.bootstrap, "alice") as alice:
         rule(admin, TOPIC, admin.create_topic(name="t"), ALL)
@@ -78,14 +72,8 @@ def rights_on_a_topic_are_none_of_a_replica_or_a_transaction():
             expect(alice.produce("t", batch, transactional_id=name)["ErrorCode"], NO_TRANSACTION_RIGHT)
 
 
-def a_snapshot_of_no_topic_does_not_stop_the_controller():
+def test_a_snapshot_of_no_topic_does_not_stop_the_controller():
     """CVE-2026-83525."""
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "admin") as node, login(broker.bootstrap, "admin") as admin:
         node.call("FetchSnapshot", 0, {"Topics": []})
         admin.create_topic()
-
-
-CASES = [
-    a_login_has_a_deadline, lengths_and_counts_are_checked_before_and_after_a_login, a_snappy_chunk_cannot_announce_more_than_it_has,
-    rights_on_a_topic_are_none_of_a_replica_or_a_transaction, a_snapshot_of_no_topic_does_not_stop_the_controller,
-]

@@ -16,9 +16,11 @@ import aiokafka.helpers
 import confluent_kafka
 import kafka
 
+import pytest
 from lib.certificates import Certificates
 from lib.cluster import Cluster
 from lib.commands import run as strom
+from lib.programs import passes
 from lib.strom import Broker, NotReady
 from lib.timing import at_most
 
@@ -76,14 +78,14 @@ def with_aiokafka(address, certificates, own):
 CLIENTS = [with_kcat, with_confluent_kafka, with_kafka_python, with_aiokafka]
 
 
-def every_client_connects():
+def test_every_client_connects():
     certificates = Certificates()
     with Broker(certificates.listener(certificates.broker())) as broker:
         for client in CLIENTS:
             assert client(f"localhost:{broker.port}", certificates, None) == VALUE, client.__name__
 
 
-def every_client_connects_with_a_certificate():
+def test_every_client_connects_with_a_certificate():
     certificates = Certificates()
     own, alice = certificates.broker(), certificates.client("alice")
     with Broker(certificates.listener(own, "ssl.client.auth=required")) as broker:
@@ -94,7 +96,7 @@ def every_client_connects_with_a_certificate():
         assert broker.says("the client sent no certificate"), broker.last_words()
 
 
-def both_sides_name_the_cause_of_a_failure():
+def test_both_sides_name_the_cause_of_a_failure():
     certificates, others = Certificates(), Certificates()
     own, _ = certificates.broker(), others.broker()
     expired, elsewhere = certificates.expired(), f"{certificates.home}/elsewhere.pem"
@@ -116,7 +118,7 @@ def both_sides_name_the_cause_of_a_failure():
             assert found.returncode == 1 and client_says in found.stdout, (case, found)
 
 
-def a_client_without_TLS_learns_what_is_wrong():
+def test_a_client_without_TLS_learns_what_is_wrong():
     certificates = Certificates()
     with Broker(certificates.listener(certificates.broker())) as broker:
         found = strom("topic", "list", "-b", f"localhost:{broker.port}", "--timeout", "5")
@@ -127,7 +129,7 @@ def a_client_without_TLS_learns_what_is_wrong():
         assert "TLS" in found.stderr, found.stderr
 
 
-def wrong_settings_stop_the_start():
+def test_wrong_settings_stop_the_start():
     """SE9."""
     certificates = Certificates()
     own = certificates.broker()
@@ -146,7 +148,7 @@ def wrong_settings_stop_the_start():
             assert key in str(error), (key, error)
 
 
-def new_certificates_are_used_without_a_restart():
+def test_new_certificates_are_used_without_a_restart():
     """SE13."""
     certificates = Certificates()
     own = certificates.broker()
@@ -164,7 +166,7 @@ def new_certificates_are_used_without_a_restart():
         assert broker.says("read new certificates")
 
 
-def large_answers_take_little_memory():
+def test_large_answers_take_little_memory():
     """SE6."""
     certificates = Certificates()
     with Broker(certificates.listener(certificates.broker())) as broker:
@@ -201,7 +203,8 @@ def heap_kib(broker):
     return int(re.search(r"RssAnon:\s+(\d+)", pathlib.Path(f"/proc/{broker.pid}/status").read_text())[1])
 
 
-def stalled_handshakes_hold_little_memory():
+@pytest.mark.alone
+def test_stalled_handshakes_hold_little_memory():
     """SE4. The broker ends a handshake after 10 s and uses its memory again, so a measure that took as long says nothing."""
     certificates = Certificates()
     settings, hello = certificates.listener(certificates.broker()), client_hello(certificates)
@@ -257,7 +260,7 @@ def shake_hands_in_pieces(port, certificates, own, size):
     raise AssertionError("the broker closed the connection")
 
 
-def a_first_message_can_come_in_pieces():
+def test_a_first_message_can_come_in_pieces():
     """OpenSSL keeps 3070 bytes in a block of 4096, the size of the buffers whose pages the broker gives back."""
     certificates = Certificates()
     with Broker(certificates.listener(certificates.broker(), "ssl.client.auth=required")) as broker:
@@ -265,7 +268,7 @@ def a_first_message_can_come_in_pieces():
             shake_hands_in_pieces(broker.port, certificates, certificates.client("alice"), size)
 
 
-def a_first_message_that_announces_too_much_is_refused():
+def test_a_first_message_that_announces_too_much_is_refused():
     """SE1."""
     certificates = Certificates()
     with Broker(certificates.listener(certificates.broker())) as broker, socket.create_connection(("localhost", broker.port), 10) as plain:
@@ -273,7 +276,7 @@ def a_first_message_that_announces_too_much_is_refused():
         assert broker.says("the ClientHello is too large"), broker.last_words()
 
 
-def brokers_encrypt_the_connections_between_them():
+def test_brokers_encrypt_the_connections_between_them():
     certificates = Certificates()
     settings = certificates.listener(certificates.broker(), "ssl.client.auth=required")
     properties = certificates.properties(certificates.client("alice"))
@@ -285,7 +288,7 @@ def brokers_encrypt_the_connections_between_them():
         assert quorum.returncode == 0, quorum.stderr
 
 
-def metrics_are_served_over_TLS():
+def test_metrics_are_served_over_TLS():
     certificates = Certificates()
     own = certificates.broker()
     with Broker(["strom.admin.listener=HTTPS://localhost:0", f"ssl.keystore.location={own}"]) as broker:
@@ -294,7 +297,7 @@ def metrics_are_served_over_TLS():
             assert b"strom_info" in answer.read()
 
 
-def a_certificate_is_replaced_only_on_request():
+def test_a_certificate_is_replaced_only_on_request():
     certificates = Certificates()
     files = [pathlib.Path(certificates.broker()), pathlib.Path(certificates.authority)]
     before = [file.read_bytes() for file in files]
@@ -307,7 +310,7 @@ def a_certificate_is_replaced_only_on_request():
     assert strom(*create, "--force").returncode == 0 and files[0].read_bytes() != before[0]
 
 
-def old_versions_are_refused_and_a_readable_key_is_reported():
+def test_old_versions_are_refused_and_a_readable_key_is_reported():
     """SE13."""
     certificates = Certificates()
     own = certificates.broker()
@@ -330,10 +333,7 @@ def client_hello(certificates):
     return outgoing.read()
 
 
-CASES = [
-    every_client_connects, every_client_connects_with_a_certificate, both_sides_name_the_cause_of_a_failure,
-    a_client_without_TLS_learns_what_is_wrong, wrong_settings_stop_the_start, new_certificates_are_used_without_a_restart,
-    brokers_encrypt_the_connections_between_them, metrics_are_served_over_TLS, large_answers_take_little_memory, stalled_handshakes_hold_little_memory,
-    a_first_message_can_come_in_pieces, a_first_message_that_announces_too_much_is_refused,
-    a_certificate_is_replaced_only_on_request, old_versions_are_refused_and_a_readable_key_is_reported,
-]
+@pytest.mark.long
+@pytest.mark.timeout(7200)
+def test_the_kernel_encrypts():
+    passes("compat-tests/security/kernel")

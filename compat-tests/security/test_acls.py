@@ -10,8 +10,8 @@ from confluent_kafka.admin import (AclBinding, AclBindingFilter, AclOperation, A
                                    ConfigResource, NewTopic, ResourcePatternType, ResourceType)
 from lib.commands import run as command
 from lib.strom import Broker, NotReady
+from security.plain import AUTHORIZER
 
-AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 ME = "User:ANONYMOUS"
 
 
@@ -100,7 +100,7 @@ def obey(broker):
     assert "access denied" in log and ME in log, log
 
 
-def refuse_to_start():
+def test_refuse_to_start():
     """SE9."""
     for line in ("authorizer.class.name=org.example.Other", "super.users=alice"):
         try:
@@ -110,7 +110,7 @@ def refuse_to_start():
             assert line.split("=")[0] in str(problem), problem
 
 
-def clients_and_commands_obey():
+def test_clients_and_commands_obey():
     broker = Broker([AUTHORIZER, f"super.users={ME}"])
     with broker:
         for part in (administer, use_command_line):
@@ -118,6 +118,3 @@ def clients_and_commands_obey():
         broker.settings[1] = "super.users=User:admin"
         broker.restart()
         obey(broker)
-
-
-CASES = [clients_and_commands_obey, refuse_to_start]

@@ -5,39 +5,14 @@ from concurrent.futures import ThreadPoolExecutor
 from conformance.lib.broker import Closed, connect, eventually, expect
 from lib.cluster import free_ports
 from lib.strom import Broker
-
-AUTHORIZER = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-USERS = ('org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="admin-secret" '
-         'user_admin="admin-secret" user_alice="alice-secret";')
-COMMON = [AUTHORIZER, "super.users=User:admin", "sasl.enabled.mechanisms=PLAIN", "delegation.token.secret.key=key-secret",
-          f"listener.name.sasl_plaintext.plain.sasl.jaas.config={USERS}"]
-SETTINGS = ["listeners=SASL_PLAINTEXT://127.0.0.1:0", *COMMON]
-TOPIC, TOKEN, USER = 2, 6, 7
-ALL, WRITE, DESCRIBE, CREATE_TOKENS, DESCRIBE_TOKENS = 2, 4, 8, 13, 14
-LITERAL, PREFIXED = 3, 4
-DENY, ALLOW = 2, 3
-NONE, UNKNOWN_TOPIC, NO_TOPIC_RIGHT, NO_CLUSTER_RIGHT, LOGIN_FAILED, NO_TOKEN_RIGHT = 0, 3, 29, 31, 58, 65
-
-
-def login(address, user):
-    connection = connect(to=address, timeout=60)
-    connection.call("SaslHandshake", 1, {"Mechanism": "PLAIN"})
-    expect(connection.call("SaslAuthenticate", 2, {"AuthBytes": f"\0{user}\0{user}-secret".encode()})["ErrorCode"], NONE)
-    return connection
-
-
-def rule(admin, kind, name, operation, permission=ALLOW, pattern=LITERAL):
-    """Creates an ACL for alice."""
-    acl = {"ResourceType": kind, "ResourceName": name, "ResourcePatternType": pattern, "Principal": "User:alice",
-           "Host": "*", "Operation": operation, "PermissionType": permission}
-    expect(admin.call("CreateAcls", 3, {"Creations": [acl]})["Results"][0]["ErrorCode"], NONE)
+from security.plain import ALL, COMMON, CREATE_TOKENS, DENY, DESCRIBE, DESCRIBE_TOKENS, LOGIN_FAILED, NONE, NO_CLUSTER_RIGHT, NO_TOKEN_RIGHT, NO_TOPIC_RIGHT, PREFIXED, SETTINGS, TOKEN, TOPIC, UNKNOWN_TOPIC, USER, USERS, WRITE, login, rule
 
 
 def create_token(connection, owner):
     return connection.call("CreateDelegationToken", 3, {"OwnerPrincipalType": "User", "OwnerPrincipalName": owner})
 
 
-def a_token_for_another_user_requires_a_right():
+def test_a_token_for_another_user_requires_a_right():
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "admin") as admin, login(broker.bootstrap, "alice") as alice:
         expect(create_token(alice, "alice")["ErrorCode"], NONE)
         rule(admin, USER, "User:bob", CREATE_TOKENS)
@@ -45,7 +20,7 @@ def a_token_for_another_user_requires_a_right():
         expect(create_token(alice, "admin")["ErrorCode"], NO_TOKEN_RIGHT)
 
 
-def tokens_of_others_are_shown_with_a_right():
+def test_tokens_of_others_are_shown_with_a_right():
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "admin") as admin, login(broker.bootstrap, "alice") as alice:
         def sees(connection, *owners):
             tokens = connection.call("DescribeDelegationToken", 3, {"Owners": None})["Tokens"]
@@ -60,7 +35,7 @@ def tokens_of_others_are_shown_with_a_right():
         sees(admin, "alice", *ids)
 
 
-def the_metadata_log_is_only_for_nodes():
+def test_the_metadata_log_is_only_for_nodes():
     """SE8."""
     port, = free_ports(1)
     settings = [*COMMON, f"listeners=SASL_PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{port}", "node.id=1",
@@ -73,7 +48,7 @@ def the_metadata_log_is_only_for_nodes():
             expect(answer["ErrorCode"], NO_CLUSTER_RIGHT, f"with {len(answer['batches'])} batches")
 
 
-def another_spelling_of_a_name_has_no_other_rights():
+def test_another_spelling_of_a_name_has_no_other_rights():
     """Swift takes the Kelvin sign for the letter K, which has fewer bytes."""
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "admin") as admin, login(broker.bootstrap, "alice") as alice:
         admin.produce(admin.create_topic(name="Keys.all"), [b"x"])
@@ -86,7 +61,7 @@ def another_spelling_of_a_name_has_no_other_rights():
         expect(alice.fetch("Keys.all")["ErrorCode"], NO_TOPIC_RIGHT)
 
 
-def a_refused_empty_name_does_not_stop_idempotent_producers():
+def test_a_refused_empty_name_does_not_stop_idempotent_producers():
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "admin") as admin, login(broker.bootstrap, "alice") as alice:
         rule(admin, TOPIC, admin.create_topic(name="t"), WRITE)
         eventually(lambda: expect(alice.produce("t", [b"x"])["ErrorCode"], NONE))
@@ -94,7 +69,7 @@ def a_refused_empty_name_does_not_stop_idempotent_producers():
         eventually(lambda: expect(alice.call("InitProducerId", 1, {"TransactionalId": None})["ErrorCode"], NONE))
 
 
-def a_topic_is_protected_while_it_is_created():
+def test_a_topic_is_protected_while_it_is_created():
     """The controller knows a new topic before the loops do."""
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "admin") as admin, login(broker.bootstrap, "alice") as alice:
         rule(admin, TOPIC, "*", DESCRIBE)
@@ -107,7 +82,7 @@ def a_topic_is_protected_while_it_is_created():
                     expect(answer["Responses"][0]["ErrorCode"], (UNKNOWN_TOPIC, NO_TOPIC_RIGHT), topic["Name"])
 
 
-def many_refusals_do_not_hide_later_ones():
+def test_many_refusals_do_not_hide_later_ones():
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "alice") as alice:
         alice.call("Metadata", 4, {"Topics": [{"Name": f"t{number}"} for number in range(2000)]})
         time.sleep(1.1)
@@ -115,7 +90,7 @@ def many_refusals_do_not_hide_later_ones():
         assert broker.says("request=DescribeLogDirs") and broker.says("refusals were not logged")
 
 
-def a_failed_login_is_the_last_request():
+def test_a_failed_login_is_the_last_request():
     with Broker(SETTINGS) as broker, connect(to=broker.bootstrap) as connection:
         connection.call("SaslHandshake", 1, {"Mechanism": "PLAIN"})
         for password in (b"wrong-secret", b"alice-secret"):
@@ -127,7 +102,7 @@ def a_failed_login_is_the_last_request():
             pass
 
 
-def secrets_are_neither_described_nor_logged():
+def test_secrets_are_neither_described_nor_logged():
     """SE12, CVE-2023-24619."""
     with Broker(SETTINGS) as broker, login(broker.bootstrap, "admin") as admin:
         resource = {"ResourceType": 4, "ResourceName": str(broker.node)}
@@ -141,11 +116,3 @@ def secrets_are_neither_described_nor_logged():
         with open(f"{broker.home}/log", encoding="utf-8") as log:
             told = [line for line in [*log, *str(answers).split("{")] if "-secret" in line]
         assert not told, told
-
-
-CASES = [
-    a_token_for_another_user_requires_a_right, tokens_of_others_are_shown_with_a_right, the_metadata_log_is_only_for_nodes,
-    another_spelling_of_a_name_has_no_other_rights, a_refused_empty_name_does_not_stop_idempotent_producers,
-    a_topic_is_protected_while_it_is_created, many_refusals_do_not_hide_later_ones, a_failed_login_is_the_last_request,
-    secrets_are_neither_described_nor_logged,
-]

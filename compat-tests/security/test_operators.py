@@ -24,7 +24,7 @@ def strom(listener, password, *words):
     return run(*words, "--command-config", path)
 
 
-def metrics_require_a_login_and_probes_do_not():
+def test_metrics_require_a_login_and_probes_do_not():
     """SE11, SE12, CVE-2026-105949."""
     listener = Secured(binary())
     with Broker([*listener.settings, "strom.admin.listener=HTTPS://127.0.0.1:0", USERS]) as broker, \
@@ -49,7 +49,7 @@ def metrics_require_a_login_and_probes_do_not():
         assert log.count("wrong user or password") == 1 and "-secret" not in log and "Basic" not in log, log
 
 
-def tier_status_uses_the_authority_and_the_login():
+def test_tier_status_uses_the_authority_and_the_login():
     listener = Secured(binary())
     with Broker([*listener.settings, "strom.admin.listener=HTTPS://127.0.0.1:0", USERS, f"strom.tier=file://{listener.directory.name}/tier"]) as broker:
         words = ["tier", "status", "--metrics", broker.admin]
@@ -61,7 +61,7 @@ def tier_status_uses_the_authority_and_the_login():
         assert "cannot be trusted" in run(*words[:-1], f"https://{broker.admin}/metrics").stderr
 
 
-def settings_that_would_expose_something_stop_the_start():
+def test_settings_that_would_expose_something_stop_the_start():
     """SE9, SE10; CVE-2023-25194 and CVE-2025-27818 for the login modules."""
     local, jaas = "strom.admin.listener=HTTP://127.0.0.1:0", "listener.name.sasl_plaintext.plain.sasl.jaas.config"
     plain = ["listeners=SASL_PLAINTEXT://127.0.0.1:0", "sasl.enabled.mechanisms=PLAIN"]
@@ -79,7 +79,7 @@ def settings_that_would_expose_something_stop_the_start():
             assert word in str(error) and "-secret" not in str(error), (lines, error)
 
 
-def the_doctor_names_a_wrong_or_missing_login():
+def test_the_doctor_names_a_wrong_or_missing_login():
     listener = Secured(binary())
     with Broker(listener.settings) as broker:
         for password, finding in [("alice-secret", "ok       login"), ("wrong-secret", "failed   login: cannot log in"), (None, "protocol=SASL_SSL")]:
@@ -94,7 +94,7 @@ def the_doctor_names_a_wrong_or_missing_login():
         assert "failed   login" in found and "sasl.password" in found and "TLS" not in found, found
 
 
-def a_broker_with_secrets_cannot_be_dumped():
+def test_a_broker_with_secrets_cannot_be_dumped():
     """SE12. The kernel gives the files in /proc of such a process to root, so the broker must have another group."""
     class OfAnotherGroup(Broker):
         def command(self):
@@ -103,9 +103,3 @@ def a_broker_with_secrets_cannot_be_dumped():
     for settings in ([], [USERS]):
         with OfAnotherGroup(settings) as broker:
             assert (os.stat(f"/proc/{broker.pid}/status").st_gid == 0) == bool(settings), settings
-
-
-CASES = [
-    metrics_require_a_login_and_probes_do_not, tier_status_uses_the_authority_and_the_login,
-    settings_that_would_expose_something_stop_the_start, the_doctor_names_a_wrong_or_missing_login, a_broker_with_secrets_cannot_be_dumped,
-]

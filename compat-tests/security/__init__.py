@@ -1,0 +1,1 @@
+"""Encryption, logins and rights, as clients meet them."""
