@@ -2,8 +2,6 @@
 import ctypes
 from ctypes import byref, c_char_p, c_size_t, c_uint32, c_void_p
 
-LIBRARY = ctypes.CDLL("libgssapi_krb5.so.2")
-
 
 class Buffer(ctypes.Structure):
     _fields_ = [("count", c_size_t), ("start", c_void_p)]
@@ -14,7 +12,7 @@ def given(data):
 
 
 def call(name, *arguments):
-    major = getattr(LIBRARY, name)(byref(c_uint32()), *arguments)
+    major = getattr(ctypes.CDLL("libgssapi_krb5.so.2"), name)(byref(c_uint32()), *arguments)
     assert major == 0, f"{name}: {major:#x}"
 
 

@@ -1,11 +1,9 @@
 """A KDC on loopback with two realms that trust each other, and the ways in which programs log in there."""
-import contextlib
 import os
 import pathlib
 import socket
 import subprocess
 import tempfile
-from unittest import mock
 
 from lib.cluster import free_ports, until
 from lib.strom import binary
@@ -93,19 +91,3 @@ class Kdc:
                    "sasl.kerberos.min.time.before.relogin=0"]
         return run("kcat", "-b", broker.bootstrap, *(f"-X{option}" for option in options), *words, text=text,
                    KRB5CCNAME=self.kinit(principal))
-
-
-@contextlib.contextmanager
-def running():
-    with tempfile.TemporaryDirectory(prefix="strom-kdc-") as home:
-        kdc = Kdc(home)
-        with mock.patch.dict(os.environ, KRB5_CONFIG=kdc.configuration, KRB5_KDC_PROFILE=kdc.configuration,
-                             KRB5CCNAME=f"{home}/no-tickets", PATH=f"{os.environ['PATH']}:/usr/sbin"):
-            for realm in HOME, PARTNER:
-                output(run("kdb5_util", "-r", realm, "-P", "master", "create", "-s"))
-                kdc.admin("addprinc", "-pw", "trust", f"krbtgt/{HOME}@{PARTNER}", realm=realm)
-            kdc.start()
-            try:
-                yield kdc
-            finally:
-                kdc.stop()

@@ -1,5 +1,4 @@
 """The broker's own metrics, and how their push is set up."""
-import contextlib
 import pathlib
 import ssl
 import subprocess
@@ -7,20 +6,19 @@ import tempfile
 import time
 from email.utils import formatdate
 
-from collector import ADMIN, Collector, labels, log, scrape, started
 from conformance.lib.broker import connect
 from lib.certificates import Certificates
 from lib.cluster import free_ports, until
 from lib.strom import NotReady, binary
 from lib.timing import at_most
 from opentelemetry.proto.collector.metrics.v1.metrics_service_pb2 import ExportMetricsServiceResponse
+from telemetry.collector import ADMIN, Collector, labels, log, scrape, started
 
-world = contextlib.nullcontext
 OFTEN = "strom.otlp.interval.ms=300"
 FAILED = 'strom_otlp_requests_total{result="failed"}'
 
 
-def test_counters_equal_what_clients_sent_without_an_admin_listener(_):
+def test_counters_equal_what_clients_sent_without_an_admin_listener():
     client = 'a "b",c=\\n\n} 1'
     with Collector() as collector, started(collector.setting, OFTEN) as broker, connect(to=broker.bootstrap) as connection:
         subprocess.run(["kcat", "-Pb", broker.bootstrap, "-t", "t"], input=b"record\n" * 123, check=True, timeout=60)
@@ -39,7 +37,7 @@ def test_counters_equal_what_clients_sent_without_an_admin_listener(_):
         assert (collector.first().path, collector.first().headers["Content-Type"]) == ("/v1/metrics", "application/x-protobuf")
 
 
-def test_a_large_page_arrives_whole_in_several_requests(_):
+def test_a_large_page_arrives_whole_in_several_requests():
     settings = ADMIN, "strom.admin.kafka.metrics=true", "strom.otlp.interval.ms=3600000"
     with Collector() as collector, started(collector.setting, *settings) as broker:
         collector.first()
@@ -59,7 +57,7 @@ def test_a_large_page_arrives_whole_in_several_requests(_):
         assert all(request.message.ByteSize() < 520 << 10 for request in collector.requests)
 
 
-def test_a_quick_collector_gets_the_last_figures_at_a_stop(_):
+def test_a_quick_collector_gets_the_last_figures_at_a_stop():
     def attempt():
         with Collector() as collector:
             with started(collector.setting, ADMIN) as broker, connect(to=broker.bootstrap) as connection:
@@ -71,7 +69,7 @@ def test_a_quick_collector_gets_the_last_figures_at_a_stop(_):
     until(attempt, "a last push", 120)
 
 
-def test_variables_set_it_up_and_their_secrets_are_not_shown(_):
+def test_variables_set_it_up_and_their_secrets_are_not_shown():
     with Collector(answer=lambda _: (401, {}, b"wrong: Bearer s3cret=")) as collector, started(
         OTEL_EXPORTER_OTLP_ENDPOINT=f"{collector.url}/base/", OTEL_EXPORTER_OTLP_COMPRESSION="gzip",
         OTEL_EXPORTER_OTLP_METRICS_HEADERS="s3cret", OTEL_EXPORTER_OTLP_HEADERS="Authorization=Bearer%20s3cret=, a = b",
@@ -89,7 +87,7 @@ def test_variables_set_it_up_and_their_secrets_are_not_shown(_):
         assert not any(b"s3cret" in file.read_bytes() for file in pathlib.Path(broker.data).rglob("*") if file.is_file())
 
 
-def test_without_a_usable_endpoint_the_broker_starts_and_pays_nothing(_):
+def test_without_a_usable_endpoint_the_broker_starts_and_pays_nothing():
     with Collector() as collector:
         for variables, words in [
             ({"OTEL_EXPORTER_OTLP_ENDPOINT": ""}, ""), ({"OTEL_SDK_DISABLED": "TRUE"}, ""),
@@ -103,7 +101,7 @@ def test_without_a_usable_endpoint_the_broker_starts_and_pays_nothing(_):
         assert not collector.requests
 
 
-def test_certificates_of_both_sides(_):
+def test_certificates_of_both_sides():
     with tempfile.TemporaryDirectory() as home:
         certificates = Certificates(home)
         server, own = certificates.broker("127.0.0.1"), certificates.client("strom")
@@ -126,7 +124,7 @@ def test_certificates_of_both_sides(_):
                 assert collector.first() and broker.says("takes metrics again")
 
 
-def test_a_busy_collector_is_asked_again_when_it_says(_):
+def test_a_busy_collector_is_asked_again_when_it_says():
     partly = ExportMetricsServiceResponse(partial_success={"rejected_data_points": 3}).SerializeToString()
     answers = [(200, {}, partly), (503, {"Retry-After": 2}, b"")]
     with Collector(answer=lambda _: answers.pop() if answers else (200, {}, b"")) as collector:
@@ -135,7 +133,7 @@ def test_a_busy_collector_is_asked_again_when_it_says(_):
             assert collector.requests[1].time - collector.requests[0].time >= 2 and scrape(broker)[FAILED] == 1
 
 
-def test_a_busy_collector_can_name_a_date(_):
+def test_a_busy_collector_can_name_a_date():
     def answer(_):
         return (200, {}, b"") if collector.requests else (429, {"Retry-After": formatdate(time.time() + 3, usegmt=True)}, b"")
 
@@ -144,7 +142,7 @@ def test_a_busy_collector_can_name_a_date(_):
         assert collector.requests[1].time - collector.requests[0].time >= 1.5
 
 
-def test_an_absent_or_silent_collector_shows_and_delays_no_stop(_):
+def test_an_absent_or_silent_collector_shows_and_delays_no_stop():
     with Collector(is_open=False) as collector:
         for setting in collector.setting, f"strom.otlp.endpoint=http://127.0.0.1:{next(free_ports(1))}":
             with started(setting, ADMIN, OTEL_EXPORTER_OTLP_TIMEOUT="200") as broker:
@@ -156,7 +154,7 @@ def test_an_absent_or_silent_collector_shows_and_delays_no_stop(_):
         assert broker.end() == 0 and time.monotonic() - begun < at_most(0.2)
 
 
-def test_a_certificate_without_https_is_not_ignored(_):
+def test_a_certificate_without_https_is_not_ignored():
     with Collector() as collector:
         try:
             with started(collector.setting, "strom.otlp.certificate=ca.pem"):

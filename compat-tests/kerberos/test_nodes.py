@@ -5,13 +5,11 @@ import signal
 import time
 
 from conformance.lib.broker import connect, eventually
+from kerberos.realm import AUTHORIZER, BROKER, log, output, run
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import binary
 from lib.timing import at_most
-from realm import AUTHORIZER, BROKER, log, output, run, running
-
-world = running
 
 
 def three(kdc, *more, protocol="SASL_PLAINTEXT"):

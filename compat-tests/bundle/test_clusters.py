@@ -1,20 +1,18 @@
 """Every node is in the bundle, or is named as missing. No node here has an HTTP listener."""
 
-import contextlib
 import json
 import pathlib
 import signal
 import tempfile
 
-from archive import PARTS, collect, strom, unpack
+from bundle.archive import PARTS, collect, strom, unpack
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import Broker
 
-world = contextlib.nullcontext
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 
 
-def test_the_archive_is_a_new_private_file_or_goes_to_a_pipe(_: None) -> None:
+def test_the_archive_is_a_new_private_file_or_goes_to_a_pipe() -> None:
     with Broker() as broker, tempfile.TemporaryDirectory() as home:
         command = ("debug", "bundle", "-b", broker.bootstrap)
         printed = strom(*command, place=home).stdout.decode()
@@ -32,17 +30,16 @@ def test_the_archive_is_a_new_private_file_or_goes_to_a_pipe(_: None) -> None:
         assert list(pathlib.Path(home).iterdir()) == [path] and path.read_bytes() == first
 
 
-def test_the_log_has_the_newest_lines_within_a_bound(_: None) -> None:
-    with Broker() as broker:
-        for number in range(40):
-            strom("quota", "set", "--client", f"{number}-{'x' * 3900}", "request_percentage=9", "-b", broker.bootstrap)
-        assert broker.says("xxx")
-        log = collect(broker.bootstrap).files["node-1/log.txt"]
-        assert "client-id 39-x" in log and "client-id 0-x" not in log and 60_000 < len(log) <= 128 << 10
-        assert log in pathlib.Path(broker.home, "log").read_text()
+def test_the_log_has_the_newest_lines_within_a_bound(broker) -> None:
+    for number in range(40):
+        strom("quota", "set", "--client", f"{number}-{'x' * 3900}", "request_percentage=9", "-b", broker.bootstrap)
+    assert broker.says("xxx")
+    log = collect(broker.bootstrap).files["node-1/log.txt"]
+    assert "client-id 39-x" in log and "client-id 0-x" not in log and 60_000 < len(log) <= 128 << 10
+    assert log in pathlib.Path(broker.home, "log").read_text()
 
 
-def test_a_node_that_hangs_or_is_down_is_named_and_the_others_are_there(_: None) -> None:
+def test_a_node_that_hangs_or_is_down_is_named_and_the_others_are_there() -> None:
     with Cluster.configured(3, ["broker.rack=hall"]) as cluster:
         first = cluster.node(1).bootstrap
         strom("topic", "create", "orders", "-r", "3", "-c", "retention.ms=77000", "-b", first)
@@ -65,7 +62,7 @@ def test_a_node_that_hangs_or_is_down_is_named_and_the_others_are_there(_: None)
             assert any(line.startswith(f"node {sick.node}: ") for line in rest.missing), rest.missing
 
 
-def test_controllers_are_there_with_their_own_login_and_also_without_a_leader(_: None) -> None:
+def test_controllers_are_there_with_their_own_login_and_also_without_a_leader() -> None:
     ports = list(free_ports(2))
     shared = [
         "controller.listener.names=CONTROLLER",

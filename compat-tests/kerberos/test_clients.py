@@ -6,12 +6,11 @@ import subprocess
 from unittest import mock
 
 from conformance.lib.broker import Closed, connect
-from gss import Client
+from kerberos.gss import Client
+from kerberos.realm import AUTHORIZER, BROKER, HOME, MODULE, PARTNER, log, output, run
 from lib.cluster import until
 from lib.strom import Broker, NotReady, binary
-from realm import AUTHORIZER, BROKER, HOME, MODULE, PARTNER, log, output, run, running
 
-world = running
 RULES = "sasl.kerberos.principal.to.local.rules"
 REFUSED = 58
 

@@ -9,15 +9,14 @@ import time
 import lz4.frame
 import snappy
 import zstandard
-from collector import ADMIN, Collector, labels, scrape, started
 from confluent_kafka import Producer
 from conformance.lib.broker import connect
 from lib.cluster import until
 from lib.strom import binary
 from lib.timing import at_most
 from opentelemetry.proto.metrics.v1.metrics_pb2 import MetricsData
+from telemetry.collector import ADMIN, Collector, labels, scrape, started
 
-world = contextlib.nullcontext
 CODECS = [bytes, gzip.compress, snappy.compress, lambda data: lz4.frame.compress(data, block_linked=False),
           zstandard.compress]
 INVALID_RECORD, THROTTLED, TOO_LARGE = 87, 89, 118
@@ -73,7 +72,7 @@ EVERY_KIND = payload(
         TIMES | {"count": 1, "sum": 2, "quantile_values": [{"quantile": 0.5, "value": 2}]}]}})
 
 
-def test_the_pushes_of_librdkafka_arrive(_):
+def test_the_pushes_of_librdkafka_arrive():
     with subscribed() as (collector, broker, _):
         producer = Producer({"bootstrap.servers": broker.bootstrap, "client.id": "shop"})
         producer.produce("t", b"record")
@@ -86,7 +85,7 @@ def test_the_pushes_of_librdkafka_arrive(_):
         del producer
 
 
-def test_every_kind_of_metric_arrives_unchanged_by_every_codec(_):
+def test_every_kind_of_metric_arrives_unchanged_by_every_codec():
     with subscribed() as (collector, broker, connection):
         assert [push(connection, compress(EVERY_KIND), codec) for codec, compress in enumerate(CODECS)] == [0] * 5
         until(lambda: pushes(broker, "forwarded") == 5, "five pushes", pause=0.1)
@@ -94,7 +93,7 @@ def test_every_kind_of_metric_arrives_unchanged_by_every_codec(_):
             assert [metric for _, metric in collector.metrics(sent.name)] == [sent] * 5
 
 
-def test_labels_are_the_brokers_and_only_subscribed_metrics_pass(_):
+def test_labels_are_the_brokers_and_only_subscribed_metrics_pass():
     names = "principal", "client_id", "Client.ID", "client_source_address", "broker_id", "service.name", "job"
     attributes = pairs(dict.fromkeys(names, "forged") | {"group_id": "g"})
     with subscribed() as (collector, broker, connection):
@@ -111,7 +110,7 @@ def test_labels_are_the_brokers_and_only_subscribed_metrics_pass(_):
         assert not any(b"forged" in request.message.SerializeToString() for request in collector.requests)
 
 
-def test_damaged_payloads_never_make_a_request_that_cannot_be_decoded(_):
+def test_damaged_payloads_never_make_a_request_that_cannot_be_decoded():
     chance, codes = random.Random(1), set()
     with subscribed() as (collector, broker, connection):
         for _ in range(400):
@@ -124,7 +123,7 @@ def test_damaged_payloads_never_make_a_request_that_cannot_be_decoded(_):
         assert broker.says("the metrics of a client are refused")
 
 
-def test_pushes_that_the_collector_refuses_are_not_sent_again(_):
+def test_pushes_that_the_collector_refuses_are_not_sent_again():
     for status in 400, 413, 500:
         def answer(body, status=status):
             return status if b"app.bad" in body else 200, {}, b""
@@ -141,7 +140,7 @@ def test_pushes_that_the_collector_refuses_are_not_sent_again(_):
             assert pushes(broker, "dropped") == 3
 
 
-def test_what_expands_too_far_is_refused(_):
+def test_what_expands_too_far_is_refused():
     with subscribed() as (collector, broker, connection):
         collector.first()
         before = broker.memory()[1]
@@ -155,7 +154,7 @@ def test_what_expands_too_far_is_refused(_):
         assert broker.memory()[1] - before < 16 and pushes(broker, "refused") == 9
 
 
-def test_a_slow_collector_costs_bounded_memory_and_only_the_flood_is_dropped(_):
+def test_a_slow_collector_costs_bounded_memory_and_only_the_flood_is_dropped():
     account, large = 'strom_memory_bytes{account="otlp"}', payload(gauge("app.flood", description="x" * 200_000))
     with subscribed(is_open=False) as (collector, broker, flood), connect(to=broker.bootstrap) as quiet:
         assert collector.holds.wait(30) and push(quiet, payload(gauge("app.quiet"))) == 0
@@ -171,7 +170,7 @@ def test_a_slow_collector_costs_bounded_memory_and_only_the_flood_is_dropped(_):
         until(lambda: scrape(broker)[account] == 0, "the memory is free", pause=0.1)
 
 
-def test_new_instances_and_connections_cannot_keep_a_loop_busy(_):
+def test_new_instances_and_connections_cannot_keep_a_loop_busy():
     large, small = (zstandard.compress(payload(gauge("app.a", description="x" * size))) for size in (1_000_000, 1))
     with subscribed("strom.loops=1") as (_, broker, flood), contextlib.ExitStack() as stack:
         def codes_at_once(connections):
@@ -187,7 +186,7 @@ def test_new_instances_and_connections_cannot_keep_a_loop_busy(_):
         until(lambda: push(flood, large, 4) == 0, "the budget returns", pause=0.2)
 
 
-def test_pushes_pass_while_the_collector_puts_off_the_page_of_the_broker(_):
+def test_pushes_pass_while_the_collector_puts_off_the_page_of_the_broker():
     with subscribed(answer=lambda body: (429 if b"strom_" in body else 200, {}, b"")) as (collector, _, connection):
         collector.first()
         assert push(connection, payload(gauge("app.a"))) == 0

@@ -1,11 +1,11 @@
 """Who may read a node's log, and what never gets into the archive. Every secret here has the word `planted`."""
 
-import contextlib
 import pathlib
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from archive import PARTS, collect, strom
+import pytest
+from bundle.archive import PARTS, collect, strom
 from lib import provider
 from lib.certificates import Certificates
 from lib.cluster import Node, free_ports, until
@@ -29,7 +29,7 @@ class World(NamedTuple):
         return strom(*words, "-b", self.broker.bootstrap, *self.login("admin"), text=text, code=code).stdout
 
 
-@contextlib.contextmanager
+@pytest.fixture(scope="module")
 def world() -> Iterator[World]:
     own = Certificates().broker()
     key = provider.openssl("pkcs8", "-topk8", "-in", own, "-passout", "pass:planted-key").decode()

@@ -1,0 +1,1 @@
+"""What `strom debug bundle` collects from healthy and sick clusters, and what it keeps out."""

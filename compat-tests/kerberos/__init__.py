@@ -1,0 +1,1 @@
+"""Logins by Kerberos, with MIT's KDC on loopback."""
