@@ -6,16 +6,16 @@ a process with this root, as the image's user, with a network of its own behind 
 
 import contextlib
 import json
+import multiprocessing.connection
 import os
 import re
 import shlex
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 
-from lib.timing import time_out
+from containers.namespaces import own_namespaces
 
 EXAMPLES = os.path.abspath(f"{os.path.dirname(__file__)}/../../examples")
 NETWORK = "172.31.255"
@@ -36,30 +36,19 @@ def run(*words, **options):
     return subprocess.run(words, check=True, **options)
 
 
-def enter_network():
-    """Starts this program anew in a network of its own with a bridge. Ends it if this system does not allow that."""
-    missing = [tool for tool in ("unshare", "nsenter", "ip") if not shutil.which(tool)]
-    if missing or os.geteuid() or subprocess.run(["unshare", "-nm", "true"], capture_output=True, check=False).returncode:
-        print(f"skipped: needs {' and '.join(missing) or 'root'}, to make network namespaces")
-        sys.exit(0)
-    if "INSIDE" not in os.environ:
-        os.environ["INSIDE"] = "1"
-        os.execvp("unshare", ["unshare", "-nm", sys.executable, *sys.argv])
-    run("ip", "link", "set", "lo", "up")
-    run("ip", "link", "add", "name", "bridge0", "type", "bridge")
-    run("ip", "addr", "add", f"{NETWORK}.1/24", "dev", "bridge0")
-    run("ip", "link", "set", "bridge0", "up")
-
-
 @contextlib.contextmanager
 def built(binary):
-    """The image, until the block ends."""
-    home = tempfile.mkdtemp(prefix="strom-image-")
-    try:
-        yield Image(f"{home}/root", binary)
-    finally:
-        run("umount", "-R", f"{home}/root")
-        shutil.rmtree(home)
+    """The image, and a network of this thread's own with a bridge, until the block ends."""
+    with own_namespaces():
+        run("ip", "link", "add", "name", "bridge0", "type", "bridge")
+        run("ip", "addr", "add", f"{NETWORK}.1/24", "dev", "bridge0")
+        run("ip", "link", "set", "bridge0", "up")
+        home = tempfile.mkdtemp(prefix="strom-image-")
+        try:
+            yield Image(f"{home}/root", binary)
+        finally:
+            run("umount", "-R", f"{home}/root")
+            shutil.rmtree(home)
 
 
 def instructions():
@@ -161,7 +150,7 @@ class Container:
         number = self.number
         run("ip", "link", "add", "name", f"v{number}", "type", "veth", "peer", "name", f"c{number}")
         # The process may not have its own network yet.
-        while os.readlink(f"/proc/{self.process.pid}/ns/net") == os.readlink("/proc/self/ns/net"):
+        while os.readlink(f"/proc/{self.process.pid}/ns/net") == os.readlink("/proc/thread-self/ns/net"):
             pass
         run("ip", "link", "set", f"c{number}", "netns", str(self.process.pid))
         run("ip", "link", "set", f"v{number}", "master", "bridge0", "up")
@@ -180,10 +169,9 @@ class Container:
 
     def wait_for(self, text):
         """Reads what the container prints, up to a line with this text."""
-        with time_out(60):
-            for line in self.process.stdout:
-                if text in line:
-                    return
+        for line in self.process.stdout:
+            if text in line:
+                return
         raise AssertionError(f"the container ended without {text!r}: {self.errors()}")
 
     def errors(self):
@@ -197,8 +185,7 @@ class Container:
     def __exit__(self, *_):
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGTERM)
-        with time_out(60):
-            os.read(self.alive, 1)
+        assert multiprocessing.connection.wait([self.alive], 60), "the container does not end"
         self.close()
 
     def close(self):

@@ -14,12 +14,13 @@ from lib.proxy import Proxy, in_background
 
 
 class Kubelet:
-    def __init__(self, api, image, home):
-        self.api, self.image, self.home = api, image, home
+    def __init__(self, api, image, home, servers):
+        """`servers` is an ExitStack, which ends the threads that listen."""
+        self.api, self.image, self.home, self.servers = api, image, home, servers
         # The chart's containers have commands of their own.
         image.entry_point = []
         self.names, self.pods = Names(f"{home}/hosts"), {}
-        Proxy((GATEWAY, 443), lambda: ADDRESS)
+        servers.enter_context(Proxy((GATEWAY, 443), lambda: ADDRESS))
         status = {
             "addresses": [{"type": "InternalIP", "address": GATEWAY}],
             "daemonEndpoints": {"kubeletEndpoint": {"Port": self.serve_logs()}},
@@ -63,4 +64,6 @@ class Kubelet:
         tls.load_cert_chain(self.api.certificate)
         server.socket = tls.wrap_socket(server.socket, server_side=True)
         in_background(server.serve_forever)
+        self.servers.enter_context(server)
+        self.servers.callback(server.shutdown)
         return server.server_port

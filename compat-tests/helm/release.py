@@ -26,8 +26,9 @@ class Release:
         self.api("POST", "/api/v1/namespaces", {"metadata": {"name": self.namespace, "labels": labels}})
         return self
 
-    def __exit__(self, failure, *_):
-        for pod in self.pods.values() if failure else ():
+    def __exit__(self, *_):
+        # pytest shows this only for a test that has failed.
+        for pod in self.pods.values():
             print(f"--- {pod.name}\n{pod.log()[-2500:]}")
         jobs = f"/apis/batch/v1/namespaces/{self.namespace}/jobs"
         for path in (self.sets, self.deployments, f"{self.apps}/replicasets", jobs, f"{self.base}/pods"):

@@ -1,5 +1,6 @@
 """Helm, etcd and the servers of Kubernetes, from conda-forge."""
 
+import fcntl
 import os
 import shutil
 from pathlib import Path
@@ -17,5 +18,8 @@ def path(program):
 
 
 def install():
-    if not all(map(path, PROGRAMS)):
-        conda.create(PLACE, *PACKAGES)
+    # Several files of tests may begin at once.
+    with open(__file__, "rb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not all(map(path, PROGRAMS)):
+            conda.create(PLACE, *PACKAGES)

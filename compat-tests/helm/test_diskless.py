@@ -2,20 +2,22 @@
 
 import contextlib
 
-from helm.access import ISSUED, issue
+import pytest
 from helm.load import PARTITIONS, TOPIC, Load, login
 from helm.network import GATEWAY
-from helm.operations import REPLICAS_REMAIN, nodes, use_groups_and_transactions
-from helm.values import DISKLESS, EVERYTHING, SIDECAR, create
+from helm.samples import DISKLESS, EVERYTHING, ISSUED, SIDECAR
+from helm.steps import REPLICAS_REMAIN, create, issue, nodes, use_groups_and_transactions
 from lib.proxy import Proxy
-from tier.servers import BUCKET, KEY, SECRET, Moto
+from lib.stores import BUCKET, KEY, SECRET, Moto
+
+pytestmark = [pytest.mark.occasional, pytest.mark.root, pytest.mark.timeout(900)]
 
 
 @contextlib.contextmanager
 def bucket(release):
     """Gives the release the values for two brokers without volumes."""
     with Moto() as store:
-        Proxy((GATEWAY, store.port), lambda: ("127.0.0.1", store.port))
+        release.kubelet.servers.enter_context(Proxy((GATEWAY, store.port), lambda: ("127.0.0.1", store.port)))
         release.secret("store", {"accessKey": KEY, "secretKey": SECRET})
         tier = {"url": f"s3://{BUCKET}/a", "endpoint": f"http://{GATEWAY}:{store.port}", "secretName": "store"}
         topics = [{"name": TOPIC, "partitions": PARTITIONS}]
@@ -34,7 +36,7 @@ def wipe(release):
     release.wait(lambda: sum(pod.is_ready for pod in nodes(release)) == len(old), "new pods are ready")
 
 
-def diskless_objects_are_valid_and_claim_no_volume(release):
+def test_diskless_objects_are_valid_and_claim_no_volume(release):
     release.name = "x" * 53
     objects = release.rendered(**EVERYTHING | DISKLESS | {"controllers": {"sidecars": [SIDECAR]}})
     for (kind, _), item in objects.items():
@@ -49,7 +51,7 @@ def diskless_objects_are_valid_and_claim_no_volume(release):
     assert {probe["httpGet"]["port"] for key, probe in pod["containers"][0].items() if "Probe" in key} == {"admin"}
 
 
-def diskless_records_outlive_all_pods(release):
+def test_diskless_records_outlive_all_pods(release):
     with bucket(release):
         release.roll_out()
         release.refuse("diskless.enabled cannot change", diskless={"enabled": False})
@@ -59,7 +61,8 @@ def diskless_records_outlive_all_pods(release):
         release.expect(brokers=[0, 1], voters=[1000])
 
 
-def diskless_brokers_grow_and_shrink(release):
+@pytest.mark.long
+def test_diskless_brokers_grow_and_shrink(release):
     with bucket(release):
         release.roll_out(**{"global": {"storageClass": "unused"}})
         first = nodes(release)
@@ -76,7 +79,8 @@ def diskless_brokers_grow_and_shrink(release):
         assert first < nodes(release)
 
 
-def diskless_pods_roll_with_tls_and_users(release):
+@pytest.mark.long
+def test_diskless_pods_roll_with_tls_and_users(release):
     authority, _ = issue(release, release.rendered(tls=ISSUED)["Certificate", "strom"])
     release.secret("passwords", {"strom-nodes": "apples", "admin": "pears"})
     auth = {"enabled": True, "secretName": "passwords", "users": ["admin"], "superUsers": ["admin"]}
@@ -87,7 +91,3 @@ def diskless_pods_roll_with_tls_and_users(release):
             release.roll_out(config={"strom.require.data": True})
             wipe(release)
         assert all(pod.answers("/metrics") for pod in nodes(release))
-
-
-SHORT = [diskless_objects_are_valid_and_claim_no_volume, diskless_records_outlive_all_pods]
-LONG = [diskless_brokers_grow_and_shrink, diskless_pods_roll_with_tls_and_users]

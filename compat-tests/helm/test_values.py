@@ -2,39 +2,13 @@
 
 from pathlib import Path
 
+import pytest
 import yaml
-from helm.access import ISSUED
 from helm.release import CHART
+from helm.samples import AUTH, CONSOLE, DISKLESS, EVERYTHING, FIXED, INGRESS, ISSUED, OPEN, SIDECAR
+from helm.steps import create
 
-AUTH = {"enabled": True, "secretName": "123", "users": ["true"]}
-OPEN = {"enabled": True, "allowAnonymous": True}
-CONSOLE = {"http": {"services": ["console"]}}
-INGRESS = {"enabled": True, "host": "console.test"}
-FIXED = [{"loadBalancerIP": f"192.0.2.{number}"} for number in (1, 2, 3)]
-SIDECAR = {"name": "agent", "image": "agent"}
-DISKLESS = {"diskless": {"enabled": True}, "tier": {"url": "s3://bucket"}}
-EVERYTHING = {
-    "controllers": {"replicas": 3, "storage": {"className": "fast"}, "affinity": {"nodeAffinity": {}}},
-    "brokers": {
-        "nodeSelector": {"disk": "true"}, "tolerations": [{"operator": "Exists"}],
-        "resources": {"requests": {"memory": "8Gi"}},
-        "sidecars": [SIDECAR, {"name": "proxy", "image": "proxy", "restartPolicy": "Always"}],
-    },
-    "global": {"imageRegistry": "registry.test", "imagePullSecrets": ["2", {"name": "3"}], "storageClass": "4"},
-    "ingress": INGRESS | {"className": "5", "tlsSecretName": "6", "annotations": {"a": "1"}},
-    "serviceAccount": {"create": False, "name": "7"},
-    "topics": [{"name": "8"}], "acls": [{"allow": "9", "producer": True, "topic": "8"}],
-    "image": {"digest": "sha256:" + "0" * 64, "pullSecrets": ["1"]},
-    "racks": {"enabled": True}, "tls": ISSUED, "auth": AUTH, "serviceMonitor": {"enabled": True},
-    "external": {
-        "enabled": True, "domain": "kafka.test", "sourceRanges": ["192.0.2.0/24"], "annotations": {"a": "1"},
-        "perBroker": FIXED,
-    },
-    "http": {"services": ["console"]}, "tier": {"url": "file:///tier/a"}, "priorityClassName": "high",
-    "podLabels": {"app.kubernetes.io/name": "other"}, "extraEnv": [{"name": "KAFKA_NUM_PARTITIONS", "value": "1"}],
-    "extraVolumes": [{"name": "tier", "persistentVolumeClaim": {"claimName": "tier"}}],
-    "extraVolumeMounts": [{"name": "tier", "mountPath": "/tier"}],
-}
+pytestmark = [pytest.mark.occasional, pytest.mark.root, pytest.mark.timeout(900)]
 CONTRADICTIONS = [
     ("either tls.secretName or", {"tls": {"enabled": True}}),
     ("either tls.secretName or", {"tls": ISSUED | {"secretName": "a"}}),
@@ -88,17 +62,7 @@ CONTRADICTIONS = [
 ]
 
 
-def create(release, item, query=""):
-    group = "/api/v1" if item["apiVersion"] == "v1" else f"/apis/{item['apiVersion']}"
-    scope = f"/namespaces/{release.namespace}" if "namespace" in item["metadata"] else ""
-    kind = item["kind"].lower()
-    path = f"{group}{scope}/{kind}{'es' if kind.endswith('s') else 's'}"
-    with release.api.open("POST", f"{path}?fieldValidation=Strict{query}", item) as answer:
-        assert not answer.headers["Warning"], answer.headers["Warning"]
-    return f"{path}/{item['metadata']['name']}"
-
-
-def the_schema_refuses_misspelt_and_wrong_values(release):
+def test_the_schema_refuses_misspelt_and_wrong_values(release):
     defaults = yaml.safe_load(Path(CHART, "values.yaml").read_text())
     groups = [key for key, value in defaults.items() if value and isinstance(value, dict) and "Context" not in key]
     values = {key: {f"misspelt-{key}": True} for key in groups} | {"replicaCount": 1, "config": {"num": {"a": 1}}}
@@ -113,16 +77,16 @@ def the_schema_refuses_misspelt_and_wrong_values(release):
         assert text in errors, f"{text}: {errors}"
 
 
-def contradicting_values_are_refused(release):
+def test_contradicting_values_are_refused(release):
     for refusal, values in CONTRADICTIONS:
         release.helm("template", values=values, refusal=refusal)
 
 
-def null_takes_a_setting_back(release):
+def test_null_takes_a_setting_back(release):
     assert release.rendered(config={"min.insync.replicas": None, "num.partitions": None}) == release.rendered()
 
 
-def all_options_and_odd_names_give_valid_objects(release):
+def test_all_options_and_odd_names_give_valid_objects(release):
     seen = set()
     for release.name in ("x" * 52 + "a", "x" * 52 + "b", "1.5"):
         objects = release.rendered(**EVERYTHING)
@@ -136,7 +100,8 @@ def all_options_and_odd_names_give_valid_objects(release):
     assert objects == release.rendered(**EVERYTHING)
 
 
-def the_hooks_work_as_argo_cd_runs_them(release):
+@pytest.mark.long
+def test_the_hooks_work_as_argo_cd_runs_them(release):
     def check(**values):
         """Returns the log of the hook before a sync, if it fails."""
         job = release.rendered(**values)["Job", "strom-check-upgrade"]
@@ -157,12 +122,3 @@ def the_hooks_work_as_argo_cd_runs_them(release):
     assert "cluster decommission 2" in check(brokers={"replicas": 2})
     assert "tls.enabled=false" in check(tls=ISSUED)
     assert "could not work together" in check(**DISKLESS)
-
-
-SHORT = [
-    the_schema_refuses_misspelt_and_wrong_values,
-    contradicting_values_are_refused,
-    null_takes_a_setting_back,
-    all_options_and_odd_names_give_valid_objects,
-]
-LONG = [the_hooks_work_as_argo_cd_runs_them]

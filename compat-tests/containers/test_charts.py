@@ -1,14 +1,15 @@
 """What Bitnami's Helm chart, and scripts that run inside a container, expect of the image."""
 
-import tempfile
-
+import pytest
+from containers.clients import BITNAMI, admits, inside, logs_in
 from lib.certificates import Certificates
 
 from containers.image import Container, run
-from containers.other_images import BITNAMI, admits, inside, logs_in
+
+pytestmark = [pytest.mark.root, pytest.mark.timeout(180)]
 
 
-def a_chart_with_certificates_and_initial_controllers(image, home):
+def test_a_chart_with_certificates_and_initial_controllers(image, home):
     certificates = Certificates(f"{home}/certs")
     run("cp", certificates.broker(), f"{home}/certs/both.pem")
     run("chown", "-R", "1000", certificates.home)
@@ -33,7 +34,7 @@ def a_chart_with_certificates_and_initial_controllers(image, home):
         assert "pod-7" in shown.stdout, shown
 
 
-def a_jaas_file_that_nobody_writes_and_old_ways_to_call_tools(image, home):
+def test_a_jaas_file_that_nobody_writes_and_old_ways_to_call_tools(image, home):
     variables = {
         **BITNAMI,
         "KAFKA_CFG_LISTENERS": "SASL_PLAINTEXT://:9092,CONTROLLER://:9093,PLAINTEXT://:9094",
@@ -49,10 +50,3 @@ def a_jaas_file_that_nobody_writes_and_old_ways_to_call_tools(image, home):
             kafka-run-class kafka.tools.GetOffsetShell --broker-list localhost:9094 --topic kept"""
         done = inside(broker, script)
         assert "kept" in done.stdout, done
-
-
-def check(image):
-    for case in (a_chart_with_certificates_and_initial_controllers, a_jaas_file_that_nobody_writes_and_old_ways_to_call_tools):
-        with tempfile.TemporaryDirectory(prefix="strom-container-") as home:
-            case(image, home)
-        print(f"ok  {case.__name__.replace('_', ' ')}")

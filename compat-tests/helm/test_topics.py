@@ -4,9 +4,11 @@ import json
 import re
 import shlex
 
-from helm.access import ODD
+import pytest
 from helm.load import PARTITIONS, TOPIC, Load, login
+from helm.samples import ODD
 
+pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(900)]
 ORDERS = {"name": TOPIC, "partitions": PARTITIONS, "config": {"retention.ms": "7d", "retention.bytes": 10_000_000_000}}
 CACHE = {"name": "a.cache", "config": {"cleanup.policy": ["compact", "delete"], "segment.ms": None}}
 
@@ -19,7 +21,7 @@ def described(release):
     }
 
 
-def topics_and_acls_are_made_again_and_again_and_never_removed(release):
+def test_topics_and_acls_are_made_again_and_again_and_never_removed(release):
     release.secret("passwords", {"strom-nodes": "pears", "alice": "apples"})
     acls = [
         {"allow": "alice", "producer": True, "consumer": True, "topic": "ord", "group": "che", "pattern": "prefixed"},
@@ -43,7 +45,7 @@ def topics_and_acls_are_made_again_and_again_and_never_removed(release):
         assert state() == first
 
 
-def topics_grow_and_changes_that_delete_are_refused(release):
+def test_topics_grow_and_changes_that_delete_are_refused(release):
     release.roll_out(topics=[ORDERS | {"partitions": 2, "replicas": 1}, CACHE])
     longer = {"retention.ms": "2w", "retention.bytes": -1}
     release.apply(topics=[ORDERS | {"replicas": 2, "config": longer}, CACHE | {"config": {"cleanup.policy": "compact"}}])
@@ -65,6 +67,3 @@ def topics_grow_and_changes_that_delete_are_refused(release):
     advice = release.refuse("retention.ms=13d could delete records", topics=shorter)
     release.strom(*shlex.split(re.search(r"/chart/strom (config set [\w .=-]+)", advice)[1]))
     release.apply(topics=shorter)
-
-
-LONG = [topics_and_acls_are_made_again_and_again_and_never_removed, topics_grow_and_changes_that_delete_are_refused]

@@ -4,27 +4,20 @@ import re
 import signal
 from urllib.error import HTTPError
 
+import pytest
 import yaml
 from confluent_kafka import Producer
 from containers.image import run
 from helm.load import EAGER, PARTITIONS, TOPIC, Load, login
 from helm.release import PATIENCE
+from helm.steps import REPLICAS_REMAIN, nodes, use_groups_and_transactions
 from helm.tools import ROOT
 
+pytestmark = [pytest.mark.root, pytest.mark.timeout(900)]
 THREE = range(3)
-REPLICAS_REMAIN = "replicas remain on the brokers that would go: "
 
 
-def nodes(release):
-    return {pod for pod in release.pods.values() if "subdomain" in pod.spec}
-
-
-def use_groups_and_transactions(release):
-    release.strom("group", "--reset-offsets", "--group", "billing", "--topic", TOPIC, "--to-earliest", "--execute")
-    Producer({"bootstrap.servers": release.bootstrap, "transactional.id": "billing"} | EAGER).init_transactions(PATIENCE)
-
-
-def three_brokers_roll_and_refuse_to_shrink(release):
+def test_three_brokers_roll_and_refuse_to_shrink(release):
     release.roll_out(topics=[{"name": TOPIC, "partitions": PARTITIONS, "config": {"retention.ms": "30d"}}])
     assert "retention.ms=2592000000" in release.strom("topic", "describe", TOPIC)
     release.expect(brokers=THREE, voters=THREE)
@@ -41,7 +34,8 @@ def three_brokers_roll_and_refuse_to_shrink(release):
         assert re.search(setting, settings), setting
 
 
-def one_broker_grows_to_three_and_returns(release):
+@pytest.mark.long
+def test_one_broker_grows_to_three_and_returns(release):
     release.roll_out(brokers={"replicas": 1})
     first = release.pods["strom-0"]
     with Load(release):
@@ -65,7 +59,8 @@ def one_broker_grows_to_three_and_returns(release):
         release.expect(brokers=THREE, voters=THREE)
 
 
-def two_brokers_grow_to_five_and_return(release):
+@pytest.mark.long
+def test_two_brokers_grow_to_five_and_return(release):
     release.roll_out(brokers={"replicas": 2})
     release.expect(brokers=[0, 1], voters=[0])
     with Load(release):
@@ -91,7 +86,8 @@ def two_brokers_grow_to_five_and_return(release):
         release.expect(brokers=[0, 1], voters=[0])
 
 
-def each_volume_is_lost_in_turn(release):
+@pytest.mark.long
+def test_each_volume_is_lost_in_turn(release):
     release.roll_out()
     release.expect(brokers=THREE, voters=THREE)
     with Load(release):
@@ -100,7 +96,8 @@ def each_volume_is_lost_in_turn(release):
         release.expect(brokers=THREE, voters=THREE)
 
 
-def separate_controllers_grow_roll_and_lose_a_volume(release):
+@pytest.mark.long
+def test_separate_controllers_grow_roll_and_lose_a_volume(release):
     release.roll_out(controllers={"replicas": 1})
     with Load(release):
         release.roll_out(controllers={"replicas": 3})
@@ -124,7 +121,8 @@ def may_evict(release, name):
         return False
 
 
-def nothing_else_is_stopped_while_a_broker_is_down(release):
+@pytest.mark.long
+def test_nothing_else_is_stopped_while_a_broker_is_down(release):
     # The last broker has neither a vote nor a replica, so only the second restart would do harm.
     release.roll_out(brokers={"replicas": 4})
     release.expect(brokers=range(4), voters=THREE)
@@ -142,7 +140,8 @@ def nothing_else_is_stopped_while_a_broker_is_down(release):
             process.send_signal(signal.SIGCONT)
 
 
-def a_pod_that_nobody_reaches_leaves_the_others_ready(release):
+@pytest.mark.long
+def test_a_pod_that_nobody_reaches_leaves_the_others_ready(release):
     def drop_answers(verb):
         """As a NetworkPolicy that keeps the other brokers away from strom-2."""
         network = ["nsenter", "-n", "-t", str(release.pods["strom-2"].container.process.pid)]
@@ -165,7 +164,8 @@ def a_pod_that_nobody_reaches_leaves_the_others_ready(release):
         release.expect(brokers=THREE, voters=THREE)
 
 
-def a_bad_setting_stops_one_pod_and_is_rolled_back(release):
+@pytest.mark.long
+def test_a_bad_setting_stops_one_pod_and_is_rolled_back(release):
     release.roll_out()
     release.expect(brokers=THREE, voters=THREE)
     others = nodes(release) - {release.pods["strom-2"]}
@@ -178,7 +178,8 @@ def a_bad_setting_stops_one_pod_and_is_rolled_back(release):
         assert others < nodes(release)
 
 
-def kept_volumes_survive_a_new_size_and_a_reinstall(release):
+@pytest.mark.long
+def test_kept_volumes_survive_a_new_size_and_a_reinstall(release):
     release.roll_out()
     before, larger = nodes(release), {"storage": {"size": "200Gi"}}
     with Load(release) as load:
@@ -207,7 +208,8 @@ def kept_volumes_survive_a_new_size_and_a_reinstall(release):
     load.check()
 
 
-def two_of_three_volumes_are_lost(release):
+@pytest.mark.long
+def test_two_of_three_volumes_are_lost(release):
     def lose_volumes():
         release.uninstall()
         claims = f"{release.base}/persistentvolumeclaims"
@@ -230,17 +232,3 @@ def two_of_three_volumes_are_lost(release):
     release.roll_out()
     release.expect(brokers=THREE, voters=THREE)
     load.check()
-
-
-SHORT = [three_brokers_roll_and_refuse_to_shrink]
-LONG = [
-    one_broker_grows_to_three_and_returns,
-    two_brokers_grow_to_five_and_return,
-    each_volume_is_lost_in_turn,
-    two_of_three_volumes_are_lost,
-    separate_controllers_grow_roll_and_lose_a_volume,
-    nothing_else_is_stopped_while_a_broker_is_down,
-    a_pod_that_nobody_reaches_leaves_the_others_ready,
-    a_bad_setting_stops_one_pod_and_is_rolled_back,
-    kept_volumes_survive_a_new_size_and_a_reinstall,
-]

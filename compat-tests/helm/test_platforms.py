@@ -4,12 +4,13 @@ import http.client
 import subprocess
 import tempfile
 
-from helm.access import ISSUED
+import pytest
 from helm.load import Load
 from helm.release import CHART
+from helm.samples import AUTH, CONSOLE, FIXED, INGRESS, ISSUED, OPEN, SIDECAR
 from helm.tools import ROOT
-from helm.values import AUTH, CONSOLE, FIXED, INGRESS, OPEN, SIDECAR
 
+pytestmark = [pytest.mark.occasional, pytest.mark.root, pytest.mark.timeout(900)]
 OPENSHIFT = ("--api-versions", "security.openshift.io/v1")
 # The commit of version 0.2.0.
 RELEASED = "af1d1d95"
@@ -25,7 +26,7 @@ def storage_class(stateful_set):
     return stateful_set["spec"]["volumeClaimTemplates"][0]["spec"].get("storageClassName")
 
 
-def global_values_count_unless_the_chart_has_its_own(release):
+def test_global_values_count_unless_the_chart_has_its_own(release):
     shared = {"imageRegistry": "mirror.test/", "imagePullSecrets": ["a", {"name": "b"}], "storageClass": "slow"}
     objects = release.rendered(**{"global": shared}, image={"pullSecrets": ["a"], "tag": "1"},
                                controllers={"replicas": 1, "storage": {"className": "fast"}})
@@ -39,7 +40,7 @@ def global_values_count_unless_the_chart_has_its_own(release):
     assert storage_class(objects["StatefulSet", "strom"]) == ""
 
 
-def openshift_chooses_the_ids_that_the_values_leave(release):
+def test_openshift_chooses_the_ids_that_the_values_leave(release):
     def ids(*words, **values):
         (found,) = {frozenset(pod["securityContext"].keys() & IDS) for pod in pods(release.rendered(*words, **values)).values()}
         return found
@@ -52,7 +53,7 @@ def openshift_chooses_the_ids_that_the_values_leave(release):
     assert ids(*OPENSHIFT, podSecurityContext={"fsGroup": 1000660000}) == {"fsGroup"}
 
 
-def a_default_request_or_limit_follows_the_other(release):
+def test_a_default_request_or_limit_follows_the_other(release):
     def resources(brokers, controllers):
         found = pods(release.rendered(brokers={"resources": brokers}, controllers={"replicas": 1, "resources": controllers}))
         return [found[name]["containers"][0]["resources"] for name in ("strom", "strom-controller")]
@@ -65,7 +66,7 @@ def a_default_request_or_limit_follows_the_other(release):
     assert [each.get("limits") for each in kept] == [{"memory": "2Gi"}, None]
 
 
-def load_balancers_get_fixed_addresses(release):
+def test_load_balancers_get_fixed_addresses(release):
     own = [FIXED[0] | {"annotations": {"a": "own"}}, FIXED[1], {"loadBalancerIP": "2001:db8::3"}]
     external = OPEN | {"annotations": {"a": "all"}, "bootstrap": {"loadBalancerIP": "192.0.2.9"}, "perBroker": own}
     objects = release.rendered(external=external, tls=ISSUED)
@@ -77,7 +78,7 @@ def load_balancers_get_fixed_addresses(release):
     assert {"name": "EXTERNAL_HOSTS", "value": " ".join(addresses[:3])} in pods(objects)["strom"]["containers"][0]["env"]
 
 
-def pods_take_sidecars_and_an_account_that_exists(release):
+def test_pods_take_sidecars_and_an_account_that_exists(release):
     early = {"name": "proxy", "image": "proxy", "restartPolicy": "Always", "securityContext": {"runAsUser": 7}}
     objects = release.rendered(serviceAccount={"create": False, "name": "ours"}, racks={"enabled": True}, auth=AUTH,
                                brokers={"sidecars": [SIDECAR, early]})
@@ -89,7 +90,7 @@ def pods_take_sidecars_and_an_account_that_exists(release):
     assert sidecar == SIDECAR | {"securityContext": broker["securityContext"]} and pod["initContainers"][0] == early
 
 
-def old_values_without_an_effect_get_a_warning(release):
+def test_old_values_without_an_effect_get_a_warning(release):
     values = {
         "global": {"imageRegistry": "mirror.test", "other": 1}, "image": {"repository": "own.test/strom"}, "enabled": False,
         "controllers": {"nodeSelector": {"a": "b"}}, "racks": {"nodeLabel": "a"}, "serviceMonitor": {"interval": "1m"},
@@ -102,7 +103,8 @@ def old_values_without_an_effect_get_a_warning(release):
     assert "WARNING" not in release.helm("install", "--dry-run=client", values={})
 
 
-def the_ingress_leads_to_the_console_of_a_pod_without_ids(release):
+@pytest.mark.long
+def test_the_ingress_leads_to_the_console_of_a_pod_without_ids(release):
     forced = {"global": {"compatibility": {"openshift": {"adaptSecurityContext": "force"}}}}
     release.api("POST", f"{release.base}/serviceaccounts", {"metadata": {"name": "ours"}})
     release.roll_out(**forced, brokers={"replicas": 1}, http={"services": ["console", "registry"]},
@@ -126,7 +128,8 @@ def the_ingress_leads_to_the_console_of_a_pod_without_ids(release):
     assert get("/metrics") is None
 
 
-def on_openshift_only_pods_that_run_keep_their_ids(release):
+@pytest.mark.long
+def test_on_openshift_only_pods_that_run_keep_their_ids(release):
     def has_ids():
         return '"runAsUser":1000' in release.helm("upgrade", "--install", "--dry-run=server", values=release.values)
 
@@ -146,7 +149,8 @@ def on_openshift_only_pods_that_run_keep_their_ids(release):
     release.wait(lambda: "openshift" not in str(release.api("GET", "/apis")), "the API is gone")
 
 
-def a_release_of_the_last_chart_upgrades(release):
+@pytest.mark.long
+def test_a_release_of_the_last_chart_upgrades(release):
     with tempfile.TemporaryDirectory() as folder:
         archive = subprocess.run(["git", "-C", ROOT, "archive", f"{RELEASED}:packaging/helm"], capture_output=True, check=True)
         subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
@@ -160,18 +164,3 @@ def a_release_of_the_last_chart_upgrades(release):
         release.settle()
         assert "exists and keeps its class" in release.apply()
     assert storage_class(release.api("GET", f"{release.sets}/strom")) is None
-
-
-SHORT = [
-    global_values_count_unless_the_chart_has_its_own,
-    openshift_chooses_the_ids_that_the_values_leave,
-    a_default_request_or_limit_follows_the_other,
-    load_balancers_get_fixed_addresses,
-    pods_take_sidecars_and_an_account_that_exists,
-    old_values_without_an_effect_get_a_warning,
-]
-LONG = [
-    the_ingress_leads_to_the_console_of_a_pod_without_ids,
-    on_openshift_only_pods_that_run_keep_their_ids,
-    a_release_of_the_last_chart_upgrades,
-]

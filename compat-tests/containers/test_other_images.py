@@ -2,21 +2,15 @@
 
 import os
 import re
-import shlex
-import subprocess
 import tempfile
 from pathlib import Path
 
+import pytest
+from containers.clients import BITNAMI, MODULES, admits, inside, logs_in
 from containers.image import Container, run
 from lib.certificates import Certificates
 
-MODULES = {"PLAIN": "plain.PlainLoginModule", "SCRAM-SHA-512": "scram.ScramLoginModule"}
-BITNAMI = {
-    "KAFKA_CFG_PROCESS_ROLES": "controller,broker",
-    "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS": "7@localhost:9093",
-    "KAFKA_CFG_CONTROLLER_LISTENER_NAMES": "CONTROLLER",
-    "KAFKA_NODE_ID_COMMAND": "echo $((3 + 4))",
-}
+pytestmark = [pytest.mark.root, pytest.mark.timeout(180)]
 
 
 def write(path, text):
@@ -25,23 +19,7 @@ def write(path, text):
     return path
 
 
-def inside(container, script):
-    return subprocess.run([*container.inside(), "bash", "-ec", script], capture_output=True, text=True, check=False)
-
-
-def admits(container, port, **properties):
-    """Whether a client with these properties is served."""
-    text = "".join(f"{key.replace('_', '.')}={value}\n" for key, value in properties.items())
-    inside(container, f"printf %s {shlex.quote(text)} > /tmp/client").check_returncode()
-    return inside(container, f"strom topic list -b localhost:{port} --command-config /tmp/client --timeout 10").returncode == 0
-
-
-def logs_in(container, mechanism, user, password):
-    login = f'org.apache.kafka.common.security.{MODULES[mechanism]} required username="{user}" password="{password}";'
-    return admits(container, 9092, security_protocol="SASL_PLAINTEXT", sasl_mechanism=mechanism, sasl_jaas_config=login)
-
-
-def bitnamis_volume_user_and_paths(image, home):
+def test_bitnamis_volume_user_and_paths(image, home):
     scripts = {"/docker-entrypoint-initdb.d/first.sh": write(f"{home}/first.sh", "echo once >>/bitnami/runs")}
     start = ["/opt/bitnami/scripts/kafka/entrypoint.sh", "/opt/bitnami/scripts/kafka/run.sh"]
     for tool in ("kafka-topics.sh --create", "/usr/bin/kafka-topics --describe"):
@@ -53,7 +31,7 @@ def bitnamis_volume_user_and_paths(image, home):
     assert Path(home, "volume/runs").read_text() == "once\n"
 
 
-def data_stays_where_it_is(image, home):
+def test_data_stays_where_it_is(image, home):
     with Container(image, 2, f"{home}/volume") as broker:
         broker.wait_for("started")
     write(f"{home}/bitnami/config/server.properties", "log.dirs=/bitnami/kafka/data\n")
@@ -64,7 +42,7 @@ def data_stays_where_it_is(image, home):
     assert not os.path.exists(f"{home}/bitnami/data")
 
 
-def bitnamis_logins_and_certificates(image, home):
+def test_bitnamis_logins_and_certificates(image, home):
     certificates = Certificates(f"{home}/certs")
     blocks = re.findall(r"-----BEGIN.*?-----END.*?-----\n", Path(certificates.broker()).read_text(), re.S)
     for ending, kind in (("key", "PRIVATE KEY"), ("pem", "CERTIFICATE")):
@@ -95,7 +73,7 @@ def bitnamis_logins_and_certificates(image, home):
         assert "apples" not in Path(f"/proc/{broker.process.pid}/cmdline").read_text() + broker.errors()
 
 
-def a_file_that_an_init_container_writes(image, home):
+def test_a_file_that_an_init_container_writes(image, home):
     script = """. /opt/bitnami/scripts/libkafka.sh
         echo 'listeners=PLAINTEXT://:PORT' >"$KAFKA_CONF_FILE"
         replace_in_file "$KAFKA_CONF_FILE" PORT 9095
@@ -105,7 +83,7 @@ def a_file_that_an_init_container_writes(image, home):
         broker.wait_for(":9095 node=4")
 
 
-def a_script_that_edits_kafkas_own_file(image, home):
+def test_a_script_that_edits_kafkas_own_file(image, home):
     script = """cd /opt/kafka
         sed -i 's/^node.id=.*/node.id=5/; s/=1@/=5@/' config/server.properties
         bin/kafka-storage.sh format -t chosen -c config/server.properties
@@ -115,7 +93,7 @@ def a_script_that_edits_kafkas_own_file(image, home):
     assert os.path.exists(f"{home}/volume/meta.properties")
 
 
-def confluents_variables(image, home):
+def test_confluents_variables(image, home):
     variables = {
         "KAFKA_ADVERTISED_LISTENERS": "CLIENT://localhost:9092",
         "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": "CLIENT:SASL_PLAINTEXT",
@@ -132,7 +110,7 @@ def confluents_variables(image, home):
         assert "AUTHORIZATION_FAILED" in inside(broker, "strom topic create t --command-config /tmp/client").stderr
 
 
-def empty_volumes_at_the_directories_of_settings(image, home):
+def test_empty_volumes_at_the_directories_of_settings(image, home):
     places = ["/etc/kafka", "/opt/kafka/config", "/opt/bitnami/kafka/config"]
     for start in (["/etc/confluent/docker/run"], ["kafka-server-start", "/etc/kafka/kafka.properties"]):
         mounts = {place: tempfile.mkdtemp(dir=home) for place in places}
@@ -143,23 +121,7 @@ def empty_volumes_at_the_directories_of_settings(image, home):
             assert done.returncode == 0, done.stderr
 
 
-def the_admin_listener_still_needs_tls_for_passwords(image, home):
+def test_the_admin_listener_still_needs_tls_for_passwords(image, home):
     variables = {"STROM_ADMIN_LISTENER": "HTTP://:9644", "STROM_ADMIN_USERS": "alice:apples"}
     with Container(image, 2, f"{home}/volume", variables=variables) as broker:
         assert broker.process.wait(60) == 1 and "without encryption" in broker.errors()
-
-
-def check(image):
-    for case in (
-        bitnamis_volume_user_and_paths,
-        data_stays_where_it_is,
-        bitnamis_logins_and_certificates,
-        a_file_that_an_init_container_writes,
-        a_script_that_edits_kafkas_own_file,
-        confluents_variables,
-        empty_volumes_at_the_directories_of_settings,
-        the_admin_listener_still_needs_tls_for_passwords,
-    ):
-        with tempfile.TemporaryDirectory(prefix="strom-container-") as home:
-            case(image, home)
-        print(f"ok  {case.__name__.replace('_', ' ')}")

@@ -2,37 +2,22 @@
 
 import base64
 import http.client
-import re
 import socket
 import ssl
-from pathlib import Path
 
+import pytest
 from confluent_kafka.admin import AdminClient
 from helm.load import EAGER, TOPIC, Load, login
 from helm.network import GATEWAY, selects
+from helm.samples import ISSUED, ODD
+from helm.steps import issue, signed
 from lib.certificates import Certificates
 from lib.proxy import Proxy
-from tier.servers import BUCKET, KEY, SECRET, Moto
+from lib.stores import BUCKET, KEY, SECRET, Moto
 
-ODD = """ a"b\\c'$(HOME) $$ `d` ;,=[e]#&%s ü\\ """
+pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(900)]
 # librdkafka drops spaces at the start of a setting.
 ADMINS = "-" + ODD
-ISSUED = {"enabled": True, "certManager": {"issuerRef": {"name": "ours"}}}
-
-
-def signed(authority, spec):
-    """The keys of the Secret for a Certificate."""
-    both = Path(authority.broker(*spec["dnsNames"], *spec.get("ipAddresses", []))).read_text()
-    key, own = (re.search(f"-+BEGIN {kind}.*?END {kind}-+", both, re.S)[0] for kind in ("PRIVATE KEY", "CERTIFICATE"))
-    return {"tls.key": key, "tls.crt": own, "ca.crt": Path(authority.authority).read_text()}
-
-
-def issue(release, certificate, is_new=True):
-    """Stands for cert-manager: fills the Secret of a Certificate. Returns the authority and the certificate."""
-    authority = Certificates(f"{release.kubelet.home}/{release.namespace}")
-    files = signed(authority, certificate["spec"])
-    release.secret(certificate["spec"]["secretName"], files, is_new)
-    return authority, files["tls.crt"]
 
 
 def expose(release):
@@ -53,7 +38,7 @@ def expose(release):
             address = (spec["clusterIP"].replace("10.", "127.", 1), port["port"])
             status = {"loadBalancer": {"ingress": [{"ip": address[0]}]}}
             release.api("PATCH", f"{release.base}/services/{name}/status", {"status": status})
-        Proxy(address, target)
+        release.kubelet.servers.enter_context(Proxy(address, target))
         if host := metadata["annotations"].get("external-dns.alpha.kubernetes.io/hostname"):
             release.kubelet.names.set(host, address[0], [host])
         addresses[name] = f"{host or address[0]}:{address[1]}"
@@ -84,7 +69,7 @@ def get(client, path, credentials=None):
     return status
 
 
-def tls_and_users_with_odd_passwords_from_outside(release):
+def test_tls_and_users_with_odd_passwords_from_outside(release):
     auth = {"enabled": True, "secretName": "passwords", "users": ["admin", "007"], "superUsers": ["admin"]}
     values = {"auth": auth, "external": {"enabled": True, "domain": "kafka.test"}, "http": {"services": ["registry"]}}
     objects = release.rendered(**values, tls=ISSUED, serviceMonitor={"enabled": True})
@@ -130,7 +115,7 @@ def tls_and_users_with_odd_passwords_from_outside(release):
         release.replace("strom-1", loses_volume=True)
 
 
-def node_ports_require_client_certificates(release):
+def test_node_ports_require_client_certificates(release):
     external = {"enabled": True, "type": "NodePort", "hosts": [GATEWAY] * 3}
     required = {"requireClientCertificates": True}
     authority, _ = issue(release, release.rendered(external=external, tls=ISSUED | required)["Certificate", "strom"])
@@ -145,7 +130,7 @@ def node_ports_require_client_certificates(release):
             assert is_refused(release, client | {"bootstrap.servers": address}, "certificate required")
 
 
-def the_authority_changes_in_three_steps(release):
+def test_the_authority_changes_in_three_steps(release):
     spec = release.rendered(tls=ISSUED)["Certificate", "strom"]["spec"]
     old, new = (signed(Certificates(f"{release.kubelet.home}/{name}"), spec) for name in ("old", "new"))
     both = {"ca.crt": old["ca.crt"] + new["ca.crt"]}
@@ -162,7 +147,7 @@ def the_authority_changes_in_three_steps(release):
             release.roll_out(podAnnotations={"step": str(step)})
 
 
-def brokers_find_their_zones_and_outside_addresses(release):
+def test_brokers_find_their_zones_and_outside_addresses(release):
     for kind in ("LoadBalancer", "NodePort"):
         # Random node ports lie above the first 86.
         external = {"enabled": True, "allowAnonymous": True, "type": kind, "nodePort": 30050}
@@ -178,9 +163,9 @@ def brokers_find_their_zones_and_outside_addresses(release):
         assert "machine-2 lacks the label zone" in release.failure_of("strom-2")
 
 
-def the_tier_and_the_console_work(release):
+def test_the_tier_and_the_console_work(release):
     with Moto() as store:
-        Proxy((GATEWAY, store.port), lambda: ("127.0.0.1", store.port))
+        release.kubelet.servers.enter_context(Proxy((GATEWAY, store.port), lambda: ("127.0.0.1", store.port)))
         release.secret("store", {"accessKey": KEY, "secretKey": SECRET})
         tier = {"url": f"s3://{BUCKET}/a: #b", "endpoint": f"http://{GATEWAY}:{store.port}", "region": "us-east-1"}
         release.roll_out(
@@ -198,12 +183,3 @@ def the_tier_and_the_console_work(release):
             release.wait(has_segment, "the store has a segment")
         web = http.client.HTTPConnection(f"strom.{release.namespace}.svc", 9644)
         assert get(web, "/subjects") == 200 and get(web, "/") < 400
-
-
-LONG = [
-    tls_and_users_with_odd_passwords_from_outside,
-    node_ports_require_client_certificates,
-    the_authority_changes_in_three_steps,
-    brokers_find_their_zones_and_outside_addresses,
-    the_tier_and_the_console_work,
-]

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Runs the brokers of examples/cluster.yaml and examples/kubernetes as these files say.
 
 They become healthy, and store a record. Three brokers form a cluster, and serve the record when one of them is gone. The single
@@ -7,20 +6,15 @@ broker grows into a cluster, and the manifests apply over those of the last rele
 
 import contextlib
 import json
-import os
 import re
 import subprocess
-import sys
 import tempfile
 import time
 
+import pytest
 import yaml
-
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.dirname(HERE))
-from containers.image import EXAMPLES, NETWORK, Container, built, enter_network  # noqa: E402
-from lib.strom import binary  # noqa: E402
-from lib.timing import time_out  # noqa: E402
+from containers.image import EXAMPLES, NETWORK, Container
+from lib.cluster import until
 
 
 # What Kubernetes refuses to change, as the last release has it: the name of the service, the order of starts, the size of a volume, and
@@ -78,7 +72,7 @@ def pod(container, name, number):
     return [expanded(word) for word in container.get("args", [])], variables
 
 
-def check_upgrade():
+def test_the_manifests_apply_over_those_of_the_last_release():
     for name, released in RELEASED.items():
         objects = manifests(name)
         spec = objects["StatefulSet", "strom"]
@@ -93,7 +87,6 @@ def check_upgrade():
         ), name
         assert claim["metadata"]["name"] == "data" and spec["selector"] == {"matchLabels": {"app": "strom"}}, name
     assert not manifests("broker.yaml").keys() & manifests("more-brokers.yaml").keys()
-    print("ok  the manifests apply over those of the last release")
 
 
 def strom(container, *words, text=None):
@@ -142,16 +135,26 @@ def write_without(gone, containers):
         assert found == "before\nafter\n", found
 
 
-def check(image, title, brokers):
+def check(image, brokers):
     with starter(image, brokers) as (start, containers):
         start(*brokers)
         strom(containers[0], "topic", "create", "orders")
         strom(containers[0], "produce", "orders", text="before\n")
         write_without(-1, containers)
-    print(f"ok  {title}")
 
 
-def check_growth(image):
+@pytest.mark.root
+def test_the_compose_file_forms_a_cluster(image):
+    check(image, from_compose())
+
+
+@pytest.mark.root
+def test_the_stateful_set_forms_a_cluster(image):
+    check(image, from_kubernetes("cluster.yaml"))
+
+
+@pytest.mark.root
+def test_the_single_broker_grows_into_a_cluster(image):
     brokers = from_kubernetes("broker.yaml", "more-brokers.yaml")
     with starter(image, brokers) as (start, containers):
         name, *others = brokers
@@ -160,21 +163,6 @@ def check_growth(image):
         strom(first, "produce", "orders", text="before\n")
         start(*others)
         until_done(first, "strom", "topic", "reassign", "orders", "--replicas", "3", "--wait")
-        with time_out(60):
-            while not json.loads(strom(first, "cluster", "status", "--json"))["nodes"][0]["safeToRestart"]:
-                time.sleep(0.1)
+        until(lambda: json.loads(strom(first, "cluster", "status", "--json"))["nodes"][0]["safeToRestart"],
+              "the first broker can stop", 60, 0.1, ignored=())
         write_without(0, containers)
-    print("ok  examples/kubernetes/broker.yaml grows with more-brokers.yaml")
-
-
-def main():
-    enter_network()
-    check_upgrade()
-    with built(binary()) as image:
-        check(image, "examples/cluster.yaml", from_compose())
-        check(image, "examples/kubernetes/cluster.yaml", from_kubernetes("cluster.yaml"))
-        check_growth(image)
-
-
-if __name__ == "__main__":
-    main()

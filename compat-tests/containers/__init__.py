@@ -1,0 +1,1 @@
+"""The image of examples/Containerfile, and the examples that run it."""

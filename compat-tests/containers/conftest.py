@@ -1,0 +1,16 @@
+"""The image for the tests of each file."""
+
+import pytest
+from containers.image import built
+from lib.strom import binary
+
+
+@pytest.fixture(scope="module")
+def image():
+    with built(binary()) as made:
+        yield made
+
+
+@pytest.fixture
+def home(tmp_path):
+    return str(tmp_path)
