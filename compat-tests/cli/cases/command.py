@@ -1,17 +1,10 @@
-"""Runs commands against a broker; each case is a function that is given the shared one."""
+"""Runs commands against a broker."""
 import json
 import os
 import subprocess
 
 from lib.cluster import until
 from lib.strom import binary
-
-CASES = []
-
-
-def case(function):
-    CASES.append(function)
-    return function
 
 
 def run(*arguments, broker=None, input=None, environment=None, seconds=60, **more):

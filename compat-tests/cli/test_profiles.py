@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""Profiles, finding the registry through the broker, and commands that messages suggest.
-
-compat-tests/.venv/bin/python3 compat-tests/cli/profiles [PART OF A NAME]
-"""
+"""Profiles, finding the registry through the broker, and commands that messages suggest."""
 
 import contextlib
 import http.server
@@ -12,15 +8,14 @@ import re
 import shutil
 import stat
 import subprocess
-import sys
 import tempfile
 import threading
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from lib.cases import run_modules
+import pytest
+from containers.namespaces import own_namespaces
 from lib.cluster import Cluster, Node, until
 from lib.secured import Secured
 from lib.strom import Broker, binary
@@ -75,7 +70,7 @@ class Shell:
             f"sasl.mechanism=PLAIN\nsasl.username=alice\nsasl.password={PASSWORD}\n")
 
 
-@contextlib.contextmanager
+@pytest.fixture(scope="module")
 def world() -> Iterator[World]:
     security = Secured(binary())
     with tempfile.TemporaryDirectory() as home, Broker(SERVICES) as first, \
@@ -292,20 +287,12 @@ def test_the_commands_of_the_status_can_be_pasted(world: World) -> None:
         until(lambda: len(json.loads(shell.out(describe))[0]["partitions"][0]["replicas"]) == 2, "a copy", pause=0.2)
 
 
-def test_the_usual_addresses(world: World) -> None:
-    """Runs `usual_addresses` in a network of its own, where nothing else has these ports."""
-    if not shutil.which("ip"):
-        print("skipped: needs the package iproute2")
-    elif os.geteuid() or subprocess.run(["unshare", "-nm", "true"], capture_output=True, check=False).returncode:
-        print("skipped: needs root, to make namespaces")
-    else:
-        subprocess.run(["unshare", "-nm", sys.executable, __file__, "--alone", world.home], check=True)
-
-
-def usual_addresses(home: str) -> None:
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+@pytest.mark.root
+def test_the_usual_addresses(world: World, enter) -> None:
+    """It has a network of its own, where nothing else has these ports."""
+    enter(own_namespaces())
     broker = Node([], ["--http", "auto"], port=9092)
-    shell = Shell(World(broker, broker, "", home))
+    shell = Shell(World(broker, broker, "", world.home))
     with other_registry(8081):
         assert shell.out("strom schema list") == "other\n", "without a broker"
     with broker:
@@ -316,16 +303,10 @@ def usual_addresses(home: str) -> None:
             assert shell.out("strom schema list") == "other\n"
             assert shell.out("strom schema list -b localhost") == "own-value\n"
         # As behind a forwarded port, the address that a second cluster names leads to the registry of the first.
-        hosts = Path(home, "hosts")
+        hosts = Path(world.home, "hosts")
         hosts.write_text("127.0.0.1 localhost\n127.0.0.2 second\n")
         subprocess.run(["mount", "--bind", hosts, "/etc/hosts"], check=True)
         with Broker(["strom.admin.listener=HTTP://second:9644", "strom.admin.services=registry"]) as second:
             assert shell.out(f"strom schema list --json -b {second.bootstrap}") == "[]\n"
             hosts.write_text("127.0.0.1 localhost second\n")
             assert "cannot be reached from here" in shell.error(f"strom schema list -b {second.bootstrap}")
-
-
-if __name__ == "__main__":
-    if sys.argv[1:2] == ["--alone"]:
-        sys.exit(usual_addresses(sys.argv[2]))
-    sys.exit(run_modules([sys.modules[__name__]], *sys.argv[1:]))

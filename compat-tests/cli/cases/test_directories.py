@@ -9,7 +9,7 @@ from pathlib import Path
 from lib.strom import Broker
 from mirror.directories import as_kafka, format_as_kafka
 
-from .command import case, strom, told
+from .command import strom, told
 
 
 @contextlib.contextmanager
@@ -35,8 +35,7 @@ def contents(*directories):
     return {path: hashlib.sha256(path.read_bytes()).digest() for path in files if path.suffix != ".tmp"}
 
 
-@case
-def log_check_reads_all_directories_or_none(_):
+def test_log_check_reads_all_directories_or_none():
     with stopped_broker() as (a, b, settings):
         before = contents(a, b)
         for words in ([a, "--config", settings], [b, "--config", settings], ["--config", settings], [b, a]):
@@ -48,8 +47,7 @@ def log_check_reads_all_directories_or_none(_):
         assert contents(a, b) == before
 
 
-@case
-def log_check_counts_the_records_of_a_node_of_a_cluster(_):
+def test_log_check_counts_the_records_of_a_node_of_a_cluster():
     with Broker() as first, Broker([f"controller.quorum.bootstrap.servers={first.bootstrap}", "node.id=2"]) as second:
         strom("topic", "create", "t", "--replicas", "2", broker=second)
         strom("produce", "t", broker=second, input=b"x\n")
@@ -57,8 +55,7 @@ def log_check_counts_the_records_of_a_node_of_a_cluster(_):
         assert records(second.data) == [1]
 
 
-@case
-def commands_change_no_part_of_a_broker(_):
+def test_commands_change_no_part_of_a_broker():
     with stopped_broker() as (a, b, settings):
         before = contents(a, b)
         for directory in (a, b):
@@ -72,8 +69,7 @@ def commands_change_no_part_of_a_broker(_):
         assert records(a, b) == [4]
 
 
-@case
-def half_a_broker_of_kafka_is_not_taken_over(_):
+def test_half_a_broker_of_kafka_is_not_taken_over():
     with stopped_broker() as (a, b, _):
         for directory in (a, b):
             as_kafka(directory)
@@ -86,8 +82,7 @@ def half_a_broker_of_kafka_is_not_taken_over(_):
             assert strom("consume", "t", broker=broker) == "x\n" * 4
 
 
-@case
-def directories_that_kafka_has_formatted_together_are_used(_):
+def test_directories_that_kafka_has_formatted_together_are_used():
     with tempfile.TemporaryDirectory() as home:
         for name in "ab":
             format_as_kafka(f"{home}/{name}")
@@ -97,15 +92,13 @@ def directories_that_kafka_has_formatted_together_are_used(_):
             assert "alice" in strom("user", "list", broker=broker)
 
 
-@case
-def topics_without_records_keep_their_cluster(_):
-    with Broker() as broker:
-        cluster, identity = broker.cluster, Path(broker.data, "meta.properties")
-        strom("topic", "create", "empty", broker=broker)
-        broker.end(signal.SIGKILL)
-        identity.unlink()
-        assert "meta.properties is missing" in strom(*broker.command()[1:], code=1)
-        assert not identity.exists()
-        strom("storage", "format", "--data-dir", broker.data, "--cluster-id", cluster)
-        assert broker.start().cluster == cluster
-        assert strom("topic", "list", broker=broker) == "empty\n"
+def test_topics_without_records_keep_their_cluster(broker):
+    cluster, identity = broker.cluster, Path(broker.data, "meta.properties")
+    strom("topic", "create", "empty", broker=broker)
+    broker.end(signal.SIGKILL)
+    identity.unlink()
+    assert "meta.properties is missing" in strom(*broker.command()[1:], code=1)
+    assert not identity.exists()
+    strom("storage", "format", "--data-dir", broker.data, "--cluster-id", cluster)
+    assert broker.start().cluster == cluster
+    assert strom("topic", "list", broker=broker) == "empty\n"

@@ -2,11 +2,10 @@
 
 from lib.strom import Broker
 
-from .command import case, run, strom, told
+from .command import run, strom, told
 
 
-@case
-def quotas_take_units(broker: Broker) -> None:
+def test_quotas_take_units(broker: Broker) -> None:
     values = ["producer_byte_rate=1.5MiB/s", "consumer_byte_rate=5 MB", "request_percentage=50%"]
     strom("quota", "set", "--client", "units", *values, broker=broker)
     strom("quota", "set", "--client", "units", "producer_byte_rate=10Mbps", broker=broker, code=64)
@@ -15,8 +14,7 @@ def quotas_take_units(broker: Broker) -> None:
     assert entry["quotas"] == {"producer_byte_rate": 1572864, "consumer_byte_rate": 5000000, "request_percentage": 50}
 
 
-@case
-def a_quota_for_a_name_that_matches_nobody_is_set_with_a_warning(broker: Broker) -> None:
+def test_a_quota_for_a_name_that_matches_nobody_is_set_with_a_warning(broker: Broker) -> None:
     for option, name, words in ("--user", "User:alice", "without User:"), ("--client", "app-*", "--default-client"):
         for command in ["set", option, name, "request_percentage=9"], ["list"]:
             done = run("quota", *command, broker=broker)

@@ -1,11 +1,10 @@
 """Lines become records, whatever program has written them, and records lines."""
 import json
 
-from .command import case, lines, strom, told
+from .command import lines, strom, told
 
 
-@case
-def records_make_a_round_trip_as_json(broker):
+def test_records_make_a_round_trip_as_json(broker):
     strom("topic", "create", "there", "back", "-p", "3", broker=broker)
     strom("produce", "there", "-K", ":", "-H", "a=b", input=b"".join(b"k%d:%d\n" % (i, i) for i in range(20)), broker=broker)
     strom("produce", "there", input=b"\xff\x00 bytes\n\xc3\xa4 \"quoted\\ \t\x01\n", broker=broker)
@@ -21,8 +20,7 @@ def records_make_a_round_trip_as_json(broker):
     assert strom("consume", "documents", broker=broker) == '{"key":"a","value":"b"}\n', "other JSON is a value"
 
 
-@case
-def lines_of_windows_and_of_spreadsheets_are_read(broker):
+def test_lines_of_windows_and_of_spreadsheets_are_read(broker):
     text = "grün\tkäse\r\n😀\tsmile\r\nlast\tline"
     for encoding in ("utf-8", "utf-8-sig", "utf-16", "utf-16-be"):
         mark = b"\xfe\xff" if encoding == "utf-16-be" else b""

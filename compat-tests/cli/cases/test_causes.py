@@ -7,11 +7,10 @@ from pathlib import Path
 from lib.secured import Secured
 from lib.strom import Broker, binary
 
-from .command import case, lines, strom, told
+from .command import lines, strom, told
 
 
-@case
-def a_missing_login_and_the_wrong_encryption_are_named(broker):
+def test_a_missing_login_and_the_wrong_encryption_are_named(broker):
     listener = Secured(binary())
     with Broker(listener.settings) as secured, tempfile.NamedTemporaryFile("w") as file:
         file.write(f"security.protocol=SSL\nssl.truststore.location={listener.authority}\n")
@@ -26,8 +25,7 @@ def a_missing_login_and_the_wrong_encryption_are_named(broker):
         assert "TLS" in said and "security.protocol" in said, said
 
 
-@case
-def a_command_says_what_it_waits_for_and_ends_at_its_timeout(_):
+def test_a_command_says_what_it_waits_for_and_ends_at_its_timeout():
     silent = [socket.create_server(("127.0.0.1", 0)) for _ in range(8)]
     addresses = [f"127.0.0.1:{each.getsockname()[1]}" for each in silent]
     begun = time.monotonic()
@@ -38,8 +36,7 @@ def a_command_says_what_it_waits_for_and_ends_at_its_timeout(_):
         each.close()
 
 
-@case
-def a_refused_file_is_named_with_the_place(broker):
+def test_a_refused_file_is_named_with_the_place(broker):
     strom("topic", "create", "filed", broker=broker)
     entry = '{"topic": "filed", "partition": 0, "replicas": [1], "offset": 0}'
     moves, settings = ("topic", "reassign", "--from-file"), ("topic", "list", "--command-config")
@@ -64,8 +61,7 @@ def a_refused_file_is_named_with_the_place(broker):
             assert str(path) in said and place in said, said
 
 
-@case
-def names_stay_text_in_tables_messages_and_the_log(_):
+def test_names_stay_text_in_tables_messages_and_the_log():
     name = "a\nb\t\x1b[2J\x9b\u2028\u202e"
     rights = ["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS"]
 

@@ -6,13 +6,11 @@ import tempfile
 from pathlib import Path
 
 from lib.cluster import Cluster, until
-from lib.strom import Broker
 
-from .command import case, lines, run, strom, told
+from .command import lines, run, strom, told
 
 
-@case
-def kafka_configs_sets_and_deletes_passwords(broker):
+def test_kafka_configs_sets_and_deletes_passwords(broker):
     def configs(*words, code=0):
         return strom("kafka-configs.sh", "--entity-type=users", "--entity-name=eve", *words, broker=broker, code=code)
 
@@ -26,40 +24,38 @@ def kafka_configs_sets_and_deletes_passwords(broker):
     assert "eve" not in strom("user", "list", broker=broker) and not configs("--describe")
 
 
-@case
-def kafkas_tools_print_the_columns_that_scripts_cut(_):
-    with Broker(["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS"]) as broker:
+def test_kafkas_tools_print_the_columns_that_scripts_cut(broker_with):
+    broker = broker_with(["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS"])
 
-        def tool(line):
-            name, *words = line.split()
-            return lines(strom(f"kafka-{name}.sh", "--bootstrap-server", broker.bootstrap, *words))
+    def tool(line):
+        name, *words = line.split()
+        return lines(strom(f"kafka-{name}.sh", "--bootstrap-server", broker.bootstrap, *words))
 
-        assert tool("topics -create -topic t --config retention.ms=7000000") == ["Created topic t."]
-        strom("produce", "t", input=b"1\n2\n3\n", broker=broker)
-        strom("group", "reset", "g", "--topic", "t", "--to-offset", "1", "--execute", broker=broker)
-        topic, partition = tool("topics --describe --topic t")
-        assert re.fullmatch(r"Topic: t\tTopicId: \S+\tPartitionCount: 1\tReplicationFactor: 1\tConfigs: retention.ms=7000000", topic)
-        assert partition.startswith("\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\t")
-        assert tool("get-offsets --topic t") == ["t:0:3"]
-        assert tool("consumer-groups --list") == ["g"]
-        assert tool("consumer-groups --list --state")[1].split() == ["g", "Empty"]
-        assert tool("consumer-groups --describe --group g")[2].split() == ["g", "t", "0", "1", "3", "2", "-", "-", "-"]
-        assert tool("consumer-groups --describe --group g --state")[2].split()[2:] == ["(1)", "-", "Empty", "0"]
-        heading, setting = tool("configs --describe --topic t")
-        assert heading == "Dynamic configs for topic t are:" and setting.startswith("  retention.ms=7000000 sensitive=false synonyms={DYN")
-        assert len(tool("configs --describe --topic t --all")) > 20
-        tool("acls --add --allow-principal User:a --operation Read --topic t")
-        assert tool("acls --list")[1] == "\t(principal=User:a, host=*, operation=READ, permissionType=ALLOW)"
-        directories = json.loads(tool("log-dirs --describe --topic-list t")[2])["brokers"][0]["logDirs"]
-        assert [each["partition"] for each in directories[0]["partitions"]] == ["t-0"]
-        assert tool("cluster cluster-id") == ["Cluster ID: " + told("cluster", "info", broker=broker)["cluster"]]
-        assert "(id: 1 rack: null" in tool("broker-api-versions")[0]
-        assert any(line.startswith("Feature: metadata.version\tSupportedMinVersion: 3.3-IV3") for line in tool("features describe"))
-        assert "no ZooKeeper" in strom("kafka-topics", "--list", "--zookeeper", "localhost:2181", broker=broker, code=64)
+    assert tool("topics -create -topic t --config retention.ms=7000000") == ["Created topic t."]
+    strom("produce", "t", input=b"1\n2\n3\n", broker=broker)
+    strom("group", "reset", "g", "--topic", "t", "--to-offset", "1", "--execute", broker=broker)
+    topic, partition = tool("topics --describe --topic t")
+    assert re.fullmatch(r"Topic: t\tTopicId: \S+\tPartitionCount: 1\tReplicationFactor: 1\tConfigs: retention.ms=7000000", topic)
+    assert partition.startswith("\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\t")
+    assert tool("get-offsets --topic t") == ["t:0:3"]
+    assert tool("consumer-groups --list") == ["g"]
+    assert tool("consumer-groups --list --state")[1].split() == ["g", "Empty"]
+    assert tool("consumer-groups --describe --group g")[2].split() == ["g", "t", "0", "1", "3", "2", "-", "-", "-"]
+    assert tool("consumer-groups --describe --group g --state")[2].split()[2:] == ["(1)", "-", "Empty", "0"]
+    heading, setting = tool("configs --describe --topic t")
+    assert heading == "Dynamic configs for topic t are:" and setting.startswith("  retention.ms=7000000 sensitive=false synonyms={DYN")
+    assert len(tool("configs --describe --topic t --all")) > 20
+    tool("acls --add --allow-principal User:a --operation Read --topic t")
+    assert tool("acls --list")[1] == "\t(principal=User:a, host=*, operation=READ, permissionType=ALLOW)"
+    directories = json.loads(tool("log-dirs --describe --topic-list t")[2])["brokers"][0]["logDirs"]
+    assert [each["partition"] for each in directories[0]["partitions"]] == ["t-0"]
+    assert tool("cluster cluster-id") == ["Cluster ID: " + told("cluster", "info", broker=broker)["cluster"]]
+    assert "(id: 1 rack: null" in tool("broker-api-versions")[0]
+    assert any(line.startswith("Feature: metadata.version\tSupportedMinVersion: 3.3-IV3") for line in tool("features describe"))
+    assert "no ZooKeeper" in strom("kafka-topics", "--list", "--zookeeper", "localhost:2181", broker=broker, code=64)
 
 
-@case
-def kafka_metadata_quorum_shows_and_changes_the_voters(_):
+def test_kafka_metadata_quorum_shows_and_changes_the_voters():
     with Cluster.joined(3) as cluster, tempfile.TemporaryDirectory() as folder:
 
         def tool(*words, code=0):
@@ -84,8 +80,7 @@ def kafka_metadata_quorum_shows_and_changes_the_voters(_):
         assert 3 in voters()
 
 
-@case
-def a_timeout_ends_the_delay_of_a_quota(broker):
+def test_a_timeout_ends_the_delay_of_a_quota(broker):
     strom("produce", "metered", "--batch-bytes", "100000", input=(b"x" * 999 + b"\n") * 3000, broker=broker)
     strom("quota", "set", "--client", "metered", "consumer_byte_rate=100", broker=broker)
     try:

@@ -7,7 +7,7 @@ from conformance.lib.broker import Connection
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import Broker
 
-from .command import case, lines, run, strom, told
+from .command import lines, run, strom, told
 
 
 def plan(folder, *partitions):
@@ -21,8 +21,7 @@ def throttles(broker, *resource):
     return {each["key"] for each in settings if "throttled" in each["key"] or "io.max" in each["key"]}
 
 
-@case
-def kafka_reassign_partitions_prints_what_scripts_read(_):
+def test_kafka_reassign_partitions_prints_what_scripts_read():
     with Cluster.joined(2) as cluster, tempfile.TemporaryDirectory() as folder:
         first, second = cluster.nodes
 
@@ -65,8 +64,7 @@ def kafka_reassign_partitions_prints_what_scripts_read(_):
         assert "unknown broker id 9" in tool("--execute", *plan(folder, {"topic": "orders", "partition": 1, "replicas": [9]}), code=1)
 
 
-@case
-def a_plan_moves_replicas_to_its_data_directories(_):
+def test_a_plan_moves_replicas_to_its_data_directories():
     with tempfile.TemporaryDirectory() as folder:
         directories = [f"{folder}/one", f"{folder}/two"]
 
@@ -84,8 +82,7 @@ def a_plan_moves_replicas_to_its_data_directories(_):
             assert Path(target, "orders-0").exists()
 
 
-@case
-def commands_work_at_every_controller(_):
+def test_commands_work_at_every_controller():
     ports = list(free_ports(3))
     voters = ",".join(f"{number}@127.0.0.1:{port}" for number, port in enumerate(ports, 1))
     shared = [f"controller.quorum.voters={voters}", "controller.listener.names=CONTROLLER", "inter.broker.listener.name=PLAINTEXT"]
@@ -117,8 +114,7 @@ def commands_work_at_every_controller(_):
             assert "Clearing broker-level throttles" in said, said
 
 
-@case
-def a_node_that_does_not_vote_is_removed_by_the_same_steps(_):
+def test_a_node_that_does_not_vote_is_removed_by_the_same_steps():
     with Cluster.joined(2) as cluster:
         first, second = cluster.nodes
         strom("topic", "create", "t", "-r", "2", broker=first)

@@ -6,7 +6,7 @@ import subprocess
 
 from lib.strom import binary
 
-from .command import case, lines, strom
+from .command import lines, strom
 
 
 class Mocks:
@@ -19,8 +19,8 @@ class Mocks:
         self.library.rd_kafka_mock_cluster_bootstraps.restype = ctypes.c_char_p
         quiet = ctypes.c_void_p(self.library.rd_kafka_conf_new())
         self.library.rd_kafka_conf_set(quiet, b"log_level", b"0", None, 0)
-        client = self.library.rd_kafka_new(0, quiet, None, 0)
-        self.cluster = ctypes.c_void_p(self.library.rd_kafka_mock_cluster_new(ctypes.c_void_p(client), 3))
+        self.client = ctypes.c_void_p(self.library.rd_kafka_new(0, quiet, None, 0))
+        self.cluster = ctypes.c_void_p(self.library.rd_kafka_mock_cluster_new(self.client, 3))
         bootstraps = self.library.rd_kafka_mock_cluster_bootstraps(self.cluster).decode()
         self.addresses = bootstraps.split(",")
 
@@ -34,11 +34,13 @@ class Mocks:
     def stop(self, broker):
         self.library.rd_kafka_mock_broker_set_down(self.cluster, broker)
 
+    def close(self):
+        self.library.rd_kafka_mock_cluster_destroy(self.cluster)
+        self.library.rd_kafka_destroy(self.client)
 
-@case
-def a_dead_leader_ends_neither_reader_nor_writer(_):
-    with contextlib.suppress(OSError):
-        mocks = Mocks()
+
+def test_a_dead_leader_ends_neither_reader_nor_writer():
+    with contextlib.closing(Mocks()) as mocks:
         mocks.create("t", 1)
         first = mocks.addresses[0]
         reader = subprocess.Popen([binary(), "consume", "t", "-f", "-c", "3", "-b", first], stdout=subprocess.PIPE)

@@ -2,7 +2,7 @@
 
 import json
 
-from .command import case, run, strom
+from .command import run, strom
 
 FORMAT = ("--format", "%p %k=%s\\n")
 
@@ -11,8 +11,7 @@ def produce(broker, topic, option, *records):
     return run("produce", topic, option, broker=broker, input="".join(json.dumps(each) + "\n" for each in records).encode())
 
 
-@case
-def an_edited_line_is_a_value_with_one_warning(broker):
+def test_an_edited_line_is_a_value_with_one_warning(broker):
     edited = {"key": "alice", "value": "apples"}
     done = produce(broker, "edited", "--json", {"id": 1}, edited, edited)
     assert done.returncode == 0 and done.stderr.count(b"\n") == 1, done.stderr
@@ -21,8 +20,7 @@ def an_edited_line_is_a_value_with_one_warning(broker):
     assert produce(broker, "edited", "--json", {"id": 1, "value": 2}).stderr == b""
 
 
-@case
-def edited_records_are_read_on_request(broker):
+def test_edited_records_are_read_on_request(broker):
     strom("topic", "create", "source", "target", "--partitions", "3", broker=broker)
     strom("produce", "source", "-K", ":", "-H", "from=shop", "--partition", "2", broker=broker, input=b"alice:apples\n")
     record = json.loads(strom("consume", "source", "--json", broker=broker))
@@ -35,8 +33,7 @@ def edited_records_are_read_on_request(broker):
     assert "--records cannot" in strom("produce", "target", "--records", "-K", ":", broker=broker, code=64)
 
 
-@case
-def a_filter_chooses_records_and_fields(broker):
+def test_a_filter_chooses_records_and_fields(broker):
     orders = b'a:{"amount": 5}\nb:text\nc:{"amount": 100.50, "to": {"city": "Ulm\x7f"}}\nd:{"amount": 101}\n'
     strom("produce", "filtered", "-K", ":", "-H", "by=shop", broker=broker, input=orders)
     consume = ("consume", "filtered", "--where", "amount > 100 and headers.by = 'shop'")

@@ -10,9 +10,9 @@ import time
 from lib import transactions
 from lib.cluster import Cluster, until
 from lib.members import share_member, streams_member
-from lib.strom import Broker, binary
+from lib.strom import binary
 
-from .command import case, lines, run, strom, told
+from .command import lines, run, strom, told
 
 
 def fill(broker, topic, values, *more):
@@ -42,8 +42,7 @@ def reading(broker, name, *more):
             process.kill()
 
 
-@case
-def a_queue_gives_each_record_once_and_a_count_uses_up_no_attempts(broker):
+def test_a_queue_gives_each_record_once_and_a_count_uses_up_no_attempts(broker):
     fill(broker, "q-once", range(1200), "-z", "zstd")
     assert [deliveries(broker, "q-once", "-c", "1") for _ in range(6)] == [[(n, 1)] for n in range(6)]
     assert take(broker, "q-once", "-c", "1", "--format", "%o=%s\\n") == ["6=6"]
@@ -56,8 +55,7 @@ def a_queue_gives_each_record_once_and_a_count_uses_up_no_attempts(broker):
     assert [described(broker, "q-once")[key] for key in ("type", "state", "lag")] == ["share", "Empty", 0]
 
 
-@case
-def only_a_new_queue_begins_at_from_or_else_at_its_setting(broker):
+def test_only_a_new_queue_begins_at_from_or_else_at_its_setting(broker):
     for name in "q-from", "q-latest":
         fill(broker, name, "abcd")
         strom("config", "set", "--group", name, "share.auto.offset.reset=latest", broker=broker)
@@ -68,8 +66,7 @@ def only_a_new_queue_begins_at_from_or_else_at_its_setting(broker):
     assert done.stdout == b"d\n" and b"strom group reset" in done.stderr, done
 
 
-@case
-def a_queue_passes_markers_and_aborted_records(broker):
+def test_a_queue_passes_markers_and_aborted_records(broker):
     strom("config", "set", "--group", "q-money", "share.isolation.level=read_committed", broker=broker)
     transactions.leave(broker.bootstrap, "q-money")
     done = run("consume", "q-money", "--share", "q-money", broker=broker)
@@ -79,8 +76,7 @@ def a_queue_passes_markers_and_aborted_records(broker):
     assert take(broker, "q-money") == ["z"] and described(broker, "q-money")["lag"] == 0
 
 
-@case
-def records_that_cannot_be_written_return_to_the_queue(broker):
+def test_records_that_cannot_be_written_return_to_the_queue(broker):
     fill(broker, "q-closed", "ab")
     gone, pipe = os.pipe()
     os.close(gone)
@@ -90,8 +86,7 @@ def records_that_cannot_be_written_return_to_the_queue(broker):
     assert deliveries(broker, "q-closed") == [(0, 3), (1, 3)]
 
 
-@case
-def a_registry_that_is_down_uses_up_no_attempts(broker):
+def test_a_registry_that_is_down_uses_up_no_attempts(broker):
     fill(broker, "q-decode", ["\0\0\0\0\1a"])
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
@@ -103,8 +98,7 @@ def a_registry_that_is_down_uses_up_no_attempts(broker):
 WIDE = [f"{n:03000}" for n in range(100)]  # more than a pipe holds
 
 
-@case
-def a_signal_releases_what_waits_for_a_full_pipe(broker):
+def test_a_signal_releases_what_waits_for_a_full_pipe(broker):
     fill(broker, "q-signal", WIDE)
     with reading(broker, "q-signal") as reader:
         first = reader.stdout.readline()
@@ -115,31 +109,28 @@ def a_signal_releases_what_waits_for_a_full_pipe(broker):
     assert len(printed) < len(WIDE) and printed + take(broker, "q-signal") == WIDE
 
 
-@case
-def a_slow_reader_keeps_its_locks(_):
-    with Broker(["group.share.min.record.lock.duration.ms=6000", "group.share.record.lock.duration.ms=6000"]) as broker:
-        fill(broker, "q-slow", WIDE)
-        with reading(broker, "q-slow", "--json") as reader:
-            first = reader.stdout.readline()
-            time.sleep(8)  # a lower limit: locks that are not renewed have expired
-            records = [json.loads(line) for line in (first, *reader.stdout)]
-        assert [(record["value"], record["deliveryCount"]) for record in records] == [(value, 1) for value in WIDE]
+def test_a_slow_reader_keeps_its_locks(broker_with):
+    broker = broker_with(["group.share.min.record.lock.duration.ms=6000", "group.share.record.lock.duration.ms=6000"])
+    fill(broker, "q-slow", WIDE)
+    with reading(broker, "q-slow", "--json") as reader:
+        first = reader.stdout.readline()
+        time.sleep(8)  # a lower limit: locks that are not renewed have expired
+        records = [json.loads(line) for line in (first, *reader.stdout)]
+    assert [(record["value"], record["deliveryCount"]) for record in records] == [(value, 1) for value in WIDE]
 
 
-@case
-def a_slow_reader_does_not_renew_where_the_group_forbids_it(_):
-    with Broker(["group.share.min.record.lock.duration.ms=9000", "group.share.record.lock.duration.ms=9000"]) as broker:
-        strom("config", "set", "--group", "q-strict", "share.renew.acknowledge.enable=false", broker=broker)
-        fill(broker, "q-strict", WIDE)
-        with reading(broker, "q-strict") as reader:
-            first = reader.stdout.readline()
-            time.sleep(4)  # a lower limit: a renewal is due
-            assert lines(first + reader.stdout.read()) == WIDE
-        assert described(broker, "q-strict")["lag"] == 0
+def test_a_slow_reader_does_not_renew_where_the_group_forbids_it(broker_with):
+    broker = broker_with(["group.share.min.record.lock.duration.ms=9000", "group.share.record.lock.duration.ms=9000"])
+    strom("config", "set", "--group", "q-strict", "share.renew.acknowledge.enable=false", broker=broker)
+    fill(broker, "q-strict", WIDE)
+    with reading(broker, "q-strict") as reader:
+        first = reader.stdout.readline()
+        time.sleep(4)  # a lower limit: a renewal is due
+        assert lines(first + reader.stdout.read()) == WIDE
+    assert described(broker, "q-strict")["lag"] == 0
 
 
-@case
-def a_queue_is_read_through_the_death_of_its_coordinator_and_a_leader(_):
+def test_a_queue_is_read_through_the_death_of_its_coordinator_and_a_leader():
     topics = "offsets.topic", "share.coordinator.state.topic"
     with Cluster.configured(3, [f"{topic}.{key}=3" for topic in topics for key in ("num.partitions", "replication.factor")]) as cluster:
         strom("topic", "create", "q", "-p", "3", "-r", "3", broker=cluster)
@@ -155,8 +146,7 @@ def a_queue_is_read_through_the_death_of_its_coordinator_and_a_leader(_):
             assert reader.wait(60) == 0
 
 
-@case
-def a_queue_refuses_options_that_choose_records_and_groups_of_other_types(broker):
+def test_a_queue_refuses_options_that_choose_records_and_groups_of_other_types(broker):
     for option in ("-g", "g"), ("-p", "0"), ("--to", "3"), ("--where", "a = 1"):
         assert "the group chooses" in strom("consume", "t", "--share", "s", *option, broker=broker, code=64)
     assert "share.isolation.level" in strom("consume", "t", "--share", "s", "--isolation-level", "read_committed", broker=broker, code=64)
@@ -167,25 +157,22 @@ def a_queue_refuses_options_that_choose_records_and_groups_of_other_types(broker
         assert "not a share group" in strom(*words, broker=broker, code=1)
 
 
-@case
-def a_share_group_in_the_place_of_a_consumer_group_is_named(broker):
+def test_a_share_group_in_the_place_of_a_consumer_group_is_named(broker):
     fill(broker, "q-mistaken", "a")
     take(broker, "q-mistaken")
     told = strom("consume", "q-mistaken", "--group", "q-mistaken", broker=broker, code=1)
     assert "is a share group" in told and "--share q-mistaken" in told, told
 
 
-@case
-def a_queue_is_read_to_its_end_under_a_quota(_):
-    with Broker(["quota.window.num=2"]) as broker:
-        for value in "ab":
-            fill(broker, "q-quota", [value * 11000])
-        strom("quota", "set", "--default-client", "consumer_byte_rate=1000", broker=broker)
-        assert deliveries(broker, "q-quota") == [(0, 1), (1, 1)]
+def test_a_queue_is_read_to_its_end_under_a_quota(broker_with):
+    broker = broker_with(["quota.window.num=2"])
+    for value in "ab":
+        fill(broker, "q-quota", [value * 11000])
+    strom("quota", "set", "--default-client", "consumer_byte_rate=1000", broker=broker)
+    assert deliveries(broker, "q-quota") == [(0, 1), (1, 1)]
 
 
-@case
-def a_share_group_is_shown_reset_and_deleted(broker):
+def test_a_share_group_is_shown_reset_and_deleted(broker):
     name = "q-shown"
     strom("topic", "create", name, "-p", "2", broker=broker)
     fill(broker, name, range(6), "-p", "0")
@@ -209,8 +196,7 @@ def a_share_group_is_shown_reset_and_deleted(broker):
     assert "does not exist" in strom("group", "describe", name, broker=broker, code=1)
 
 
-@case
-def a_streams_group_is_shown_reset_and_deleted(broker):
+def test_a_streams_group_is_shown_reset_and_deleted(broker):
     name = "q-words"
     strom("topic", "create", name, "-p", "2", broker=broker)
     fill(broker, name, "abc", "-p", "0")

@@ -9,11 +9,10 @@ from conformance.lib import wire
 from conformance.lib.broker import Connection
 from lib.strom import binary
 
-from .command import case, lines, run, strom, told, within
+from .command import lines, run, strom, told, within
 
 
-@case
-def times_are_understood_as_people_type_them(broker):
+def test_times_are_understood_as_people_type_them(broker):
     strom("produce", "timed", input=b"1\n2\n", broker=broker)
     utc = time.gmtime(time.time() + 86400)
     tomorrow = time.strftime("%Y-%m-%d", utc)
@@ -31,8 +30,7 @@ def times_are_understood_as_people_type_them(broker):
     assert "no time zone CEST" in strom("consume", "timed", "--from", "2026-07-01 10:00 CEST", broker=broker, code=64)
 
 
-@case
-def offsets_go_into_a_file_and_come_back(broker):
+def test_offsets_go_into_a_file_and_come_back(broker):
     strom("topic", "create", "saved", "-p", "2", broker=broker)
     for partition in ("0", "1"):
         strom("produce", "saved", "-p", partition, input=b"x\n" * 10, broker=broker)
@@ -52,8 +50,7 @@ def offsets_go_into_a_file_and_come_back(broker):
     assert "line 2" in strom(*group, "--from-file", path, broker=broker, code=1)
 
 
-@case
-def a_group_shares_what_is_consumed(broker):
+def test_a_group_shares_what_is_consumed(broker):
     strom("topic", "create", "shared", "-p", "2", broker=broker)
     for partition in ("0", "1"):
         strom("produce", "shared", "-p", partition, input=b"1\n2\n", broker=broker)
@@ -76,8 +73,7 @@ def a_group_shares_what_is_consumed(broker):
     assert (group["state"], group["lag"]) == ("Empty", 0), group
 
 
-@case
-def places_are_found_and_records_deleted(broker):
+def test_places_are_found_and_records_deleted(broker):
     strom("topic", "create", "dated", "-p", "2", broker=broker)
     strom("produce", "dated", "-p", "1", input=b"1\n2\n3\n", broker=broker)
     at = lambda *words: [(p["partition"], p["offset"]) for p in told("topic", "offsets", "dated", *words, broker=broker)]  # noqa: E731
@@ -91,8 +87,7 @@ def places_are_found_and_records_deleted(broker):
     assert "OUT_OF_RANGE" in strom("topic", "delete-records", "dated:1", "--before", "9", broker=broker, code=1)
 
 
-@case
-def topics_are_named_by_a_pattern(broker):
+def test_topics_are_named_by_a_pattern(broker):
     strom("topic", "create", "p-1", "p-2", "q-1", broker=broker)
     assert lines(strom("topic", "list", "p-.*", broker=broker)) == ["p-1", "p-2"]
     assert [t["topic"] for t in told("topic", "describe", "p-.*|q-1", broker=broker)] == ["p-1", "p-2", "q-1"]
@@ -109,8 +104,7 @@ def topics_are_named_by_a_pattern(broker):
     assert lines(strom("topic", "list", "q-1", broker=broker)) == ["q-1"]
 
 
-@case
-def topics_are_listed_with_what_they_hold(broker):
+def test_topics_are_listed_with_what_they_hold(broker):
     strom("topic", "create", "held", "-p", "2", broker=broker)
     strom("produce", "held", "-p", "0", input=b"x" * 1000 + b"\ny\n", broker=broker)
     strom("group", "reset", "holder", "--topic", "held", "--to-latest", "--execute", broker=broker)
@@ -120,8 +114,7 @@ def topics_are_listed_with_what_they_hold(broker):
     assert row.split()[1:3] == ["2", "2"] and row.endswith("holder"), row
 
 
-@case
-def the_cluster_shows_its_disks_versions_and_features(broker):
+def test_the_cluster_shows_its_disks_versions_and_features(broker):
     directory, = told("cluster", "log-dirs", broker=broker)
     assert directory["broker"] == 1 and directory["error"] is None and directory["totalBytes"] > 0
     assert os.path.samefile(directory["directory"], broker.data)
@@ -138,8 +131,7 @@ def the_cluster_shows_its_disks_versions_and_features(broker):
     assert "lower than" in strom("cluster", "downgrade", "--feature", "group.version=9", broker=broker, code=1)
 
 
-@case
-def a_small_test_measures_writing_and_reading(broker):
+def test_a_small_test_measures_writing_and_reading(broker):
     written = told("perf", "produce", "measured", "--count", "5000", "--size", "50", broker=broker)
     read = told("perf", "consume", "measured", broker=broker)
     assert written["records"] == read["records"] == 5000 and written["bytes"] == read["bytes"] == 250000
@@ -148,8 +140,7 @@ def a_small_test_measures_writing_and_reading(broker):
     assert json.loads(strom("consume", "measured", "--json", "-c", "1", broker=broker))["value"].isalpha()
 
 
-@case
-def a_record_without_a_time_has_no_lag_in_seconds(broker):
+def test_a_record_without_a_time_has_no_lag_in_seconds(broker):
     for topic, timestamp in (("timeless", -1), ("ancient", 10**13 - 2**63)):
         strom("topic", "create", topic, "-p", "1", broker=broker)
         data = [{"Name": topic, "PartitionData": [{"Index": 0, "Records": wire.batch([b"x"], timestamp=timestamp)}]}]

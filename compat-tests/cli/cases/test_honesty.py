@@ -1,4 +1,5 @@
 """Commands say what happened, and go on as long as there is hope."""
+import contextlib
 import json
 import os
 import pty
@@ -12,11 +13,10 @@ from lib import transactions
 from lib.strom import Broker, binary
 from mirror import rights
 
-from .command import case, lines, run, strom, told
+from .command import lines, run, strom, told
 
 
-@case
-def a_large_record_costs_no_other(broker):
+def test_a_large_record_costs_no_other(broker):
     text = b"".join(b"%05d%s\n" % (i, b"x" * 120) for i in range(1800)) + b"B" * 950000 + b"\ntail\n"
     strom("produce", "large", input=text, broker=broker)
     assert strom("consume", "large", broker=broker).encode() == text
@@ -25,16 +25,14 @@ def a_large_record_costs_no_other(broker):
     assert lines(strom("consume", "larger", broker=broker)) == ["1", "2"]
 
 
-@case
-def an_invalid_record_is_named(broker):
+def test_an_invalid_record_is_named(broker):
     strom("topic", "create", "compacted", "-c", "cleanup.policy=compact", broker=broker)
     failed = strom("produce", "compacted", "-K", ":", input=b"a:1\nb:2\nno key\nc:3\n", broker=broker, code=1)
     assert "line 3" in failed and "2 records were written" in failed, failed
     assert lines(strom("consume", "compacted", broker=broker)) == ["1", "2"]
 
 
-@case
-def a_line_that_nobody_takes_is_not_kept_in_memory(broker):
+def test_a_line_that_nobody_takes_is_not_kept_in_memory(broker):
     script = f"head -c 300000000 /dev/zero | tr '\\0' x | {binary()} produce huge -b {broker.bootstrap}"
     measured = f"import resource, subprocess; code = subprocess.run(['bash', '-c', {script!r}]).returncode; " \
         "print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss, code)"
@@ -43,8 +41,7 @@ def a_line_that_nobody_takes_is_not_kept_in_memory(broker):
     assert code == 1 and b"line 1 is longer" in done.stderr and kibibytes < 100_000, (kibibytes, done)
 
 
-@case
-def a_follower_sees_partitions_that_are_added(broker):
+def test_a_follower_sees_partitions_that_are_added(broker):
     strom("topic", "create", "growing", "-p", "1", broker=broker)
     command = [binary(), "consume", "growing", "-f", "-c", "1", "-b", broker.bootstrap]
     with subprocess.Popen(command, stdout=subprocess.PIPE) as follower:
@@ -54,8 +51,7 @@ def a_follower_sees_partitions_that_are_added(broker):
         assert follower.communicate(timeout=20)[0] == b"new\n"
 
 
-@case
-def a_short_partition_ends_no_reader(broker):
+def test_a_short_partition_ends_no_reader(broker):
     strom("topic", "create", "uneven", "-p", "2", broker=broker)
     for partition, count in (("0", 10), ("1", 100)):
         text = "".join(f"{i}\n" for i in range(count)).encode()
@@ -69,8 +65,7 @@ def a_short_partition_ends_no_reader(broker):
     assert "OFFSET_OUT_OF_RANGE" in strom("consume", "uneven", "--from", "200", "--to", "300", broker=broker, code=1)
 
 
-@case
-def a_setting_that_does_not_exist_is_not_reset(broker):
+def test_a_setting_that_does_not_exist_is_not_reset(broker):
     strom("topic", "create", "typo", "-c", "retention.ms=5000", broker=broker)
     for target in (("--topic", "typo"), ("--broker", "1"), ("--broker", "all"), ("--group", "g")):
         failed = strom("config", "delete", *target, "retntion.ms", broker=broker, code=1)
@@ -81,8 +76,7 @@ def a_setting_that_does_not_exist_is_not_reset(broker):
     assert told("topic", "describe", "typo", broker=broker)[0]["configs"] == {}
 
 
-@case
-def several_names_are_tried_and_each_is_reported(broker):
+def test_several_names_are_tried_and_each_is_reported(broker):
     strom("topic", "create", "second", broker=broker)
     done = run("topic", "create", "first", "second", "third", broker=broker)
     assert done.returncode == 1 and done.stdout == b"first: created\nthird: created\n"
@@ -93,8 +87,7 @@ def several_names_are_tried_and_each_is_reported(broker):
     assert done.returncode == 1 and [t["topic"] for t in json.loads(done.stdout)] == ["second"]
 
 
-@case
-def a_closed_or_full_output_is_a_failure(broker):
+def test_a_closed_or_full_output_is_a_failure(broker):
     strom("produce", "printed", input=b"x\n", broker=broker)
     for arguments in (("consume", "printed"), ("topic", "list"), ("--help",), ("--version",)):
         with open("/dev/full", "wb") as full:
@@ -106,8 +99,7 @@ def a_closed_or_full_output_is_a_failure(broker):
         assert done.returncode == 1 and b"closed" in done.stderr, (arguments, done)
 
 
-@case
-def a_record_does_not_change_the_terminal(broker):
+def test_a_record_does_not_change_the_terminal(broker):
     strom("produce", "colours", input=b"\x1b[31mred\x9b\n", broker=broker)
     assert run("consume", "colours", broker=broker).stdout == b"\x1b[31mred\x9b\n"
     shown = on_terminal("consume", "colours", "-b", broker.bootstrap)
@@ -137,8 +129,7 @@ def on_terminal(*arguments):
     return shown
 
 
-@case
-def arguments_keep_their_bytes(broker):
+def test_arguments_keep_their_bytes(broker):
     path = os.path.join(broker.home, "caf").encode() + b"\xe9"
     with open(path, "wb") as file:
         file.write(b"k\xe9v\n")
@@ -151,21 +142,19 @@ def arguments_keep_their_bytes(broker):
     strom("log", "dump", path + b"-0")
 
 
-@case
-def a_dump_of_damaged_files_fails(_):
-    with Broker() as broker:
-        for text in (b"1\n", b"2\n"):
-            strom("produce", "broken", input=text, broker=broker)
-        broker.end()
-        segment = f"{broker.data}/broken-0/00000000000000000000.log"
-        strom("log", "dump", segment)
-        with open(segment, "r+b") as file:
-            file.seek(65)
-            file.write(b"\xff")
-        done = run("log", "dump", segment)
-        assert done.returncode == 1 and b"WRONG CHECKSUM" in done.stdout and b"1 entry is damaged" in done.stderr
-        assert b"offsets 1 to 1" in done.stdout, "it goes on after the damage"
-        broker.start()
+def test_a_dump_of_damaged_files_fails(broker):
+    for text in (b"1\n", b"2\n"):
+        strom("produce", "broken", input=text, broker=broker)
+    broker.end()
+    segment = f"{broker.data}/broken-0/00000000000000000000.log"
+    strom("log", "dump", segment)
+    with open(segment, "r+b") as file:
+        file.seek(65)
+        file.write(b"\xff")
+    done = run("log", "dump", segment)
+    assert done.returncode == 1 and b"WRONG CHECKSUM" in done.stdout and b"1 entry is damaged" in done.stderr
+    assert b"offsets 1 to 1" in done.stdout, "it goes on after the damage"
+    broker.start()
 
 
 class Forgetful(threading.Thread):
@@ -178,9 +167,13 @@ class Forgetful(threading.Thread):
         self.port = self.listener.getsockname()[1]
 
     def run(self):
-        while True:
-            client, _ = self.listener.accept()
-            threading.Thread(target=self.serve, args=(client,), daemon=True).start()
+        with self.listener, contextlib.suppress(OSError):
+            while True:
+                client, _ = self.listener.accept()
+                threading.Thread(target=self.serve, args=(client,), daemon=True).start()
+
+    def close(self):
+        self.listener.shutdown(socket.SHUT_RDWR)
 
     def serve(self, client):
         with client, socket.create_connection(("127.0.0.1", self.target)) as server:
@@ -204,15 +197,14 @@ def frame(connection):
     return data
 
 
-@case
-def a_lost_answer_is_no_failure(_):
+def test_a_lost_answer_is_no_failure():
     create = ("topic", "create", "lost")
     commit = ("group", "reset", "g", "--topic", "lost", "--to-latest", "--execute")
     for api, before, command in (
             (19, (), create), (37, (create,), ("topic", "alter", "lost", "-p", "3")),
             (20, (create,), ("topic", "delete", "lost")), (42, (create, commit), ("group", "delete", "g"))):
         proxy = Forgetful(api)
-        with Broker([f"advertised.listeners=PLAINTEXT://127.0.0.1:{proxy.port}"]) as broker:
+        with contextlib.closing(proxy), Broker([f"advertised.listeners=PLAINTEXT://127.0.0.1:{proxy.port}"]) as broker:
             proxy.target = broker.port
             proxy.start()
             through = ("-b", f"127.0.0.1:{proxy.port}")
@@ -222,19 +214,17 @@ def a_lost_answer_is_no_failure(_):
             assert proxy.lost, command
 
 
-@case
-def a_record_whose_acknowledgement_is_lost_is_stored_once(_):
+def test_a_record_whose_acknowledgement_is_lost_is_stored_once():
     for acks in ("all", "1"):
         proxy = Forgetful(0)
-        with Broker([f"advertised.listeners=PLAINTEXT://127.0.0.1:{proxy.port}"]) as broker:
+        with contextlib.closing(proxy), Broker([f"advertised.listeners=PLAINTEXT://127.0.0.1:{proxy.port}"]) as broker:
             proxy.target = broker.port
             proxy.start()
             strom("produce", "once", "--acks", acks, "-b", f"127.0.0.1:{proxy.port}", input=b"1\n2\n")
             assert proxy.lost and lines(strom("consume", "once", broker=broker)) == ["1", "2"], acks
 
 
-@case
-def a_quota_slows_a_producer_down_and_ends_nothing(broker):
+def test_a_quota_slows_a_producer_down_and_ends_nothing(broker):
     strom("quota", "set", "--default-client", "producer_byte_rate=8000", broker=broker)
     try:
         text = b"x" * 99 + b"\n"
@@ -245,8 +235,7 @@ def a_quota_slows_a_producer_down_and_ends_nothing(broker):
     assert b"trying again" not in done.stderr and len(lines(strom("consume", "slow", broker=broker))) == 1500
 
 
-@case
-def a_transaction_that_is_not_open_is_not_aborted(broker):
+def test_a_transaction_that_is_not_open_is_not_aborted(broker):
     transactions.leave(broker.bootstrap, "ended")
     assert "aborted" in strom("txn", "abort", "ended", broker=broker)
     before, = told("txn", "describe", "ended", broker=broker)
@@ -255,11 +244,10 @@ def a_transaction_that_is_not_open_is_not_aborted(broker):
     assert before["producerEpoch"] == after["producerEpoch"], "its producer is fenced"
 
 
-@case
-def a_drain_is_refused_if_it_would_leave_out_hidden_topics(_):
-    with Broker(rights.PROTECTED) as broker:
-        rights.admin(broker, "produce", "hidden", text="x\n")
-        for resource, words in ("cluster", "needs DESCRIBE on all topics"), ("topics", "cannot leave broker 1"):
-            rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", "describe", *rights.RESOURCES[resource])
-            done = rights.run(broker, "cluster", "drain", "1", user="mover")
-            assert done.returncode == 1 and words in done.stderr, done
+def test_a_drain_is_refused_if_it_would_leave_out_hidden_topics(broker_with):
+    broker = broker_with(rights.PROTECTED)
+    rights.admin(broker, "produce", "hidden", text="x\n")
+    for resource, words in ("cluster", "needs DESCRIBE on all topics"), ("topics", "cannot leave broker 1"):
+        rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", "describe", *rights.RESOURCES[resource])
+        done = rights.run(broker, "cluster", "drain", "1", user="mover")
+        assert done.returncode == 1 and words in done.stderr, done

@@ -7,7 +7,7 @@ from pathlib import Path
 from lib.cluster import Cluster
 from lib.strom import Broker
 
-from .command import case, run, strom, told, within
+from .command import run, strom, told, within
 from mirror import rights
 
 RATES = ["leader.replication.throttled.rate", "follower.replication.throttled.rate"]
@@ -19,8 +19,7 @@ def plan(folder, **members):
     return str(path)
 
 
-@case
-def a_plan_moves_replicas_to_its_log_dirs(_):
+def test_a_plan_moves_replicas_to_its_log_dirs():
     with tempfile.TemporaryDirectory() as home, Broker([f"log.dirs={home}/a,{home}/b"]) as broker:
         strom("produce", "orders", broker=broker, input=b"x\n")
         source, target = sorted((f"{home}/a", f"{home}/b"), key=lambda path: not Path(path, "orders-0").exists())
@@ -46,8 +45,7 @@ def a_plan_moves_replicas_to_its_log_dirs(_):
         assert Path(target, "orders-0").exists()
 
 
-@case
-def members_of_a_file_that_have_no_effect_are_named(_):
+def test_members_of_a_file_that_have_no_effect_are_named():
     with tempfile.TemporaryDirectory() as home, Broker() as broker:
         strom("produce", "orders", broker=broker, input=b"x\n")
         for command, members, ignored in (
@@ -62,8 +60,7 @@ def members_of_a_file_that_have_no_effect_are_named(_):
             assert (done.returncode, done.stderr.decode()) == (0, warning), done
 
 
-@case
-def throttled_moves_put_earlier_rates_back(_):
+def test_throttled_moves_put_earlier_rates_back():
     def rates(node):
         found = told("config", "describe", "--broker", str(node.node), broker=node)
         return {each["key"]: each["value"] for each in found if each["key"] in RATES and int(each["value"]) < 2**62}
@@ -84,12 +81,11 @@ def throttled_moves_put_earlier_rates_back(_):
         within(30, lambda: (rates(first), rates(second)) == ({}, {}))
 
 
-@case
-def maintenance_says_that_topics_are_hidden(_):
-    with Broker(rights.PROTECTED) as broker:
-        rights.admin(broker, "produce", "hidden", text="x\n")
-        for resource, operation, is_hidden in ("cluster", "all", True), ("topics", "describe", False):
-            rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", operation, *rights.RESOURCES[resource])
-            done = rights.run(broker, "cluster", "maintenance", "1", "--json", user="mover")
-            assert done.returncode == 0 and ("topics that you may not describe" in done.stderr) == is_hidden, done
-            assert json.loads(done.stdout)[0].get("hiddenTopics", False) == is_hidden
+def test_maintenance_says_that_topics_are_hidden(broker_with):
+    broker = broker_with(rights.PROTECTED)
+    rights.admin(broker, "produce", "hidden", text="x\n")
+    for resource, operation, is_hidden in ("cluster", "all", True), ("topics", "describe", False):
+        rights.admin(broker, "acl", "add", "--allow", "mover", "--operation", operation, *rights.RESOURCES[resource])
+        done = rights.run(broker, "cluster", "maintenance", "1", "--json", user="mover")
+        assert done.returncode == 0 and ("topics that you may not describe" in done.stderr) == is_hidden, done
+        assert json.loads(done.stdout)[0].get("hiddenTopics", False) == is_hidden

@@ -6,11 +6,10 @@ import time
 
 from lib.strom import binary
 
-from .command import case, lines, strom, told
+from .command import lines, strom, told
 
 
-@case
-def topics_are_handled_in_the_words_of_kafkas_tools(broker):
+def test_topics_are_handled_in_the_words_of_kafkas_tools(broker):
     server = ("--bootstrap-server", broker.bootstrap)
     strom("kafka-topics.sh", *server, "--create", "--topic", "words", "--replication-factor", "1", "--partitions", "3",
           "--config", "retention.ms=5000")
@@ -35,8 +34,7 @@ def topics_are_handled_in_the_words_of_kafkas_tools(broker):
     assert strom("version") == strom("--version")
 
 
-@case
-def records_are_read_and_written_in_the_words_of_kafkas_tools(broker):
+def test_records_are_read_and_written_in_the_words_of_kafkas_tools(broker):
     strom("console-producer", "--topic", "said", "--property", "parse.key=true", "--property", "key.separator=:",
           "--request-required-acks", "all", "--compression-codec", "--sync", input=b"a:1\nb:2\nc:3\n", broker=broker)
     consume = ("console-consumer", "--topic", "said", "--from-beginning")
@@ -62,8 +60,7 @@ def records_are_read_and_written_in_the_words_of_kafkas_tools(broker):
         assert consumer.communicate(timeout=20)[0] == b"new\n"
 
 
-@case
-def groups_are_handled_in_the_words_of_kafkas_tools(broker):
+def test_groups_are_handled_in_the_words_of_kafkas_tools(broker):
     strom("produce", "grouped", input=b"1\n2\n3\n", broker=broker)
     reset = ("consumer-groups", "--reset-offsets", "--group", "spoken", "--topic", "grouped")
     text = strom(*reset, "--to-datetime", "2026-01-01T00:00:00.000", "--dry-run", broker=broker)
@@ -78,8 +75,7 @@ def groups_are_handled_in_the_words_of_kafkas_tools(broker):
     assert "missing value" in strom("topic", "delete", "--topic", broker=broker, code=64)
 
 
-@case
-def the_brokers_can_be_named_before_the_command(broker):
+def test_the_brokers_can_be_named_before_the_command(broker):
     server = ("--bootstrap-server", broker.bootstrap)
     assert "metadata.version" in strom("kafka-features.sh", *server, "describe")
     assert "LEADER" in strom("kafka-metadata-quorum.sh", *server, "describe", "--status").upper()
@@ -87,8 +83,7 @@ def the_brokers_can_be_named_before_the_command(broker):
     assert isinstance(told("-b", broker.bootstrap, "topic", "list"), list)
 
 
-@case
-def settings_of_kafkas_clients_are_checked(broker):
+def test_settings_of_kafkas_clients_are_checked(broker):
     for setting in ("acks=2", "compression.type=brotli", "batch.size=much"):
         assert setting in strom("produce", "checked", "--producer-property", setting, input=b"x\n", broker=broker, code=64)
     assert "isolation.level=best" in strom("consume", "checked", "-X", "isolation.level=best", broker=broker, code=64)
@@ -97,8 +92,7 @@ def settings_of_kafkas_clients_are_checked(broker):
     assert len(lines(strom("consume", "checked", broker=broker))) == 100
 
 
-@case
-def entities_are_shown_without_their_names(broker):
+def test_entities_are_shown_without_their_names(broker):
     strom("topic", "create", "tuned", "-c", "retention.ms=7000", broker=broker)
     strom("topic", "create", "untouched", broker=broker)
     describe = ("kafka-configs.sh", "--bootstrap-server", broker.bootstrap, "--describe", "--entity-type")
