@@ -1,28 +1,28 @@
-#!/usr/bin/env python3
 """A library that cannot be used is a message or an alert, and never a crash. Files in LD_LIBRARY_PATH hide the system's."""
 
 import os
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from unittest import mock
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "compat-tests"))
-from lib.cases import run_cases
+import pytest
 from lib.commands import run
 from lib.strom import Broker, NotReady, binary
 
+pytestmark = pytest.mark.timeout(180)
 HTTP = ["strom.admin.listener=HTTP://127.0.0.1:0"]
-INSTALLED = dict(re.findall(r"(\S+) \(.*\) => (.+)", subprocess.check_output(["/sbin/ldconfig", "-p"], text=True)))
-ROCKSDB = [name for name in INSTALLED if name.startswith("librocksdb.so.")]
+
+
+@cache
+def installed() -> dict[str, str]:
+    return dict(re.findall(r"(\S+) \(.*\) => (.+)", subprocess.check_output(["/sbin/ldconfig", "-p"], text=True)))
 
 
 def compiled(source: str, *libraries: str) -> Callable[[Path], object]:
@@ -31,7 +31,7 @@ def compiled(source: str, *libraries: str) -> Callable[[Path], object]:
 
 
 def cut_short(file: Path) -> None:
-    file.write_bytes(Path(INSTALLED["libmicrohttpd.so.12"]).read_bytes()[:20_000])
+    file.write_bytes(Path(installed()["libmicrohttpd.so.12"]).read_bytes()[:20_000])
 
 
 #: What each fault is called, and what makes a file with it.
@@ -56,7 +56,8 @@ def strom(broker: Broker, *words: str, text: str = "") -> str:
     return " ".join((done.stdout + done.stderr).split())
 
 
-def http_is_refused(reason: str) -> None:
+@pytest.mark.parametrize("reason", FAULTS)
+def test_http_is_refused(reason: str) -> None:
     with in_front() as folder:
         FAULTS[reason](folder / "libmicrohttpd.so.12")
         broker = Broker(HTTP, keep=str(folder))
@@ -69,14 +70,15 @@ def http_is_refused(reason: str) -> None:
     assert all(words in message for words in expected) and "has crashed" not in message, message
 
 
-def rocksdb_that_crashes_at_work_is_an_alert_until_it_is_replaced() -> None:
+def test_rocksdb_that_crashes_at_work_is_an_alert_until_it_is_replaced() -> None:
     """As a build for a newer processor does, it loads well and fails at its first write."""
+    names = [name for name in installed() if name.startswith("librocksdb.so.")]
     with in_front() as folder:
         real = folder / "real.so"
         # The system's library, under a name that nothing else has.
-        real.write_bytes(Path(INSTALLED[ROCKSDB[0]]).read_bytes().replace(b"librocksdb.so.", b"librocksdx.so."))
-        real = real.rename(folder / ROCKSDB[0].replace("rocksdb", "rocksdx"))
-        for name in ROCKSDB:
+        real.write_bytes(Path(installed()[names[0]]).read_bytes().replace(b"librocksdb.so.", b"librocksdx.so."))
+        real = real.rename(folder / names[0].replace("rocksdb", "rocksdx"))
+        for name in names:
             compiled("void rocksdb_put(void) { __builtin_trap(); }", str(real))(folder / name)
         with Broker() as broker:
             strom(broker, "topic", "create", "orders", "--config", "strom.index=key")
@@ -87,27 +89,21 @@ def rocksdb_that_crashes_at_work_is_an_alert_until_it_is_replaced() -> None:
                 time.sleep(0.2)
             assert "ends the process" in status and "librocksdb-dev" in status, status
             assert strom(broker, "consume", "orders") == "tea"
-            for name in ROCKSDB:
+            for name in names:
                 (folder / name).unlink()
             while strom(broker, "get", "orders", "a") != "tea":
                 time.sleep(0.2)
 
 
-def the_private_copy_comes_first_unless_it_is_broken() -> None:
+def test_the_private_copy_comes_first_unless_it_is_broken() -> None:
     with tempfile.TemporaryDirectory() as home:
         program, private = Path(home, "prefix/bin/strom"), Path(home, "prefix/lib/strom/libstrom-microhttpd.so")
         program.parent.mkdir(parents=True)
         private.parent.mkdir(parents=True)
         shutil.copy(binary(), program)
         Path(home, "link").symlink_to(program)
-        for make, is_used in (partial(shutil.copy, INSTALLED["libmicrohttpd.so.12"]), True), (cut_short, False):
+        for make, is_used in (partial(shutil.copy, installed()["libmicrohttpd.so.12"]), True), (cut_short, False):
             make(private)
             with mock.patch.dict(os.environ, STROM=f"{home}/link"), Broker(HTTP) as broker:
                 maps = Path(f"/proc/{broker.pid}/maps").read_text()
             assert (private.name in maps, "libmicrohttpd.so" in maps) == (is_used, not is_used)
-
-
-if __name__ == "__main__":
-    others = [rocksdb_that_crashes_at_work_is_an_alert_until_it_is_replaced, the_private_copy_comes_first_unless_it_is_broken]
-    cases = [(f"HTTP is refused: {reason}", partial(http_is_refused, reason)) for reason in FAULTS]
-    sys.exit(run_cases(cases + [(case.__name__.replace("_", " "), case) for case in others], seconds=180))

@@ -5,13 +5,15 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import pytest
 from lib.strom import ROOT, binary
 from systems.compiler import NATIVE, SOURCES
 
+pytestmark = pytest.mark.occasional
 LIBRARIES = ["re2", "lz4", "zstd", "snappy", "z", "stdc++"]
 
 
-def archives_are_linked_with_all_that_they_need():
+def test_archives_are_linked_with_all_that_they_need():
     with tempfile.TemporaryDirectory() as home:
         subprocess.run([f"{ROOT}/scripts/link-statically", home], check=True)
         archived = {path.stem for path in Path(home).iterdir()}
@@ -22,9 +24,6 @@ def archives_are_linked_with_all_that_they_need():
     assert "libc" in needed and not archived & set(needed), needed
 
 
-def the_program_has_no_regex():
+def test_the_program_has_no_regex():
     """A file that searches in text without importing Encoding can get Regex's functions instead (decision 21)."""
     assert b"RegexParser" not in Path(binary()).read_bytes()
-
-
-CASES = [archives_are_linked_with_all_that_they_need, the_program_has_no_regex]

@@ -7,10 +7,12 @@ import struct
 import tempfile
 from pathlib import Path
 
+import pytest
 from lib.certificates import Certificates
 from lib.strom import Broker
 from systems.compiler import NATIVE
 
+pytestmark = pytest.mark.occasional
 API_VERSIONS = struct.pack(">ihhih", 10, 18, 0, 7, -1)
 
 
@@ -30,7 +32,7 @@ def ask(broker, context):
             assert client.makefile("rb").read(8)[4:] == struct.pack(">i", 7)
 
 
-def handshakes_give_back_only_whole_pages():
+def test_handshakes_give_back_only_whole_pages():
     certificates = Certificates()
     settings = certificates.listener(certificates.broker())
     context = ssl.create_default_context(cafile=certificates.authority)
@@ -44,6 +46,3 @@ def handshakes_give_back_only_whole_pages():
                         ask(broker, context)
                 except OSError as error:
                     raise AssertionError(broker.last_words()) from error
-
-
-CASES = [handshakes_give_back_only_whole_pages]

@@ -3,10 +3,12 @@
 import re
 import tempfile
 
+import pytest
 from systems.compiler import SOURCES
 from systems.declarations import Declarations, difference
 from systems.libraries import LIBRARIES
 
+pytestmark = pytest.mark.occasional
 INCLUDES = [f"-I{folder}" for folder in SOURCES.glob("C*/include")]
 WARNINGS = ["-Wall", "-Werror"]
 
@@ -45,15 +47,12 @@ def differences(target, library):
     return [f"{symbols[name]}: {found}" for name in ours if (found := difference(ours[name], theirs[f"real_{name}"]))]
 
 
-def loaded_libraries_are_declared_as_in_their_headers(target):
+def test_loaded_libraries_are_declared_as_in_their_headers(target):
     found = [line for library in LIBRARIES for line in differences(target, library)]
     assert not found, "\n".join(["", *found])
 
 
-def the_other_shims_compile(target):
+def test_the_other_shims_compile(target):
     loading = {library.shim for library in LIBRARIES}
     files = [file for pattern in ("C*/*.c", "C*/*.cc", "C*/shim.h") for file in SOURCES.glob(pattern)]
     target.clang("-fsyntax-only", *WARNINGS, *INCLUDES, *(file for file in files if file.parent.name not in loading))
-
-
-CASES = [loaded_libraries_are_declared_as_in_their_headers, the_other_shims_compile]

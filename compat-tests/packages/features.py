@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Uses each feature that loads a library, with the program that STROM names. It needs no Python package.
 
 Arguments name the libraries that the system lacks, of openssl, curl and kerberos. Their features must say what to install.
@@ -16,9 +15,7 @@ from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 from lib import commands
-from lib.cases import run_cases
 from lib.certificates import Certificates
 from lib.strom import Broker, NotReady
 
@@ -133,8 +130,9 @@ def kerberos_is_missed() -> None:
 
 
 if __name__ == "__main__":
-    cases = [registry_and_console, look_up, upsert_table]
-    cases.append(openssl_is_missed if "openssl" in sys.argv else tls)
-    cases.append(curl_is_missed if "curl" in sys.argv else https)
-    cases.append(kerberos_is_missed if "kerberos" in sys.argv else kerberos)
-    sys.exit(run_cases([(case.__name__.replace("_", " "), case) for case in cases]))
+    registry_and_console()
+    look_up()
+    upsert_table()
+    (openssl_is_missed if "openssl" in sys.argv else tls)()
+    (curl_is_missed if "curl" in sys.argv else https)()
+    (kerberos_is_missed if "kerberos" in sys.argv else kerberos)()

@@ -1,8 +1,4 @@
-#!/usr/bin/env python3
-"""A crash leaves a backtrace in the log: compat-tests/libraries/crashes [SYMBOLS]
-
-SYMBOLS is the file of symbols for a program that is stripped.
-"""
+"""A crash leaves a backtrace in the log. $SYMBOLS is the file of symbols for a program that is stripped."""
 
 import ctypes
 import json
@@ -12,18 +8,15 @@ import resource
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 from datetime import datetime
 from pathlib import Path
 from unittest import mock
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from lib.cases import run_cases
+import pytest
 from lib.strom import Broker, binary
 
-SYMBOLS = sys.argv[1] if len(sys.argv) > 1 else binary()
 #: Makes the thread that first accepts a connection run out of stack.
 OVERFLOW = """
 int accept4(int socket, void *address, void *size, int flags) {
@@ -31,6 +24,15 @@ int accept4(int socket, void *address, void *size, int flags) {
     return accept4(socket, address, size, flags) + room[0];
 }
 """
+
+
+@pytest.fixture(autouse=True)
+def without_dumps(monkeypatch):
+    monkeypatch.setenv("SWIFT_BACKTRACE", "enable=no")
+    limits = resource.getrlimit(resource.RLIMIT_CORE)
+    resource.setrlimit(resource.RLIMIT_CORE, (0, limits[1]))
+    yield
+    resource.setrlimit(resource.RLIMIT_CORE, limits)
 
 
 def output(*command: str) -> str:
@@ -50,7 +52,7 @@ def report(broker: Broker, number: int) -> str:
     return line
 
 
-def each_fatal_signal_is_reported_and_ends_the_process() -> None:
+def test_each_fatal_signal_is_reported_and_ends_the_process() -> None:
     version = output(binary(), "--version").split()[1]
     for number in signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGTRAP, signal.SIGFPE, signal.SIGABRT:
         with Broker() as broker:
@@ -60,33 +62,23 @@ def each_fatal_signal_is_reported_and_ends_the_process() -> None:
             assert re.fullmatch(rf"\S+Z ERROR crash: the program has crashed {fields}", line), line
 
 
-def a_log_in_json_gets_frames_that_the_symbols_explain() -> None:
+def test_a_log_in_json_gets_frames_that_the_symbols_explain() -> None:
+    symbols = os.environ.get("SYMBOLS") or binary()
     with Broker(["strom.log.format=json"]) as broker:
         signal_main_thread(broker, signal.SIGSEGV)
         crash = json.loads(report(broker, signal.SIGSEGV))
     assert abs(datetime.fromisoformat(crash["time"]).timestamp() - time.time()) < 600, crash
-    assert f"Build ID: {crash['build']}\n" in output("readelf", "--notes", SYMBOLS), crash
+    assert f"Build ID: {crash['build']}\n" in output("readelf", "--notes", symbols), crash
     # addr2line takes many seconds to read the line numbers, so the test looks in the table of functions.
     frames = [int(offset, 16) for offset in re.findall(r"strom\+(\w+)", crash["backtrace"])]
-    functions = re.findall(r"(?m)^(\w+) (\w+) [tT] (.*5ServeV3run.*)", output("nm", "--print-size", "--no-sort", SYMBOLS))
+    functions = re.findall(r"(?m)^(\w+) (\w+) [tT] (.*5ServeV3run.*)", output("nm", "--print-size", "--no-sort", symbols))
     assert any(0 <= frame - int(start, 16) < int(size, 16) for frame in frames for start, size, _ in functions), crash
 
 
-def an_overflow_of_the_stack_is_reported() -> None:
+def test_an_overflow_of_the_stack_is_reported() -> None:
     with tempfile.TemporaryDirectory() as home:
         subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-o", f"{home}/overflow.so", "-"], input=OVERFLOW, text=True, check=True)
         with mock.patch.dict(os.environ, LD_PRELOAD=f"{home}/overflow.so"), Broker() as broker:
             socket.create_connection(("127.0.0.1", broker.port)).close()
             line = report(broker, signal.SIGSEGV)
             assert re.search(r"address=0x\w+ thread=loop-\d+ .* backtrace=(overflow\.so\+0x\w+,){10}", line), line
-
-
-if __name__ == "__main__":
-    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-    os.environ["SWIFT_BACKTRACE"] = "enable=no"
-    cases = [
-        each_fatal_signal_is_reported_and_ends_the_process,
-        a_log_in_json_gets_frames_that_the_symbols_explain,
-        an_overflow_of_the_stack_is_reported,
-    ]
-    sys.exit(run_cases([(case.__name__.replace("_", " "), case) for case in cases]))

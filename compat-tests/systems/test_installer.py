@@ -6,8 +6,10 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import pytest
 from lib.strom import ROOT
 
+pytestmark = pytest.mark.occasional
 REAL = "bash cut dirname env grep make paste sort tail true".split()
 # A machine lacks the headers and libraries until the file `installed` names their packages.
 STAND_INS = {
@@ -67,7 +69,7 @@ def machine(tools, offered="", installed="", user=0):
         yield Machine(home, user)
 
 
-def make_run_installs_the_names_of_each_distribution():
+def test_make_run_installs_the_names_of_each_distribution():
     for tools, names, others in [
         (APT, "libre2-dev libmicrohttpd12 librocksdb7.8", "librocksdb-dev"),
         (APT, DEBIAN_13, "librocksdb9.8 librocksdb-dev"),
@@ -80,7 +82,7 @@ def make_run_installs_the_names_of_each_distribution():
             assert fresh.make_run().stderr == ""
 
 
-def make_run_starts_without_the_optional_libraries():
+def test_make_run_starts_without_the_optional_libraries():
     with machine(APT, "libre2-dev libmicrohttpd12 librocksdb6.11") as old:
         done = old.make_run()
         assert done.stdout == "serve --http auto\n" and "optional" in done.stderr, done
@@ -90,25 +92,19 @@ def make_run_starts_without_the_optional_libraries():
         assert (done.returncode, done.stdout) == (0, "serve\n") and "libmicrohttpd" in done.stderr, done
 
 
-def another_user_than_root_installs_by_sudo():
+def test_another_user_than_root_installs_by_sudo():
     with machine(APT | SUDO, DEBIAN_13, user=1000) as fresh:
         assert fresh.make_run().returncode == 0 and fresh.installed == DEBIAN_13.split()
 
 
-def who_may_not_install_gets_the_command_for_root():
+def test_who_may_not_install_gets_the_command_for_root():
     for tools, command in [(APT, "apt-get install libre2-dev"), (DNF | {"sudo": "exit 1"}, "dnf install re2-devel")]:
         with machine(tools, DEBIAN_13, user=1000) as fresh:
             done = fresh.make_run()
             assert done.returncode and not done.stdout and f"As root, run: {command}\n" in done.stderr, done
 
 
-def a_system_without_apt_and_dnf_gets_a_list():
+def test_a_system_without_apt_and_dnf_gets_a_list():
     with machine({}) as other:
         done = other.run("scripts/install-dependencies")
         assert done.returncode == 1 and done.stderr.splitlines()[-1].split() == ["libre2-dev", "re2-devel", "re2/re2.h"], done
-
-
-CASES = [
-    make_run_installs_the_names_of_each_distribution, make_run_starts_without_the_optional_libraries,
-    another_user_than_root_installs_by_sudo, who_may_not_install_gets_the_command_for_root, a_system_without_apt_and_dnf_gets_a_list,
-]

@@ -1,0 +1,1 @@
+"""Libraries that cannot be used, and what a crash leaves in the log."""

@@ -1,0 +1,1 @@
+"""The Python wheel, the tarball and the Debian package."""
