@@ -1,9 +1,6 @@
-#!/usr/bin/env python3
 """Checks examples/monitoring with promtool, and with a Prometheus that reads a running broker.
 
 Every query of the dashboard and of the rules must be valid, and those about a broker in use must have an answer.
-
-    compat-tests/monitoring/run        $STROM, or the newest build
 """
 
 import contextlib
@@ -13,19 +10,17 @@ import os
 import shutil
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
 
+import pytest
 import yaml
+from lib.strom import Broker, binary
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.dirname(HERE))
-from lib.strom import Broker, binary  # noqa: E402
-
 EXAMPLES = os.path.abspath(f"{HERE}/../../examples/monitoring")
 TOOLS = os.path.abspath(f"{HERE}/../out/prometheus")
 # What Grafana fills in.
@@ -36,13 +31,13 @@ def path(program):
     return shutil.which(program, path=f"{TOOLS}/usr/bin:{os.environ['PATH']}")
 
 
+@pytest.fixture(scope="module", autouse=True)
 def install():
     """Unpacks Debian's package. Installing it would start a server."""
     if path("prometheus") and path("promtool"):
         return
     if not shutil.which("apt-get"):
-        print("skipped: needs the package of Prometheus, with prometheus and promtool in the PATH")
-        sys.exit(0)
+        pytest.skip("needs the package of Prometheus, with prometheus and promtool in the PATH")
     os.makedirs(TOOLS, exist_ok=True)
     subprocess.run(["apt-get", "-qq", "update"], check=False, stderr=subprocess.DEVNULL)
     subprocess.run(["apt-get", "-qq", "download", "prometheus"], cwd=TOOLS, check=True, stderr=subprocess.DEVNULL)
@@ -116,18 +111,19 @@ def use(broker):
         )
 
 
-def main():
-    install()
+def test_promtool_accepts_the_rules():
     promtool("check", "rules", f"{EXAMPLES}/alerts.yaml", f"{EXAMPLES}/kafka-names.yaml")
     promtool("check", "config", f"{EXAMPLES}/prometheus.yaml")
     promtool("test", "rules", f"{HERE}/alerts.yaml")
-    print("ok  promtool")
+
+
+def test_each_query_has_an_answer_and_no_alert_fires():
     with Broker(["strom.admin.listener=HTTP://localhost:0"]) as broker, prometheus(broker.admin) as query:
         use(broker)
         # The dashboard counts open connections.
         reader = subprocess.Popen([binary(), "consume", "orders", "--follow", "-b", broker.bootstrap], stdout=subprocess.DEVNULL)
         missing = set(queries())
-        count, deadline = len(missing), time.monotonic() + 30
+        deadline = time.monotonic() + 30
         while missing and time.monotonic() < deadline:
             use(broker)
             time.sleep(1)
@@ -139,8 +135,3 @@ def main():
         # The disk is this machine's.
         alerts = [alert["metric"] for alert in query('ALERTS{alertname!~".*Disk.*"}')]
         assert not alerts, alerts
-    print(f"ok  {count} queries")
-
-
-if __name__ == "__main__":
-    main()

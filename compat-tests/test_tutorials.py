@@ -1,24 +1,20 @@
-#!/usr/bin/env python3
 """Runs the examples of the README, and types the first three tutorials into one shell, one after the other.
 
-    compat-tests/tutorials [readme] [tutorials]
-
-compat-tests/java/debezium runs the fourth tutorial.
+The test of Debezium in `java` runs the fourth tutorial.
 """
 
 import os
 import re
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 from contextlib import contextmanager
 from pathlib import Path
 
-from lib.cases import run_cases
 from lib.cluster import free_ports
 from lib.pages import Command, Page, Shell
+from lib.programs import passes
 from lib.strom import ROOT, binary
 
 TUTORIALS = ["first-broker", "three-brokers", "topic-as-table"]
@@ -29,7 +25,6 @@ VARYING = [(r"(cluster[= ]+)\S+", r"\1ID"), (r"leader +\d+ in epoch \d+", "leade
 # DuckDB's shell would download its extensions. This answers `duckdb -csv -c SQL` with the library and the installed ones.
 DUCKDB = f"""#!{sys.executable}
 import csv, sys
-sys.path.insert(1, {str(Path(ROOT, "compat-tests"))!r})
 from lib.lake import duck
 assert sys.argv[1:3] == ["-csv", "-c"], sys.argv
 result = duck().execute(sys.argv[3])
@@ -60,14 +55,14 @@ def readme_block(heading, language):
     return block
 
 
-def the_demo_of_the_readme_can_be_pasted():
+def test_the_demo_of_the_readme_can_be_pasted():
     with readers_shell() as shell:
         shell.run(Command("strom serve --http 9644 2> strom.log &", ["strom ready"]))
         printed = shell.run(Command(readme_block("Try it", "sh")))
         assert printed == readme_block("Try it", "text").splitlines(), "\n".join(printed)
 
 
-def the_test_of_the_readme_passes():
+def test_the_test_of_the_readme_passes():
     with tempfile.TemporaryDirectory(prefix="strom-readme-") as folder:
         package = shutil.copytree(Path(ROOT, "packaging/python/src/strom"), Path(folder, "strom"), ignore=shutil.ignore_patterns("bin"))
         (package / "bin").mkdir()
@@ -78,15 +73,12 @@ def the_test_of_the_readme_passes():
         assert done.returncode == 0 and "1 passed" in done.stdout, done.stdout + done.stderr
 
 
-def the_tutorials_follow_one_another():
+def test_the_tutorials_follow_one_another():
     with readers_shell() as shell:
         for name in TUTORIALS:
             Page(Path(ROOT, f"docs/tutorials/{name}.md"), VARYING, repeated="^strom cluster status").run(shell)
         assert shell.run(Command("jobs -r")) == [], "a broker is still running"
 
 
-if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
-    cases = [the_demo_of_the_readme_can_be_pasted, the_test_of_the_readme_passes, the_tutorials_follow_one_another]
-    chosen = [case for case in cases if any(word in case.__name__ for word in sys.argv[1:] or [""])]
-    sys.exit(run_cases([(case.__name__.replace("_", " "), case) for case in chosen]) if chosen else __doc__)
+def test_the_scripts_in_examples_pass():
+    passes("compat-tests/examples", STROM=os.path.abspath(binary()))

@@ -1,53 +1,29 @@
-#!/usr/bin/env python3
-"""How a broker starts with what people give it: empty variables, files from Windows, agents that change the environment, lost data.
+"""How a broker starts with what people give it: empty variables, files from Windows, agents that change the environment, lost data."""
 
-    compat-tests/start/run        $STROM, or the newest build
-"""
-
-import functools
 import os
 import shutil
 import signal
 import subprocess
-import sys
-import tempfile
+from unittest import mock
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from lib.cases import run_cases
+import pytest
 from lib.cluster import until
-from lib.strom import Broker, NotReady, binary  # noqa: E402
-
-CASES = []
+from lib.strom import Broker, NotReady, binary
 
 
-def case(function):
-    CASES.append(function)
-    return function
-
-
-class Variables:
-    """Sets environment variables for a while."""
-
-    def __init__(self, **variables):
-        self.variables = variables
-
-    def __enter__(self):
-        os.environ.update(self.variables)
-
-    def __exit__(self, *_):
-        for name in self.variables:
-            del os.environ[name]
+@pytest.fixture
+def home(tmp_path):
+    return str(tmp_path)
 
 
 def produce(broker, topic="kept"):
     subprocess.run([binary(), "produce", topic, "-b", broker.bootstrap], input=b"x\n", check=True, timeout=30)
 
 
-@case
-def a_cluster_id_that_starts_once_starts_again(home):
+def test_a_cluster_id_that_starts_once_starts_again(home):
     for number, value in enumerate(("", " ", "MkU3OEVBNTcwNTJENDM2Qk\r", "mine ")):
         os.mkdir(f"{home}/{number}")
-        with Variables(CLUSTER_ID=value), Broker(keep=f"{home}/{number}") as broker:
+        with mock.patch.dict(os.environ, CLUSTER_ID=value), Broker(keep=f"{home}/{number}") as broker:
             produce(broker)
             first = broker.cluster
             assert broker.restart().cluster == first and first.strip() == first, (value, first)
@@ -55,18 +31,16 @@ def a_cluster_id_that_starts_once_starts_again(home):
             assert broker.cluster == first
 
 
-@case
-def arguments_survive_a_library_that_changes_the_environment(home):
+def test_arguments_survive_a_library_that_changes_the_environment(home):
     with open(f"{home}/set.c", "w", encoding="ascii") as file:
         file.write('#include <stdlib.h>\n__attribute__((constructor)) static void begin(void) { setenv("ADDED", "yes", 1); }\n')
     compiler = shutil.which("cc") or shutil.which("clang")
     subprocess.run([compiler, "-shared", "-fPIC", "-o", f"{home}/set.so", f"{home}/set.c"], check=True)
-    with Variables(LD_PRELOAD=f"{home}/set.so"), Broker(keep=home) as broker:
+    with mock.patch.dict(os.environ, LD_PRELOAD=f"{home}/set.so"), Broker(keep=home) as broker:
         produce(broker)
 
 
-@case
-def hanging_up_reads_the_log_level_again(home):
+def test_hanging_up_reads_the_log_level_again(home):
     path = f"{home}/server.properties"
 
     def write(level):
@@ -93,8 +67,7 @@ def hanging_up_reads_the_log_level_again(home):
         process.stdout.close()
 
 
-@case
-def a_missing_data_directory_is_noticed(home):
+def test_a_missing_data_directory_is_noticed(home):
     with Broker(keep=home) as broker:
         produce(broker)
         broker.restart()
@@ -110,20 +83,19 @@ def a_missing_data_directory_is_noticed(home):
         cluster = broker.cluster
     os.remove(f"{broker.data}/meta.properties")
     assert "meta.properties is missing" in refusal(home)
-    with Variables(CLUSTER_ID=cluster), Broker(keep=home) as broker:
+    with mock.patch.dict(os.environ, CLUSTER_ID=cluster), Broker(keep=home) as broker:
         assert broker.cluster == cluster
     os.rename(broker.data, f"{home}/elsewhere")
-    with Variables(STROM_REQUIRE_DATA="true"):
+    with mock.patch.dict(os.environ, STROM_REQUIRE_DATA="true"):
         assert f"{broker.data} has no data" in refusal(home)
     assert not os.path.exists(broker.data)
 
 
-@case
-def a_disk_that_is_not_mounted_is_noticed_by_the_marker(home):
+def test_a_disk_that_is_not_mounted_is_noticed_by_the_marker(home):
     marker = f"{home}/elsewhere/directories"
 
     def is_suspected():
-        with Variables(STROM_DATA_MARKER=marker), Broker(keep=home) as broker:
+        with mock.patch.dict(os.environ, STROM_DATA_MARKER=marker), Broker(keep=home) as broker:
             command = [binary(), "cluster", "status", "--check", "--json", "-b", broker.bootstrap]
             status = subprocess.run(command, capture_output=True, text=True, check=True, timeout=30).stdout
             return "replacedDirectory" in status and broker.says("is not the one that this node had before")
@@ -149,17 +121,3 @@ def refusal(home):
     except NotReady as problem:
         return str(problem)
     raise AssertionError("it starts")
-
-
-def in_new_home(function):
-    with tempfile.TemporaryDirectory() as home:
-        function(home)
-
-
-def main():
-    wanted = [function for function in CASES if all(word in function.__name__ for word in sys.argv[1:])]
-    return run_cases([(function.__name__.replace("_", " "), functools.partial(in_new_home, function)) for function in wanted])
-
-
-if __name__ == "__main__":
-    sys.exit(main())
