@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Loads all services of one broker at once, and compares its peak with the sum in docs/reference/sizing.md."""
 
 import collections
@@ -6,11 +5,9 @@ import contextlib
 import functools
 import itertools
 import json
-import os
 import random
 import re
 import subprocess
-import sys
 import tempfile
 import threading
 import urllib.error
@@ -19,11 +16,10 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import pytest
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from lib import commands
 from lib.api import SERVED, Api
-from lib.cases import run_cases
 from lib.strom import ROOT, Broker
 from telemetry.collector import Collector, scrape
 
@@ -127,7 +123,10 @@ def load(broker: Broker) -> dict[str, float]:
     return peaks
 
 
-def stays_below_the_sum() -> None:
+@pytest.mark.long
+@pytest.mark.alone
+@pytest.mark.timeout(1200)
+def test_all_services_together_stay_below_the_sum() -> None:
     page = Path(ROOT, "docs/reference/sizing.md").read_text()
     *parts, planned = map(int, re.findall(r"^\|.*\|.*\| \**(\d+) MiB\** \|$", page, re.M))
     assert sum(parts) == planned, f"the page's rows add up to {sum(parts)} MiB"
@@ -141,7 +140,3 @@ def stays_below_the_sum() -> None:
     print(f"resident at its peak: {peak:.0f} MiB, of {planned} MiB that the page plans")
     assert all(peaks[account] > 0 for account in ACCOUNTS), "a service was not at work"
     assert peak <= planned
-
-
-if __name__ == "__main__":
-    sys.exit(run_cases([("all services together stay below the sum", stays_below_the_sum)], seconds=1200))

@@ -1,0 +1,1 @@
+"""The memory of a broker stays within its limits."""

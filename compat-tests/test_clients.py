@@ -1,0 +1,14 @@
+"""The features of each client. The program `run` compares them with results.json."""
+
+import pytest
+from lib.programs import passes
+
+
+@pytest.mark.parametrize("client", ["kcat", "librdkafka", "confluent-kafka", "kafka-python", "aiokafka"])
+def test_a_client_has_its_features(client):
+    passes("compat-tests/run", "--client", client)
+
+
+def test_an_unknown_client_is_an_error():
+    with pytest.raises(AssertionError, match="there is no client"):
+        passes("compat-tests/run", "--client", "nothing")
