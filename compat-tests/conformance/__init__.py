@@ -1,0 +1,1 @@
+"""Kafka's semantics, checked over the network against any broker: see README.md."""
