@@ -14,9 +14,10 @@ from typing import Any
 
 import boto3
 from botocore.config import Config
-from lib.certificates import Certificates
-from lib.cluster import free_ports
-from lib.strom import ROOT
+
+from .certificates import Certificates
+from .cluster import free_ports
+from .programs import install
 
 KEY, SECRET, BUCKET = "test:tester", "testing", "strom-test"
 
@@ -120,10 +121,8 @@ class SecureMoto(Moto):
 class Ceph(Server):
     """One monitor, one store in memory, and the gateway that speaks S3."""
 
-    PACKAGES = ("radosgw", "ceph-mon", "ceph-osd")
-
     def start(self) -> None:
-        self.install()
+        install("radosgw", "ceph-mon", "ceph-osd")
         monitor, _ = self.addresses = tuple(free_ports(2))
         cluster = str(uuid.uuid4())
         with open(f"{self.home}/ceph.conf", "w", encoding="ascii") as file:
@@ -180,7 +179,3 @@ class Ceph(Server):
         for folder in ("mon", "osd", "rgw"):
             os.makedirs(f"{self.home}/{folder}", exist_ok=True)
         subprocess.run(words, cwd=self.home, check=True, capture_output=True, timeout=120)
-
-    @classmethod
-    def install(cls) -> None:
-        subprocess.run([f"{ROOT}/scripts/install-dependencies", *cls.PACKAGES], check=True)
