@@ -1,9 +1,10 @@
 """The connection to a server, which a test can make slow, cut, refuse, or keep answers from."""
 
 import asyncio
-import threading
+import socket
+from concurrent.futures import Future
 
-from lib.cluster import free_ports
+from lib.proxy import in_background
 
 SLOW_DOWN = b"HTTP/1.1 503 Slow Down\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
 
@@ -13,7 +14,9 @@ class Link:
 
     def __init__(self, port: int):
         self.there = port
-        (self.port,) = free_ports(1)
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.port = self.listener.getsockname()[1]
         #: Bytes per second in each direction; 0 for no limit.
         self.rate = 0
         #: How many bytes of a request come through before a connection breaks; -1 for all.
@@ -27,12 +30,20 @@ class Link:
         #: The first line of each request that came through.
         self.requests: list[bytes] = []
         self.connections = 0
-        self.loop = asyncio.new_event_loop()
-        threading.Thread(target=self.loop.run_forever, daemon=True).start()
-        asyncio.run_coroutine_threadsafe(self._listen(), self.loop).result(10)
+        self.ended: Future[None] = Future()
+
+    def __enter__(self) -> "Link":
+        self.thread = in_background(asyncio.run, self._listen())
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.ended.set_result(None)
+        self.thread.join()
 
     async def _listen(self) -> None:
-        await asyncio.start_server(self._connect, "127.0.0.1", self.port)
+        server = await asyncio.start_server(self._connect, sock=self.listener)
+        await asyncio.wrap_future(self.ended)
+        server.close()
 
     async def _connect(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.connections += 1

@@ -1,23 +1,21 @@
-"""Topics whose old records are in an S3 server."""
+"""Writes, reads and watches the tiered topic t."""
 
 import hashlib
 import json
-import shutil
-import signal
+import re
 from functools import partial
 from typing import Any
 
 from confluent_kafka import Consumer, Producer
-from confluent_kafka.admin import AdminClient
 from lib import commands
-from lib.cluster import Cluster, until
+from lib.cluster import Cluster, Node, until
 from lib.strom import Broker
-from servers import Server
 
 SETTINGS = ["remote.log.manager.task.interval.ms=500", "log.retention.check.interval.ms=500", "log.initial.task.delay.ms=500",
             "log.roll.jitter.ms=0", "log.segment.delete.delay.ms=0", "strom.tier.catalog.interval.ms=500"]
 TOPIC = ["--partitions", "2", "--config", "remote.storage.enable=true", "--config", "segment.bytes=4194304",
          "--config", "local.retention.bytes=8388608"]
+COLD_TOPIC = ["--partitions", "2", "--config", "remote.storage.enable=true", "--config", "local.retention.ms=1"]
 strom = partial(commands.strom, seconds=None)
 
 
@@ -61,36 +59,21 @@ def read(broker: Broker | Cluster, count: int) -> dict[int, str]:
     return {number: each.hexdigest() for number, each in hashes.items()}
 
 
-def records(server: Server, count: int = 8000) -> None:
-    """Records leave the disk, and clients read them from the server, also after a restart."""
-    with Broker([*server.settings(), *SETTINGS]) as broker:
-        strom(broker, "topic", "create", "t", *TOPIC)
-        written = write(broker, count)
-        until(lambda: all(row["localStartOffset"] > count // 4 for row in status(broker)), "records leave the disk", 60)
-        until(lambda: all(row["waitingRecords"] < 1000 for row in status(broker)), "the closed segments are uploaded", 60)
-        assert all(row["startOffset"] == 0 for row in status(broker)), status(broker)
-        assert read(broker, count) == written
-        broker.restart()
-        assert read(broker, count) == written
-        # A start without the object store deletes nothing there.
-        with_store, broker.settings = broker.settings, SETTINGS
-        broker.restart()
-        broker.settings = with_store
-        broker.restart()
-        assert read(broker, count) == written
+def upload(node: Node, count: int) -> None:
+    """Writes records, and waits until they are only in the store."""
+    write(node, count)
+    until(lambda: all(row["localStartOffset"] == row["endOffset"] for row in status(node)), "uploads", 60, pause=0.2)
 
 
-def copies(server: Server, count: int = 4000) -> None:
-    """Leaders are killed, and one loses its disk; clients read everything from those that follow them."""
-    with Cluster.configured(3, [*server.settings(), *SETTINGS]) as cluster:
-        strom(cluster, "topic", "create", "t", *TOPIC, "--replicas", "3")
-        written = write(cluster, count)
-        until(lambda: all(row["localStartOffset"] > 0 for row in status(cluster)), "records leave the disk", 60)
-        metadata = AdminClient({"bootstrap.servers": cluster.bootstrap})
-        for loses_disk in (False, True, False):
-            leader = cluster.node(metadata.list_topics("t", timeout=20).topics["t"].partitions[0].leader)
-            leader.end(signal.SIGKILL)
-            if loses_disk:
-                shutil.rmtree(leader.data)
-            assert read(cluster, count) == written
-            leader.start()
+def advice(node: Node) -> str:
+    """The setting that `strom cluster status` names because of another history; empty if there is none."""
+    done = commands.run(node, "cluster", "status", "--json")
+    found = re.search(r"strom\.tier\.inherited\.clusters=[^;]+", done.stdout)
+    return found.group() if found else ""
+
+
+def offline(settings, *words):
+    """Runs a command that needs no broker. Returns its exit code, and its JSON or its error."""
+    overrides = [word for setting in settings for word in ("--override", setting)]
+    done = commands.run(*words, "--json", *overrides, seconds=120)
+    return done.returncode, json.loads(done.stdout) if done.stdout else done.stderr

@@ -1,12 +1,17 @@
 """Credentials, encryption and odd answers of Amazon's and Google's clouds, with a mock of each on loopback."""
 
+import base64
+import hashlib
 import os
+from typing import Any
 
-from cloud import ENCRYPTION, Cloud
+from .cloud import ENCRYPTION, Cloud, error
 
 S3, GS = "s3://bucket/strom", "gs://bucket/strom"
 # An object of so many MiB is uploaded in parts.
 LARGE = 9
+NEEDS_MD5 = ("<Error><Code>InvalidRequest</Code><Message>Content-MD5 OR x-amz-checksum- HTTP header is required for "
+             "Put Object requests with Object Lock parameters</Message></Error>")
 
 
 def works(cloud, *words, **variables):
@@ -19,7 +24,7 @@ def fails(cloud, cause, *words, **variables):
     assert code != 0 and cause in text, text
 
 
-def container(_):
+def test_container():
     """The agent replaces its token and withdraws the keys while the command runs."""
     def withdraw(request):
         if request.command == "GET" and len(cloud.issued) == 1:
@@ -42,7 +47,7 @@ def container(_):
               AWS_CONFIG_FILE=cloud.file("config", "[default]\nsso_session = work\n"))
 
 
-def credential_process(_):
+def test_credential_process():
     with Cloud() as cloud:
         keys = cloud.file("the keys", cloud.new_keys())
         config = cloud.file("config", f"""[default]\ncredential_process = cat "{keys}"
@@ -54,12 +59,12 @@ def credential_process(_):
         fails(cloud, "broken has ended with the exit code 7", S3, AWS_CONFIG_FILE=config, AWS_PROFILE="broken")
 
 
-def signed_host(_):
+def test_signed_host():
     with Cloud() as cloud:
         works(cloud, S3, *cloud.settings(), f"strom.tier.endpoint=http://127.0.0.1:0{cloud.server.server_port}")
 
 
-def kms(_):
+def test_kms():
     with Cloud() as cloud:
         for setting, algorithm, key in [("kms.key=alias/a", "aws:kms", "alias/a"), ("encryption=sse-s3", "AES256", None),
                                         ("encryption=dsse-kms", "aws:kms:dsse", None)]:
@@ -72,7 +77,7 @@ def kms(_):
         assert not cloud.objects
 
 
-def google_service_account(_):
+def test_google_service_account():
     with Cloud() as cloud:
         account = cloud.service_account()
         path = cloud.file("account.json", account)
@@ -89,7 +94,7 @@ def google_service_account(_):
         works(cloud, GS, *cloud.settings())
 
 
-def google_workload_identity(_):
+def test_google_workload_identity():
     """The first token is withdrawn while the command runs."""
     def withdraw(request):
         if request.command == "GET" and len(cloud.issued) == 1:
@@ -108,7 +113,7 @@ def google_workload_identity(_):
         assert cloud.issued[3:] == ["/exchange", "/other", "/exchange", "/impersonate"], cloud.issued
 
 
-def false_successes(_):
+def test_false_successes():
     """The end of an upload in parts fails behind the status 200, and the first page of each list is empty."""
     answers = ['<?xml version="1.0" encoding="UTF-8"?>\n  ', "<Error><Code>InternalError</Code></Error>"]
 
@@ -128,12 +133,49 @@ def false_successes(_):
         assert not answers
 
 
-def no_libcurl(_):
+def test_no_libcurl():
     with Cloud() as cloud:
         libraries = os.path.dirname(cloud.file("libcurl.so.4", ""))
         cloud.file("libcurl-gnutls.so.4", "")
         fails(cloud, "libcurl4", S3, *cloud.settings(), LD_LIBRARY_PATH=libraries)
 
 
-CLOUDS = (container, credential_process, signed_host, kms, google_service_account, google_workload_identity,
-          false_successes, no_libcurl)
+def test_object_lock() -> None:
+    """A bucket with a default retention takes objects and parts only with their MD5."""
+    def interfere(request: Any) -> tuple[int, str] | None:
+        digest = base64.b64encode(hashlib.md5(request.body, usedforsecurity=False).digest()).decode()
+        return (400, NEEDS_MD5) if request.command == "PUT" and request.headers["Content-MD5"] != digest else None
+
+    with Cloud(interfere) as cloud:
+        works(cloud, S3, *cloud.settings(), size=LARGE)
+
+
+def test_external_id() -> None:
+    """The role of another account, in a file with indented keys and a quoted name."""
+    class OtherAccount(Cloud):
+        def role(self, request: Any) -> Any:
+            wanted = {"ExternalId": "agreed", "DurationSeconds": "7200"}
+            return super().role(request) if wanted.items() <= request.form.items() else error(403, "AccessDenied")
+
+    with OtherAccount() as cloud:
+        keys = cloud.new_keys()
+        config = f"""[default]
+            role_arn = arn:role
+            source_profile = my user
+            external_id = agreed
+            duration_seconds = 7200\n[profile "my user"]
+            aws_access_key_id = {keys["AccessKeyId"]}
+            aws_secret_access_key = {keys["SecretAccessKey"]}"""
+        works(cloud, S3, AWS_CONFIG_FILE=cloud.file("config", config))
+
+
+def test_expiry_at_head() -> None:
+    """The keys end before a HEAD, whose reply cannot say so."""
+    def withdraw(request: Any) -> None:
+        if request.command == "HEAD" and len(cloud.issued) == 1:
+            cloud.secrets.clear()
+
+    with Cloud(withdraw) as cloud:
+        works(cloud, S3, AWS_CONTAINER_CREDENTIALS_FULL_URI=f"{cloud.url}/v1/credentials",
+              AWS_CONTAINER_AUTHORIZATION_TOKEN=cloud.workload_token)
+        assert len(cloud.issued) == 2, cloud.issued

@@ -3,13 +3,13 @@
 import os
 import time
 
-from backups import advice
+import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
 from lib.cluster import Cluster, until
+from lib.stores import BUCKET, Server
 from lib.strom import upgrades_first_release
-from records import SETTINGS, status, strom
-from restored import offline
-from servers import BUCKET, Server
+
+from .records import SETTINGS, advice, offline, status, strom
 
 
 def write_segments(cluster: Cluster, start: int, count: int) -> None:
@@ -19,16 +19,17 @@ def write_segments(cluster: Cluster, start: int, count: int) -> None:
     for number in range(start, start + count):
         producer.produce("t", str(number), timestamp=begun + 2000 * number)
     assert producer.flush(120) == 0
-    until(lambda: status(cluster)[0]["localStartOffset"] == start + count, "uploads", 180)
+    until(lambda: status(cluster)[0]["localStartOffset"] == start + count, "uploads", 180, pause=0.2)
 
 
-def upgraded(server: Server) -> None:
+@pytest.mark.upgrade
+def test_upgraded(store: Server) -> None:
     """Manifests of version 0.1.0 get no pages before `strom cluster upgrade`, and the old objects stay readable after it."""
     before = os.environ["STROM_BEFORE"]
-    settings = [*server.settings(), *SETTINGS, f"strom.tier=s3://{BUCKET}/upgraded"]
+    settings = [*store.settings(), *SETTINGS, f"strom.tier=s3://{BUCKET}/upgraded"]
 
     def has_pages() -> bool:
-        pages = server.client().get_paginator("list_objects_v2").paginate(Bucket=BUCKET, Prefix="upgraded/")
+        pages = store.client().get_paginator("list_objects_v2").paginate(Bucket=BUCKET, Prefix="upgraded/")
         return any("/page-" in each["Key"] for page in pages for each in page["Contents"])
 
     with Cluster.joined(3, settings, before) as cluster:

@@ -7,8 +7,8 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, To
 from confluent_kafka.admin import AdminClient
 from lib.clients import stable_ends
 from lib.cluster import until
-from lib.strom import Broker
-from records import SETTINGS, status, strom
+
+from .records import SETTINGS, status, strom
 
 CONFIGS = ["remote.storage.enable=true", "cleanup.policy=compact", "segment.bytes=1048576", "min.cleanable.dirty.ratio=0.01"]
 
@@ -41,17 +41,17 @@ def read(broker):
     return found
 
 
-def compacted(server):
+def test_compacted_topic(server, broker_with):
     """TI9: a reader ends with the last committed value of each key, and gets few others."""
     table, chance = {}, random.Random(1)
-    with Broker([*server.settings(), *SETTINGS]) as broker:
-        strom(broker, "topic", "create", "t", *(word for config in CONFIGS for word in ("--config", config)))
-        for codec in ("none", "zstd", "lz4"):
-            change(broker, table, chance, codec)
-            broker.restart(signal.SIGKILL)
-        admin = AdminClient({"bootstrap.servers": broker.bootstrap, "log_level": 0})
-        until(lambda: stable_ends(admin, [("t", 0)]), "the marker of the commit before the kill", 60)
-        until(lambda: all(row["endOffset"] - row["localStartOffset"] < 400 for row in status(broker)), "compaction", 60)
-        found = read(broker)
-        assert dict(found) == table
-        assert len(found) < len(table) + 400, len(found)
+    broker = broker_with([*server.settings(), *SETTINGS])
+    strom(broker, "topic", "create", "t", *(word for config in CONFIGS for word in ("--config", config)))
+    for codec in ("none", "zstd", "lz4"):
+        change(broker, table, chance, codec)
+        broker.restart(signal.SIGKILL)
+    admin = AdminClient({"bootstrap.servers": broker.bootstrap, "log_level": 0})
+    until(lambda: stable_ends(admin, [("t", 0)]), "the marker of the commit before the kill", 60)
+    until(lambda: all(row["endOffset"] - row["localStartOffset"] < 400 for row in status(broker)), "compaction", 60)
+    found = read(broker)
+    assert dict(found) == table
+    assert len(found) < len(table) + 400, len(found)

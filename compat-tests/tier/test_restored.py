@@ -5,18 +5,11 @@ import signal
 import subprocess
 
 from lib.cluster import Cluster, Node, until
-from lib.strom import binary
-from records import SETTINGS, TOPIC, status, strom, write
-from servers import BUCKET
+from lib.stores import BUCKET
+
+from .records import SETTINGS, TOPIC, offline, status, strom, write
 
 COUNT = 3000
-
-
-def offline(settings, *words):
-    """Runs a command that needs no broker. Returns its exit code, and its JSON or its error."""
-    overrides = [word for setting in settings for word in ("--override", setting)]
-    done = subprocess.run([binary(), *words, "--json", *overrides], capture_output=True, text=True, timeout=120)
-    return done.returncode, json.loads(done.stdout) if done.stdout else done.stderr
 
 
 def values(broker, count):
@@ -30,17 +23,17 @@ def lose(settings):
         strom(cluster, "topic", "create", "t", *TOPIC, "--replicas", "3", "--config", "retention.ms=987654321")
         write(cluster, COUNT)
         strom(cluster, "group", "reset", "readers", "--topic", "t", "--to-offset", "77", "--execute")
-        until(lambda: all(row["waitingRecords"] < 420 for row in status(cluster)), "uploads", 60)
+        until(lambda: all(row["waitingRecords"] < 420 for row in status(cluster)), "uploads", 60, pause=0.2)
 
         def is_current():
             _, told = offline(settings, "cluster", "restore", "--dry-run")
             return told["groups"] and all(each["notUploaded"]["endOffset"] == COUNT // 2 for each in told["partitions"])
 
-        until(is_current, "the catalog")
+        until(is_current, "the catalog", pause=0.2)
         return values(cluster, COUNT // 2)
 
 
-def restored(server):
+def test_restored_cluster(server):
     """TI6: topics, settings, records and group offsets come back, and the new cluster grows."""
     settings = [*server.settings(), *SETTINGS, f"strom.tier=s3://{BUCKET}/lost"]
     assert "no catalog" in offline(settings, "cluster", "restore", "--dry-run")[1]
