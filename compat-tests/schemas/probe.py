@@ -2,19 +2,17 @@
 
 import base64
 import json
-import os
 import subprocess
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from lib.programs import tool
 
 
 class Probe:
-    """A running probe: that of the tests' build, unless $SCHEMA_PROBE names another."""
+    """A running probe."""
 
     def __init__(self, kind):
-        program = os.environ.get("SCHEMA_PROBE", f"{ROOT}/.build-test/debug/SchemaProbe")
         self.kind = kind
-        self.process = subprocess.Popen([program], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.process = subprocess.Popen([tool("SchemaProbe")], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
     def __enter__(self):
         return self

@@ -1,1 +1,1 @@
-"""The cases of compat-tests/schemas/commands."""
+"""`strom schema`, `strom consume --decode` and `strom produce --schema` against a broker and a registry for tests."""

@@ -2,7 +2,6 @@
 
 import json
 
-from cli.cases.command import case
 from confluent_kafka.schema_registry import (
     Schema,
     SchemaReference,
@@ -15,7 +14,8 @@ from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSe
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pool, message_factory
-from registry import descriptors
+
+from ..registry import descriptors
 
 LARGEST = 2**63 - 1
 PARTS = MessageField.KEY, MessageField.VALUE
@@ -60,8 +60,7 @@ def both_ways(user, topic, serializer, deserializer, value, *options):
     return json.loads(text), copies == records
 
 
-@case
-def avro_goes_both_ways(user):
+def test_avro_goes_both_ways(user):
     client = SchemaRegistryClient({"url": user.registry.url})
     user.sees("schema", "add", "money", "-", input=json.dumps(AVRO_MONEY))
     schema = Schema(json.dumps(AVRO_ORDER), "AVRO", [SchemaReference("shop.Money", "money", 1)])
@@ -71,16 +70,14 @@ def avro_goes_both_ways(user):
     assert is_exact and printed == value | {"photo": "AP8="}, printed
 
 
-@case
-def plain_avro_bytes_have_no_length(user):
+def test_plain_avro_bytes_have_no_length(user):
     client = SchemaRegistryClient({"url": user.registry.url})
     printed, is_exact = both_ways(
         user, "bytes", lambda conf: AvroSerializer(client, '"bytes"', conf=conf), AvroDeserializer(client), b"abc" * 50)
     assert is_exact and printed == "YWJj" * 50, printed
 
 
-@case
-def json_schema_goes_both_ways(user):
+def test_json_schema_goes_both_ways(user):
     client = SchemaRegistryClient({"url": user.registry.url})
     user.sees("schema", "add", "money", "-", input=json.dumps(JSON_MONEY))
     schema = Schema(json.dumps(JSON_ORDER), "JSON", [SchemaReference("money.json", "money", 1)])
@@ -91,8 +88,7 @@ def json_schema_goes_both_ways(user):
     user.is_told("field price.cents: ", "produce", "json", "--schema", input='{"price": {"cents": 0.5}}')
 
 
-@case
-def protobuf_goes_both_ways(user):
+def test_protobuf_goes_both_ways(user):
     client, pool = SchemaRegistryClient({"url": user.registry.url}), descriptor_pool.DescriptorPool()
     for file in descriptors(PROTO_FILES, "order.proto"):
         pool.Add(file)

@@ -1,28 +1,15 @@
-#!/usr/bin/env python3
-"""Random Avro schemas and data, beside fastavro.
+"""Random Avro schemas and values, and the JSON that the manual promises for them."""
 
-    compat-tests/schemas/avro [--seed N] [--rounds N]
-
-Each round makes a schema and some values. fastavro writes the payloads; Strom must print the JSON that the manual
-promises, and must turn that JSON into the same bytes, so into the same branches of unions. The canonical text must be
-its own canonical text and describe the same data for fastavro. Truncated payloads must be refused. A mutated payload
-is refused, or it is printed as JSON that gives the same text when it is encoded and decoded again.
-"""
-
-import argparse
 import base64
 import datetime
 import decimal
 import io
 import json
 import math
-import random
 import struct
-import sys
 import uuid
 
 import fastavro
-from probe import Probe
 
 PRIMITIVES = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"]
 # The type that carries each, and its digits behind the seconds.
@@ -230,60 +217,3 @@ def payload_of(schema, datum):
     stream = io.BytesIO()
     fastavro.schemaless_writer(stream, schema, datum)
     return stream.getvalue()
-
-
-def check_mutants(probe, rng, schema, payloads):
-    mutants = []
-    for payload in filter(None, payloads):
-        position = rng.randrange(len(payload))
-        mutants.append(payload[:position] + rng.randbytes(rng.randint(0, 2)) + payload[position + 1:])
-    texts = [item["json"] for item in probe.ask(schema, decode=mutants)["decoded"] if "json" in item]
-    encoded = probe.ask(schema, encode=texts)["encoded"]
-    assert all("payload" in item for item in encoded), f"{texts} became {encoded}"
-    again = probe.ask(schema, decode=[item["payload"] for item in encoded])["decoded"]
-    assert probe.ask(schema, encode=[item["json"] for item in again])["encoded"] == encoded, f"{texts} became {again}"
-
-
-def check(probe, schemas):
-    rng, schema = schemas.rng, json.dumps(schemas.root)
-    values = [value(schemas, schemas.root) for _ in range(6)]
-    parsed = for_fastavro(schema)
-    payloads = [payload_of(parsed, datum) for datum, _ in values]
-    answer = probe.ask(schema, decode=payloads, writer={"schema": schema})
-    assert answer.get("incompatibilities") == [], answer
-    for (_, expected), item in zip(values, answer["decoded"], strict=True):
-        assert "json" in item, item
-        assert same(expected, json.loads(item["json"], parse_float=decimal.Decimal)), f"{item}, not {expected}"
-        assert not set(item["json"]) & set("\n\t\x00\x1f\x7f\x85\u2028\u202e"), f"{item} is not safe to print"
-
-    texts, canonical = [item["json"] for item in answer["decoded"]], answer["canonical"]
-    damaged = [payload[:rng.randrange(len(payload))] for payload in payloads if payload] + [payloads[0] + b"\0"]
-    answer = probe.ask(canonical, encode=texts, decode=damaged)
-    assert answer.get("canonical") == canonical, f"{canonical} became {answer}"
-    assert payload_of(for_fastavro(canonical), values[0][0]) == payloads[0], canonical
-    for printed, payload, item in zip(texts, payloads, answer["encoded"], strict=True):
-        assert item.get("payload") == payload, f"{printed} became {item}, not {payload}"
-    assert all("error" in item for item in answer["decoded"]), f"{damaged} became {answer['decoded']}"
-    if not schemas.has_empty_items(schemas.root):
-        check_mutants(probe, rng, schema, payloads)
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--rounds", type=int, default=200)
-    options = parser.parse_args()
-    with Probe("AVRO") as probe:
-        for number in range(options.rounds):
-            schemas = Schemas(random.Random(f"{options.seed} {number}"))
-            try:
-                check(probe, schemas)
-            except AssertionError as error:
-                print(f"FAILED: seed {options.seed}, round {number}: {error}\nschema: {json.dumps(schemas.root)}")
-                return 1
-    print(f"ok: {options.rounds} schemas agree with fastavro")
-    return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

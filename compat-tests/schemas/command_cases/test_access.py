@@ -3,11 +3,11 @@
 import base64
 import socket
 
-from cli.cases.command import case
 from lib.certificates import Certificates
 from lib.provider import CLIENT, Provider
 from lib.strom import hold_port
-from registry import Refusal, Registry
+
+from ..registry import Refusal, Registry
 
 PASSWORD = "s3cr:t/@,+ä"
 
@@ -24,8 +24,7 @@ def demand(registry, accepts):
     registry.guard = guard
 
 
-@case
-def the_option_comes_before_the_file_and_the_file_before_the_variable(user):
+def test_the_option_comes_before_the_file_and_the_file_before_the_variable(user):
     with Registry(prefix="/apis/ccompat/v7") as other:
         other.add("other", '"int"')
         file = settings(user, f"schema.registry.url={other.url}/")
@@ -34,8 +33,7 @@ def the_option_comes_before_the_file_and_the_file_before_the_variable(user):
         user.is_told("ends with /apis/ccompat/v7", "schema", "list", registry=other.url.removesuffix(other.prefix))
 
 
-@case
-def the_next_server_is_asked_if_one_is_down_silent_or_failing(user):
+def test_the_next_server_is_asked_if_one_is_down_silent_or_failing(user):
     def fail(*_):
         raise Refusal(50003, "no leader")
 
@@ -50,8 +48,7 @@ def the_next_server_is_asked_if_one_is_down_silent_or_failing(user):
                      registry=f"{mute},{down}")
 
 
-@case
-def a_password_is_sent_and_never_shown(user):
+def test_a_password_is_sent_and_never_shown(user):
     expected = "Basic " + base64.b64encode(f"alice:{PASSWORD}".encode()).decode()
     demand(user.registry, lambda login, _: login == expected)
     host = user.registry.url.removeprefix("http://")
@@ -71,8 +68,7 @@ def a_password_is_sent_and_never_shown(user):
     assert "s3cr" not in user.is_told("client.properties: line 2: basic.auth.user.info", "schema", "list", *file)
 
 
-@case
-def a_token_is_given_or_fetched(user):
+def test_a_token_is_given_or_fetched(user):
     demand(user.registry, lambda login, headers: login == "Bearer abc" and headers["target-sr-cluster"] == "lsrc-1")
     user.sees("schema", "list", *settings(user, "bearer.auth.token=abc", "bearer.auth.logical.cluster=lsrc-1"))
     demand(user.registry, lambda login, _: login.startswith("Bearer ey"))
@@ -90,8 +86,7 @@ def a_token_is_given_or_fetched(user):
         assert "s3cr" not in user.is_told("no token for the registry", "schema", "list", *wrong)
 
 
-@case
-def certificates_are_named_as_java_or_librdkafka_does(user):
+def test_certificates_are_named_as_java_or_librdkafka_does(user):
     certificates = Certificates(user.home)
     server, own, authority = certificates.broker("127.0.0.1"), certificates.client("alice"), certificates.authority
     with Registry(certificate=server, clients=authority) as registry:

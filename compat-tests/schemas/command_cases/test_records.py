@@ -2,9 +2,7 @@
 
 import json
 
-from cli.cases.command import case
-from registry import Refusal
-
+from ..registry import Refusal
 from .user import ORDER, User
 
 
@@ -12,8 +10,7 @@ def framed(number, payload):
     return b"\0" + number.to_bytes(4, "big") + payload
 
 
-@case
-def every_output_format_decodes(user):
+def test_every_output_format_decodes(user):
     user.registry.add("formats-value", ORDER)
     user.registry.add("formats-key", '"string"')
     user.writes("formats", (framed(2, b"\2a"), framed(1, b"\2"), []), (b"b", b"text", []), (b"c", None, []))
@@ -27,8 +24,7 @@ def every_output_format_decodes(user):
     assert [first, *rest] == [plain[0] | decoded, *plain[1:]]
 
 
-@case
-def a_record_that_cannot_be_decoded_is_named_and_printed(user):
+def test_a_record_that_cannot_be_decoded_is_named_and_printed(user):
     user.registry.add("a", ORDER)
     user.registry.add("b", "{", references=[])
     user.registry.add("c", '"Gone"', references=[{"name": "Gone", "subject": "gone", "version": 1}])
@@ -46,8 +42,7 @@ def a_record_that_cannot_be_decoded_is_named_and_printed(user):
     assert user.finds("flawed-copy") == user.finds("flawed")
 
 
-@case
-def a_group_stays_at_the_record_for_which_the_registry_failed(user):
+def test_a_group_stays_at_the_record_for_which_the_registry_failed(user):
     def fail(path, _):
         if path.endswith("/2"):
             raise Refusal(503, "Service Unavailable")
@@ -64,8 +59,7 @@ def a_group_stays_at_the_record_for_which_the_registry_failed(user):
     assert user.run("consume", "outage", "--decode", registry=user.registry.url + "/wrong", code=1)[0] == ""
 
 
-@case
-def references_are_fetched_once_also_in_a_cycle(user):
+def test_references_are_fetched_once_also_in_a_cycle(user):
     def add(subject, **properties):
         schema = {"type": "object", "properties": {name: {"$ref": other} for name, other in properties.items()}}
         references = [{"name": other, "subject": other, "version": 1} for other in properties.values()]
@@ -78,8 +72,7 @@ def references_are_fetched_once_also_in_a_cycle(user):
     assert len(user.registry.requests) == 5, user.registry.requests
 
 
-@case
-def the_options_choose_the_schema(user):
+def test_the_options_choose_the_schema(user):
     for subject, schema in (("chosen-value", '"int"'), ("chosen-value", '"long"'), ("other", ORDER)):
         user.registry.add(subject, schema)
     user.sees("produce", "chosen", "--schema", "-K", "\t", input="a\t1\n")
@@ -95,8 +88,7 @@ def the_options_choose_the_schema(user):
     assert "unwritten" not in user.sees("topic", "list")
 
 
-@case
-def a_line_that_does_not_fit_stops_the_command_after_those_before_it(user):
+def test_a_line_that_does_not_fit_stops_the_command_after_those_before_it(user):
     user.registry.add("stopped-value", ORDER)
     errors = user.is_told("line 3: the value does not fit the schema with id 1: field id: ", "produce", "stopped",
                           "--schema", input='\ufeff{"id":1}\r\n\r\n{"id":"x"}\r\n{"id":4}\r\n'.encode("utf-16-le"))
@@ -106,8 +98,7 @@ def a_line_that_does_not_fit_stops_the_command_after_those_before_it(user):
     assert user.sees("consume", "stopped", "--decode") == '{"id":1}\n'
 
 
-@case
-def edited_records_keep_their_schemas_unless_options_name_others(user):
+def test_edited_records_keep_their_schemas_unless_options_name_others(user):
     user.registry.add("nullable", '["null", "long"]')
     user.registry.add("edited-value", '"int"')
     stale = {"headers": [{"name": "__value_schema_id", "value": "stale"}]}
@@ -124,8 +115,7 @@ def edited_records_keep_their_schemas_unless_options_name_others(user):
     assert "--schema encodes it" in user.run("produce", "forgotten", "--json", input=printed)[1]
 
 
-@case
-def long_keys_cost_few_requests_and_keep_their_bytes(user: User) -> None:
+def test_long_keys_cost_few_requests_and_keep_their_bytes(user: User) -> None:
     user.registry.add("other", '"long"')
     numbers = [n << 24 | 0x828304 for n in range(1, 501)]
     user.sees("produce", "longs", "--key-format", "long", "-K", ":", input="".join(f"{n}:v\n" for n in numbers))
@@ -137,8 +127,7 @@ def long_keys_cost_few_requests_and_keep_their_bytes(user: User) -> None:
     user.is_told("line 1: the key 'x' is not a whole number", "produce", "longs", "--key-format", "int", "--key", "x", input="v\n")
 
 
-@case
-def a_condition_on_a_field_asks_for_decoding(user: User) -> None:
+def test_a_condition_on_a_field_asks_for_decoding(user: User) -> None:
     user.writes("undecoded", (None, framed(user.registry.add("undecoded-value", ORDER), b"\2"), []))
     output, errors = user.run("consume", "undecoded", "--where", "id = 1", code=0)
     assert not output and "add --decode" in errors

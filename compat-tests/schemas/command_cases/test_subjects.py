@@ -2,9 +2,7 @@
 
 import json
 
-from cli.cases.command import case
-from registry import Refusal
-
+from ..registry import Refusal
 from .user import ORDER
 
 MONEY = json.dumps({"type": "record", "name": "Money", "fields": [{"name": "cents", "type": "long"}]})
@@ -17,8 +15,7 @@ FILES = {
 }
 
 
-@case
-def a_registry_without_contexts_is_exported(user):
+def test_a_registry_without_contexts_is_exported(user):
     user.registry.add("orders", ORDER)
     user.registry.add("orders", MONEY)
     user.registry.deleted.add(("orders", 1))
@@ -37,8 +34,7 @@ def a_registry_without_contexts_is_exported(user):
         user.is_told(complaint, "schema", "import", "-", input=json.dumps(entries))
 
 
-@case
-def schemas_are_added_listed_and_shown(user):
+def test_schemas_are_added_listed_and_shown(user):
     assert user.sees("schema", "list") == ""
     assert user.sees("schema", "add", "orders", user.saves("a.avsc", ORDER)) == "orders: version 1, id 1\n"
     added = user.reads("schema", "add", "orders", "-", "--normalize", "--json", input=MONEY)
@@ -56,8 +52,7 @@ def schemas_are_added_listed_and_shown(user):
     user.is_told("40403: Schema not found", "schema", "get", "--id", "9")
 
 
-@case
-def a_subject_can_have_any_name(user):
+def test_a_subject_can_have_any_name(user):
     names = sorted(["a/b.proto", "100%", "a%2Fb", "two words", "a?b#c&d+e", "käse", ":.test:orders"])
     for name in names:
         user.sees("schema", "add", name, "-", input=ORDER)
@@ -66,8 +61,7 @@ def a_subject_can_have_any_name(user):
     assert user.reads("schema", "delete", *names, "--json") == [names]
 
 
-@case
-def references_are_resolved_in_the_context_of_their_schema(user):
+def test_references_are_resolved_in_the_context_of_their_schema(user):
     user.registry.add("money", '"string"')
     user.registry.add(":.test:money", MONEY)
     user.is_told("Money", "schema", "add", ":.test:orders", "-", input=PRICED)
@@ -79,8 +73,7 @@ def references_are_resolved_in_the_context_of_their_schema(user):
     user.is_told("version 7 of subject money", "schema", "add", "x", "-", "--reference", "Money=money:7", input=PRICED)
 
 
-@case
-def a_file_is_the_same_schema_however_it_was_saved(user):
+def test_a_file_is_the_same_schema_however_it_was_saved(user):
     for kind, text in FILES.items():
         windows = "\ufeff" + text.replace("\n", "\r\n") + "\r\n"
         variants = [windows.encode(), windows.encode("utf-16-le"), windows.encode("utf-16-be"), text.replace("\n", "\r")]
@@ -91,8 +84,7 @@ def a_file_is_the_same_schema_however_it_was_saved(user):
         assert (stored["schema"], stored.get("schemaType", "AVRO")) == (text, kind)
 
 
-@case
-def a_file_that_is_no_schema_is_named_and_not_sent(user):
+def test_a_file_that_is_no_schema_is_named_and_not_sent(user):
     for name, content, words in (
         ("a.avsc", '{\r\n  "type": "record",\r\n  oops\r\n}', "a.avsc: line 3, column 3: "),
         ("a.proto", 'syntax = "proto3";\nmessage A {\n  int32 a = ;\n}', "a.proto: line 3, column 13: "),
@@ -110,8 +102,7 @@ def a_file_that_is_no_schema_is_named_and_not_sent(user):
     user.sees("schema", "add", "b", "-", "--type", "json", input='{"type": "string"}')
 
 
-@case
-def a_check_prints_the_reasons_of_the_registry(user):
+def test_a_check_prints_the_reasons_of_the_registry(user):
     output, errors = user.run("schema", "check", "orders", "-", input=BREAKING)
     assert output == "compatible\n" and "orders has no versions" in errors
     user.registry.add("orders", ORDER)
@@ -129,8 +120,7 @@ def a_check_prints_the_reasons_of_the_registry(user):
     assert json.loads(output) == {"compatible": False, "reasons": ["a field is gone\x1b[2J"]}
 
 
-@case
-def files_are_compared_without_a_registry(user):
+def test_files_are_compared_without_a_registry(user):
     user.saves("int.avsc", ORDER.replace("long", "int"))
     user.saves("long.avsc", ORDER)
     assert user.sees("schema", "check", "long.avsc", "--against", "int.avsc") == "compatible\n"
@@ -144,8 +134,7 @@ def files_are_compared_without_a_registry(user):
     assert user.registry.requests == []
 
 
-@case
-def a_deletion_is_soft_unless_it_is_permanent(user):
+def test_a_deletion_is_soft_unless_it_is_permanent(user):
     for subject, schema in (("a", ORDER), ("a", MONEY), ("a", '"int"'), ("b", ORDER)):
         user.registry.add(subject, schema)
     assert user.sees("schema", "delete", "a", "--version", "latest") == "a: version 3 deleted\n"
@@ -159,8 +148,7 @@ def a_deletion_is_soft_unless_it_is_permanent(user):
     assert output == "a: deleted\nb: deleted\nc: does not exist\n" and not any(user.registry.subjects.values())
 
 
-@case
-def settings_are_shown_with_their_source(user):
+def test_settings_are_shown_with_their_source(user):
     def settings(*words):
         return [line.split()[1:] for line in user.sees("schema", "config", *words).splitlines()[1:]]
 
@@ -174,8 +162,7 @@ def settings_are_shown_with_their_source(user):
             "mode": {"value": "READWRITE", "source": "registry"}}]
 
 
-@case
-def control_characters_do_not_reach_a_terminal(user):
+def test_control_characters_do_not_reach_a_terminal(user):
     user.registry.add("a\x1b[2J\nb", '"string"\x1b[2J', "\x1b[2J")
     user.registry.add("terminal-value", '"string"')
     user.sees("produce", "terminal", "--schema", input='"\\u001b[2J\\u009b"\n')

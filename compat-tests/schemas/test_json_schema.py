@@ -1,13 +1,12 @@
-#!/usr/bin/env python3
 """Compares Strom's JSON Schema with Python's jsonschema on random schemas and values."""
 
-import argparse
 import copy
 import json
 import random
 
 import jsonschema
-from probe import Probe
+
+from .probe import Probe
 
 DRAFTS = {
     4: jsonschema.Draft4Validator,
@@ -181,21 +180,10 @@ def check_damage(probe, rng):
         probe.ask(text, decode=payloads, writer={"schema": json.dumps(schema)})
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--rounds", type=int, default=500)
-    arguments = parser.parse_args()
-    if arguments.rounds < 1:
-        parser.error("--rounds must be at least 1")
-    rng = random.Random(arguments.seed)
+def test_random_schemas_agree_with_jsonschema(seed):
+    rng = random.Random(seed)
     with Probe("JSON") as probe:
-        for _ in range(arguments.rounds):
+        for _ in range(500):
             check_values(probe, rng)
             check_compatibility(probe, rng)
             check_damage(probe, rng)
-    print(f"ok: {arguments.rounds} rounds with seed {arguments.seed}")
-
-
-if __name__ == "__main__":
-    main()

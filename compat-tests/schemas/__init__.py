@@ -1,0 +1,1 @@
+"""The schema formats beside other implementations, and the commands for schemas."""
