@@ -1,14 +1,14 @@
 """The leaders of the copy fetch the records."""
 
-import pathlib
 import signal
 import subprocess
 import time
 from contextlib import contextmanager
 
 from lib.cluster import Cluster, until
-from lib.strom import Broker, binary
-from mirror.changes import catch_up, edges, last_report, pair, refusal_to_finish, strom, write
+from lib.strom import binary
+
+from .steps import catch_up, copiers, edges, last_report, pair, refusal_to_finish, strom, write
 
 
 @contextmanager
@@ -25,36 +25,25 @@ def fill(source, count):
     strom("perf", "produce", "t", "--count", str(count), "--size", "1000", to=source)
 
 
-def copiers(broker):
-    names = []
-    for task in pathlib.Path(f"/proc/{broker.pid}/task").iterdir():
-        try:
-            names.append((task / "comm").read_text())
-        except OSError:
-            continue
-    return sum(name.startswith("strom-mirror") for name in names)
-
-
 def records(cluster):
     return sorted(strom("consume", "t", "--from", "beginning", "--to", "end", "--json", to=cluster).splitlines())
 
 
-def without_the_command():
+def test_without_the_command(source, target):
     """Records arrive while the command stands still; the copying ends with the command, or with its lease."""
-    with Broker() as source, Broker() as target:
-        strom("topic", "create", "t", to=source.bootstrap)
-        for number in (signal.SIGTERM, signal.SIGKILL):
-            with mirroring(source.bootstrap, target.bootstrap, "--timeout", "10") as running:
-                until(lambda: copiers(target) == 4, "the copiers")
-                running.send_signal(signal.SIGSTOP)
-                write(source.bootstrap, 3)
-                until(lambda: edges(target.bootstrap) == edges(source.bootstrap), "the records", 5)
-                running.send_signal(signal.SIGCONT)
-                running.send_signal(number)
-                until(lambda: copiers(target) == 0, "the end of the copiers", 3 if number == signal.SIGTERM else 15)
+    strom("topic", "create", "t", to=source.bootstrap)
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        with mirroring(source.bootstrap, target.bootstrap, "--timeout", "10") as running:
+            until(lambda: copiers(target) == 4, "the copiers")
+            running.send_signal(signal.SIGSTOP)
+            write(source.bootstrap, 3)
+            until(lambda: edges(target.bootstrap) == edges(source.bootstrap), "the records", 5)
+            running.send_signal(signal.SIGCONT)
+            running.send_signal(number)
+            until(lambda: copiers(target) == 0, "the end of the copiers", 3 if number == signal.SIGTERM else 15)
 
 
-def at_a_rate():
+def test_at_a_rate():
     """The leaders keep the rate."""
     with pair() as (source, target):
         fill(source, 8000)
@@ -63,7 +52,7 @@ def at_a_rate():
         assert told["copiedBytes"] > 8_000_000 and time.monotonic() - begun > 2.4, told
 
 
-def while_brokers_die():
+def test_while_brokers_die():
     """New leaders of both clusters go on where the copy ends."""
     settings = ["default.replication.factor=3"]
     with Cluster.joined(3, settings) as source, Cluster.joined(3, settings) as target:
@@ -78,7 +67,7 @@ def while_brokers_die():
         assert len(copied) == 12_000 and copied == records(source.bootstrap)
 
 
-def refused_by_the_source():
+def test_refused_by_the_source():
     """The command says why a broker cannot copy."""
     with pair() as (source, target):
         write(source, 3)
@@ -91,7 +80,7 @@ def refused_by_the_source():
         assert "longer than the original" in refusal_to_finish(source, target)
 
 
-def under_a_quota():
+def test_under_a_quota():
     """A quota of the other cluster slows the copy down; one that would stop it for hours is reported."""
     with pair() as (source, target):
         fill(source, 3000)
@@ -102,6 +91,3 @@ def under_a_quota():
         with mirroring(source, target, "--timeout", "2") as running:
             assert any("THROTTLING_QUOTA_EXCEEDED" in line for line in running.stderr)
         assert edges(target)[1] >= 3000
-
-
-CASES = [without_the_command, at_a_rate, under_a_quota, while_brokers_die, refused_by_the_source]

@@ -4,10 +4,10 @@ import json
 
 from lib.strom import Broker
 
-from mirror.rights import PROTECTED, admin, mirror, protected_source
+from .rights import PROTECTED, admin, mirror, protected_source
 
 
-def stops_before_an_open_cluster():
+def test_stops_before_an_open_cluster():
     """With --strict no record is copied to a cluster without an authorizer, and no topic is opened there."""
     with protected_source() as source, Broker() as target:
         done = mirror(source, target, "--until-caught-up", "--strict", user="admin")
@@ -18,7 +18,7 @@ def stops_before_an_open_cluster():
         assert "strom.mirror=true" in admin(target, "topic", "describe", "orders")
 
 
-def names_a_right_that_was_taken_back():
+def test_names_a_right_that_was_taken_back():
     """An ACL that was deleted in the old cluster during the copy is named at the end."""
     with protected_source() as source, Broker(PROTECTED) as target:
         assert mirror(source, target, "--until-caught-up", "--strict", user="admin").returncode == 0
@@ -28,6 +28,3 @@ def names_a_right_that_was_taken_back():
         assert done.returncode == 1 and "ALLOW User:alice" in done.stderr, done
         admin(target, *revoke)
         assert not json.loads(mirror(source, target, "finish", "--strict", "--json", user="admin").stdout)["missingProtections"]
-
-
-CASES = [stops_before_an_open_cluster, names_a_right_that_was_taken_back]

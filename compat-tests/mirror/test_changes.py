@@ -1,52 +1,14 @@
 """`strom mirror` while the topics of the other cluster change."""
 
-import json
 import subprocess
-from contextlib import contextmanager
-from functools import partial
 
+from confluent_kafka.admin import AdminClient, NewPartitions
 from conformance.lib import wire
 from conformance.lib.broker import Connection
-from confluent_kafka import Consumer, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions
-from lib import commands
 from lib.cluster import until
-from lib.strom import Broker, binary
+from lib.strom import binary
 
-strom = partial(commands.said, seconds=120)
-
-
-def last_report(told):
-    return json.loads([line for line in told.splitlines() if line.startswith("{")][-1])
-
-
-@contextmanager
-def pair(*settings):
-    """The addresses of a source with the topic t, and of a target."""
-    with Broker(settings) as source, Broker() as target:
-        strom("topic", "create", "t", to=source.bootstrap)
-        yield source.bootstrap, target.bootstrap
-
-
-def catch_up(source, target, *topics, succeeds=True):
-    return strom("mirror", "--from", source, "--until-caught-up", *topics, to=target, succeeds=succeeds)
-
-
-def refusal_to_finish(source, target):
-    return strom("mirror", "finish", "--from", source, to=target, succeeds=False)
-
-
-def write(cluster, count):
-    producer = Producer({"bootstrap.servers": cluster})
-    for _ in range(count):
-        producer.produce("t", "value", key="key", partition=0)
-        producer.flush()
-
-
-def edges(cluster):
-    with Consumer({"bootstrap.servers": cluster, "group.id": "reader"}) as consumer:
-        assert "t" in consumer.list_topics(timeout=5).topics
-        return consumer.get_watermark_offsets(TopicPartition("t", 0), 5)
+from .steps import catch_up, edges, pair, refusal_to_finish, setting, strom, write
 
 
 def delete(cluster):
@@ -54,19 +16,14 @@ def delete(cluster):
     admin.delete_topics(["t"])["t"].result(20)
 
 
-def setting(cluster, name):
-    admin, topic = AdminClient({"bootstrap.servers": cluster}), ConfigResource("topic", "t")
-    return admin.describe_configs([topic])[topic].result(20)[name].value
-
-
-def created_again():
+def test_topic_created_again():
     """No record of a later topic of the same name reaches the copy; a deleted copy is made anew."""
     with pair() as (source, target):
         write(source, 3)
         with subprocess.Popen([binary(), "mirror", "--from", source, "-b", target],
                               stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as running:
             try:
-                until(lambda: edges(target) == (0, 3), "the copy")
+                until(lambda: edges(target) == (0, 3), "the copy", pause=0.2)
                 delete(source)
                 strom("topic", "create", "t", to=source)
                 write(source, 9)
@@ -76,12 +33,12 @@ def created_again():
                 assert edges(target) == (0, 3)
                 for _ in range(2):
                     delete(target)
-                    until(lambda: edges(target) == (0, 9), "the new copy")
+                    until(lambda: edges(target) == (0, 9), "the new copy", pause=0.2)
             finally:
                 running.kill()
 
 
-def missing():
+def test_missing_copies():
     """Nothing is opened while a topic or a partition has no copy."""
     with pair() as (source, target):
         assert "no topic typo" in catch_up(source, target, "t", "typo", succeeds=False)
@@ -99,7 +56,7 @@ def missing():
         assert not setting(target, "strom.mirror.topic.id")
 
 
-def settings():
+def test_copied_settings():
     """The copy keeps records as long as the other cluster's defaults say, and follows changed settings."""
     with pair("log.retention.hours=1000") as (source, target):
         catch_up(source, target)
@@ -110,7 +67,7 @@ def settings():
             assert setting(target, "segment.ms") == setting(source, "segment.ms")
 
 
-def compacted_start():
+def test_compacted_start():
     """The copy begins where the partition does, though compaction has removed the first records."""
     with pair("log.cleaner.backoff.ms=100") as (source, target):
         strom("config", "set", "--topic", "t", "cleanup.policy=compact", "segment.ms=100",
@@ -126,6 +83,3 @@ def compacted_start():
         until(is_compacted, "compaction")
         catch_up(source, target)
         assert edges(target) == edges(source), (edges(target), edges(source))
-
-
-CASES = [created_again, missing, settings, compacted_start]

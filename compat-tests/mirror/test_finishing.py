@@ -7,8 +7,8 @@ from confluent_kafka import Producer
 from lib.cluster import until
 from lib.strom import Broker
 
-from mirror.changes import catch_up, setting, strom
-from mirror.rights import PROTECTED, RESOURCES, admin, mirror, protected_source, rights_of_the_manual
+from .rights import PROTECTED, RESOURCES, admin, mirror, protected_source, rights_of_the_manual
+from .steps import catch_up, setting, strom
 
 SMALL = ["offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1"]
 
@@ -38,21 +38,20 @@ def finish(source, target):
     return strom("mirror", "finish", "--from", source.bootstrap, to=target.bootstrap)
 
 
-def with_the_id_of_a_copied_producer():
+def test_with_the_id_of_a_copied_producer(source, target):
     """A producer that has the id of a copied one loses no record, also if the broker is killed after the first."""
-    with Broker() as source, Broker() as target:
-        former, running = producer(source), producer(target)
-        assert [send(former, "t", f"old{number}") for number in range(3)] == [0, 1, 2]
-        send(running, "other", "it has its id")
-        catch_up(source.bootstrap, target.bootstrap)
-        finish(source, target)
-        assert send(running, "t", "new0") == 3
-        target.restart(signal.SIGKILL)
-        assert [send(running, "t", f"new{number}") for number in (1, 2)] == [4, 5]
-        assert committed(target) == ["old0", "old1", "old2", "new0", "new1", "new2"]
+    former, running = producer(source), producer(target)
+    assert [send(former, "t", f"old{number}") for number in range(3)] == [0, 1, 2]
+    send(running, "other", "it has its id")
+    catch_up(source.bootstrap, target.bootstrap)
+    finish(source, target)
+    assert send(running, "t", "new0") == 3
+    target.restart(signal.SIGKILL)
+    assert [send(running, "t", f"new{number}") for number in (1, 2)] == [4, 5]
+    assert committed(target) == ["old0", "old1", "old2", "new0", "new1", "new2"]
 
 
-def after_an_interruption():
+def test_after_an_interruption():
     """A finish that was interrupted runs again. It ends the copied transaction, but not a new one with the same producer id."""
     with Broker(SMALL) as source, Broker(SMALL) as target:
         former, running = producer(source, "till"), producer(target, "till")
@@ -67,7 +66,7 @@ def after_an_interruption():
         until(lambda: committed(target) == ["paid"], "the committed record")
 
 
-def before_the_upgrade():
+def test_before_the_upgrade():
     """In a cluster below the feature level the command warns, and aborts the copied transactions itself."""
     with Broker(SMALL) as source, Broker(["strom.feature.upgrade.enable=false"]) as target:
         former = producer(source, "till")
@@ -79,7 +78,7 @@ def before_the_upgrade():
         assert committed(target) == ["new"]
 
 
-def with_hidden_topics():
+def test_with_hidden_topics():
     """Both commands say that the old cluster may hide topics from the user, and fail with --strict."""
     with protected_source() as source, Broker(PROTECTED) as target:
         for side, resource, operation in rights_of_the_manual():
@@ -93,6 +92,3 @@ def with_hidden_topics():
         assert done.returncode == 1 and "topics that are not copied" in done.stderr, done
         done = mirror(source, target, "finish", "--strict", "--exclude", "salaries", "--json", user="mover")
         assert json.loads(done.stdout)["topics"] == ["orders"], done
-
-
-CASES = [with_the_id_of_a_copied_producer, after_an_interruption, before_the_upgrade, with_hidden_topics]

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 from lib.strom import Broker, binary
 
-from mirror.changes import last_report, strom
+from .steps import last_report, strom
 
 REGISTRY = ["strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=registry"]
 
@@ -28,7 +28,7 @@ def takes(target: Broker, value: bytes) -> bool:
     return subprocess.run(command, input=value, capture_output=True, timeout=60, check=False).returncode == 0
 
 
-def validates_after_the_finish() -> None:
+def test_validates_after_the_finish() -> None:
     """A copy that is opened validates as its original does."""
     with validating_source() as source, Broker() as target:
         origin = ("--from", source.bootstrap, "--strict")
@@ -38,7 +38,7 @@ def validates_after_the_finish() -> None:
         assert takes(target, b"\0\0\0\0\1\2\n")
 
 
-def names_a_validation_without_schemas() -> None:
+def test_names_a_validation_without_schemas() -> None:
     """Without `_schemas` a copy would refuse everything, so its validation is named as a missing protection."""
     with validating_source() as source, Broker() as target:
         origin = ("--from", source.bootstrap, "orders")
@@ -47,6 +47,3 @@ def names_a_validation_without_schemas() -> None:
         (gap,) = last_report(strom("mirror", "finish", *origin, "--json", to=target.bootstrap))["missingProtections"]
         assert "confluent.value.schema.validation=true" in gap, gap
         assert takes(target, b"text\n")
-
-
-CASES = [validates_after_the_finish, names_a_validation_without_schemas]

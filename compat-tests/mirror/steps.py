@@ -1,0 +1,61 @@
+"""What several tests do with the two clusters."""
+
+import json
+import pathlib
+from contextlib import contextmanager
+from functools import partial
+
+from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, ConfigResource
+from lib import commands
+from lib.strom import Broker
+
+strom = partial(commands.said, seconds=120)
+
+
+def last_report(told):
+    return json.loads([line for line in told.splitlines() if line.startswith("{")][-1])
+
+
+@contextmanager
+def pair(*settings):
+    """The addresses of a source with the topic t, and of a target."""
+    with Broker(settings) as source, Broker() as target:
+        strom("topic", "create", "t", to=source.bootstrap)
+        yield source.bootstrap, target.bootstrap
+
+
+def catch_up(source, target, *topics, succeeds=True):
+    return strom("mirror", "--from", source, "--until-caught-up", *topics, to=target, succeeds=succeeds)
+
+
+def refusal_to_finish(source, target):
+    return strom("mirror", "finish", "--from", source, to=target, succeeds=False)
+
+
+def write(cluster, count):
+    producer = Producer({"bootstrap.servers": cluster})
+    for _ in range(count):
+        producer.produce("t", "value", key="key", partition=0)
+        producer.flush()
+
+
+def edges(cluster):
+    with Consumer({"bootstrap.servers": cluster, "group.id": "reader"}) as consumer:
+        assert "t" in consumer.list_topics(timeout=5).topics
+        return consumer.get_watermark_offsets(TopicPartition("t", 0), 5)
+
+
+def setting(cluster, name):
+    admin, topic = AdminClient({"bootstrap.servers": cluster}), ConfigResource("topic", "t")
+    return admin.describe_configs([topic])[topic].result(20)[name].value
+
+
+def copiers(broker):
+    names = []
+    for task in pathlib.Path(f"/proc/{broker.pid}/task").iterdir():
+        try:
+            names.append((task / "comm").read_text())
+        except OSError:
+            continue
+    return sum(name.startswith("strom-mirror") for name in names)
