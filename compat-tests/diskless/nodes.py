@@ -14,7 +14,7 @@ from lib import commands
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.strom import NotReady
 
-os.environ["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
+CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
 SETTINGS = ["strom.loops=1", "broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=500",
             "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3", "remote.log.manager.task.interval.ms=500",
             "share.coordinator.state.topic.num.partitions=3", "group.initial.rebalance.delay.ms=0"]
@@ -51,8 +51,9 @@ def refuses(node, words, *settings):
 class Nodes(Cluster):
     """Node 1 is the voter. The store is the folder `bucket`, unless the settings name another one."""
 
-    def __init__(self, *settings):
+    def __init__(self, *settings, identity=CLUSTER_ID):
         super().__init__([])
+        self.environment = cluster_id(identity)
         self.bucket, self.voter_port = Path(tempfile.mkdtemp(prefix="strom-bucket-")), next(free_ports(1))
         self.settings = [*SETTINGS, f"strom.tier=file://{self.bucket}", "diskless.append.commit.interval.ms=20",
                          f"controller.quorum.voters=1@127.0.0.1:{self.voter_port}", *settings]
@@ -118,7 +119,12 @@ class Nodes(Cluster):
     def await_health(self):
         until(lambda: self.strom("cluster status --check"), "no problem", pause=0.2)
 
+    def __enter__(self):
+        self.environment.__enter__()
+        return self
+
     def __exit__(self, failure, *_):
+        self.environment.__exit__(None, None, None)
         self.nodes = [node for node in self.nodes if node.pid]
         for number, node in enumerate(self.nodes if failure else [], 1):
             print(f"The log of node {number} ends with:\n{node.last_words()}")

@@ -4,11 +4,13 @@ import os
 import subprocess
 import time
 
+import pytest
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from lib.cluster import until
-from link import Link
-from nodes import WITHOUT_VOLUMES, Nodes, through
-from servers import Moto
+from lib.stores import BUCKET
+from tier.link import Link
+
+from .nodes import WITHOUT_VOLUMES, Nodes, through
 
 UNUSABLE = "diskless topics cannot use the object store"
 
@@ -24,9 +26,9 @@ def flood(cluster):
     return errors.count(KafkaError.REQUEST_TIMED_OUT) * 900_000 >> 20
 
 
-def store_away():
+def test_store_away(store):
     """Producers wait even with acks=1, the backlog is bounded, and consumers and classic topics go on."""
-    with Moto() as server, Nodes(*through(link := Link(server.port), server)) as cluster:
+    with Link(store.port) as link, Nodes(*through(link, store)) as cluster:
         node = cluster.add("request.timeout.ms=3000").start()
         cluster.strom("topic create flood waiting -c diskless.enable=true")
         cluster.create()
@@ -48,11 +50,11 @@ def store_away():
         cluster.await_health()
 
 
-def broker_cut_off():
+def test_broker_cut_off(store):
     """The partitions of the only broker that cannot use the store fail over, and return."""
-    with Moto() as server, Nodes(*server.settings()) as cluster:
+    with Link(store.port) as link, Nodes(*store.settings(), f"strom.tier=s3://{BUCKET}/cut") as cluster:
         cluster.add().start()
-        cluster.add(*through(link := Link(server.port), server)).start()
+        cluster.add(f"strom.tier.endpoint=http://127.0.0.1:{link.port}").start()
         cluster.create()
         cluster.await_leaders({1: 3, 2: 3})
         link.refuses = True
@@ -63,7 +65,7 @@ def broker_cut_off():
         cluster.await_leaders({1: 3, 2: 3})
 
 
-def wrong_store():
+def test_wrong_store():
     """A broker with another store than its cluster says so, leads nothing, and writes no records to it."""
     with Nodes() as cluster:
         cluster.add().start()
@@ -78,9 +80,9 @@ def wrong_store():
         cluster.await_leaders({1: 3, 2: 3})
 
 
-def idle():
+def test_idle(store):
     """ZD8: a cluster without diskless topics asks for nothing under wal/, and an idle one with them uploads nothing."""
-    with Moto() as server, Nodes(*through(link := Link(server.port), server)) as cluster:
+    with Link(store.port) as link, Nodes(*through(link, store), f"strom.tier=s3://{BUCKET}/idle") as cluster:
         node = cluster.add().start()
         cluster.strom("topic create classic -c remote.storage.enable=true -c segment.ms=1")
         until(lambda: cluster.strom("produce classic", text="a\n") or b".segment" in b"".join(link.requests), "the tier", pause=0.3)
@@ -95,7 +97,7 @@ def idle():
         assert not wal_requests(link), link.requests
 
 
-def shared_uploads():
+def test_shared_uploads():
     """The waiting requests of one connection share their uploads: one after the other, they would take minutes."""
     with Nodes("log.diskless.enable=true", "diskless.append.commit.interval.ms=1000") as cluster:
         cluster.add().start()
@@ -111,14 +113,14 @@ def shared_uploads():
         assert (count := len(list(cluster.bucket.glob("*/wal/*/0*")))) < 25, count
 
 
-def small_cache():
+@pytest.mark.root
+def test_small_cache():
     """A disk that is smaller than one segment takes three times its size."""
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         node = cluster.add()
         os.makedirs(node.data)
         if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=60m", "strom-test", node.data], check=False).returncode:
-            print("skipped: needs root, to give the node a small disk")
-            return
+            pytest.skip("needs root, to give the node a small disk")
         try:
             node.start()
             cluster.create()
@@ -134,6 +136,3 @@ def small_cache():
 
 def wal_requests(link):
     return [line for line in link.requests if b"/wal/" in line.replace(b"%2F", b"/")]
-
-
-CASES = store_away, broker_cut_off, wrong_store, idle, shared_uploads, small_cache

@@ -1,10 +1,11 @@
 """Settings that cannot work are refused with the reason."""
 
 from lib.cluster import free_ports
-from nodes import WITHOUT_VOLUMES, Nodes, cluster_id, refuses
+
+from .nodes import WITHOUT_VOLUMES, Nodes, cluster_id, refuses
 
 
-def topic_settings():
+def test_topic_settings():
     with Nodes() as cluster:
         cluster.add().start()
         cluster.add().start()
@@ -26,7 +27,7 @@ def topic_settings():
             assert words in (said := cluster.strom(line, code=1)), (line, said)
 
 
-def node_settings():
+def test_node_settings():
     with Nodes() as cluster:
         node = cluster.add()
         usual = node.settings
@@ -49,14 +50,14 @@ def node_settings():
         refuses(node, "Only a new cluster", *usual, *WITHOUT_VOLUMES)
 
 
-def second_voter():
+def test_second_voter():
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         cluster.add().start()
         cluster.add().start()
         assert "controller.quorum.voters" in (said := cluster.strom("cluster add-voter 2", code=1)), said
 
 
-def empty_store():
+def test_empty_store():
     """A voter with metadata or with strom.require.data refuses an empty store. Its directory may be empty."""
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         voter, empty = cluster.add().start(), f"strom.tier=file://{cluster.bucket}/empty"
@@ -71,7 +72,7 @@ def empty_store():
         cluster.check()
 
 
-def forgotten_archive():
+def test_forgotten_archive():
     """A voter does not start without the setting, because the next start with it would undo all changes."""
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         voter = cluster.add().start()
@@ -83,7 +84,7 @@ def forgotten_archive():
         cluster.check()
 
 
-def moved_voter():
+def test_moved_voter():
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         voter = cluster.add().start()
         cluster.create()
@@ -94,6 +95,3 @@ def moved_voter():
         voter.settings.append(f"strom.metadata.former.address={former}")
         voter.start()
         cluster.check()
-
-
-CASES = topic_settings, node_settings, second_voter, empty_store, forgotten_archive, moved_voter

@@ -1,25 +1,15 @@
-#!/usr/bin/env python3
 """Runs other suites with brokers whose topics are all diskless, including the internal ones.
-
-compat-tests/diskless/compatible                                  all suites
-compat-tests/diskless/compatible 'conformance --area T' queues    some of them, each with its own options
 
 The brokers inherit their settings from the environment, and share one folder as their store.
 """
 
 import functools
-import os
-import shlex
-import subprocess
 import sys
-import tempfile
-from pathlib import Path
 
-TESTS: Path = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(TESTS))
-from lib.cases import run_cases
+import pytest
+from lib.programs import passes
 
-SUITES: dict[str, str] = {"conformance": "conformance/on-strom", "clients": "run", "queues": "queues/run", "java": "java/clients"}
+pytestmark = pytest.mark.timeout(1800)
 
 # The cases that cannot apply to diskless topics, by parts of their names.
 DIFFERENCES: dict[str, list[str]] = {
@@ -56,17 +46,35 @@ DIFFERENCES: dict[str, list[str]] = {
 }
 
 
-def run(suite: str, *options: str) -> None:
-    without = [word for name in DIFFERENCES.get(suite, []) for word in ("--without", name)]
-    with tempfile.TemporaryDirectory(prefix="strom-bucket-") as store:
-        settings = {"STROM_TIER": f"file://{store}", "STROM_LOG_DISKLESS_ENABLE": "true",
-                    "STROM_DISKLESS_APPEND_COMMIT_INTERVAL_MS": "1", "STROM_REMOTE_LOG_MANAGER_TASK_INTERVAL_MS": "200"}
-        done = subprocess.run([sys.executable, TESTS / SUITES[suite], *options, *without], env=os.environ | settings, check=False)
-    assert done.returncode == 0, "the suite has failed; its output is above"
+@pytest.fixture
+def python(tmp_path):
+    settings = {"STROM_TIER": f"file://{tmp_path}", "STROM_LOG_DISKLESS_ENABLE": "true",
+                "STROM_DISKLESS_APPEND_COMMIT_INTERVAL_MS": "1", "STROM_REMOTE_LOG_MANAGER_TASK_INTERVAL_MS": "200"}
+    return functools.partial(passes, sys.executable, **settings)
 
 
-if __name__ == "__main__":
-    chosen = sys.argv[1:] or SUITES
-    if any(line.partition(" ")[0] not in SUITES for line in chosen):
-        sys.exit(f"{__doc__}\nThe suites are {', '.join(SUITES)}.")
-    sys.exit(run_cases([(line, functools.partial(run, *shlex.split(line))) for line in chosen], seconds=1800))
+def some_or_all(*some):
+    choices = [pytest.param(some, id="some", marks=pytest.mark.occasional), pytest.param([], id="all", marks=pytest.mark.long)]
+    return pytest.mark.parametrize("chosen", choices)
+
+
+@some_or_all("--case", "A-11,F-24,T-2")
+def test_conformance(python, chosen):
+    without = [word for name in DIFFERENCES["conformance"] for word in ("--without", name)]
+    python("compat-tests/conformance/on-strom", *chosen, *without)
+
+
+@some_or_all("a_kill")
+def test_queues(python, chosen):
+    without = [f"not {name}" for name in DIFFERENCES["queues"]]
+    python("-m", "pytest", "compat-tests/queues", "-k", " and ".join([*chosen, *without]))
+
+
+@pytest.mark.long
+def test_clients(python):
+    python("compat-tests/run")
+
+
+@pytest.mark.long
+def test_java(python):
+    python("-m", "pytest", "compat-tests/java/test_clients.py", "-m", "long")

@@ -1,25 +1,25 @@
 """Nodes lose their directories."""
 
-import records
 from confluent_kafka import Producer
 from lib import clients, commands
 from lib.api import SERVED
 from lib.cluster import until
-from nodes import WITHOUT_VOLUMES, Nodes, cluster_id
-from restored import offline
+from tier import records
+
+from .nodes import WITHOUT_VOLUMES, Nodes
 
 SERVICES = [*WITHOUT_VOLUMES, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "super.users=User:ANONYMOUS"]
 
 
-def total_wipe():
+def test_total_wipe():
     with Nodes(*SERVICES, *SERVED) as cluster:
         cluster.add()
         cluster.add()
         keeps_everything(cluster)
 
 
-def total_wipe_with_controller():
+def test_total_wipe_with_controller():
     with Nodes(*SERVICES, "controller.listener.names=CONTROLLER") as cluster:
         cluster.add("process.roles=controller", f"listeners=CONTROLLER://127.0.0.1:{cluster.voter_port}")
         for _ in range(2):
@@ -65,12 +65,12 @@ def keeps_everything(cluster):
     cluster.await_health()
 
 
-def shared_bucket():
+def test_shared_bucket():
     """Two clusters have topics of the same name in one bucket, and each finds its own again."""
     with Nodes(*WITHOUT_VOLUMES) as one:
         one.add().start()
         one.create()
-        with cluster_id("Zy5lkzvHQki_FbHuXRHwXg"), Nodes(*WITHOUT_VOLUMES, f"strom.tier=file://{one.bucket}") as other:
+        with Nodes(*WITHOUT_VOLUMES, f"strom.tier=file://{one.bucket}", identity="Zy5lkzvHQki_FbHuXRHwXg") as other:
             other.add().start()
             other.create()
             one.write()
@@ -96,7 +96,7 @@ def lose_object(cluster):
     return path, content
 
 
-def object_put_back():
+def test_object_put_back():
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         path, content = lose_object(cluster)
         path.write_bytes(content)
@@ -105,7 +105,7 @@ def object_put_back():
         cluster.await_health()
 
 
-def object_given_up():
+def test_object_given_up():
     """The records before the lost object stay, and the next leader does not miss it again."""
     with Nodes(*WITHOUT_VOLUMES) as cluster:
         lose_object(cluster)
@@ -121,7 +121,7 @@ def await_tier(cluster):
     until(lambda: cluster.strom("tier status t __consumer_offsets").count(" 0\n") == 2, "the tier", pause=0.3)
 
 
-def lag_in_tier():
+def test_lag_in_tier():
     """A group that lacks only a marker is caught up, also when only the tier has that marker."""
     with Nodes(*WITHOUT_VOLUMES, "offsets.topic.num.partitions=1") as cluster:
         cluster.add().start()
@@ -136,7 +136,7 @@ def lag_in_tier():
         until(lambda: "caught up" in cluster.strom("group describe readers"), "the group's state", pause=0.3)
 
 
-def tier_given_up():
+def test_tier_given_up():
     """A topic gives a lost manifest up by deleting its records, and a coordinator by an unclean election."""
     with Nodes(*WITHOUT_VOLUMES, "offsets.topic.num.partitions=1") as cluster:
         cluster.add().start()
@@ -158,21 +158,21 @@ def tier_given_up():
         assert " 60 " in cluster.strom("group describe readers")
 
 
-def restore():
+def test_restore():
     """With the metadata on disks, a restore brings back what the tier has, and the topic is still diskless."""
-    with cluster_id(None), Nodes("log.diskless.enable=true", *records.SETTINGS) as cluster:
+    with Nodes("log.diskless.enable=true", *records.SETTINGS, identity=None) as cluster:
         node, store = cluster.add().start(), [f"strom.tier=file://{cluster.bucket}"]
         cluster.create("-c local.retention.ms=100", partitions=1)
         cluster.strom("group reset readers --topic t --to-offset 17 --execute")
 
         def is_current():
-            code, told = offline(store, "cluster", "restore", "--dry-run")
+            code, told = records.offline(store, "cluster", "restore", "--dry-run")
             assert code == 0, told
             return told["groups"] and [each["restored"]["endOffset"] for each in told["partitions"] if each["topic"] == "t"] == [30]
 
         until(is_current, "the catalog", pause=0.3)
         cluster.wipe()
-        code, told = offline(store, "cluster", "restore", "--data-dir", node.data)
+        code, told = records.offline(store, "cluster", "restore", "--data-dir", node.data)
         assert code == 0, told
         node.settings = [*store, "log.diskless.enable=true"]
         node.start()
@@ -181,6 +181,3 @@ def restore():
         cluster.check()
         node.restart()
         cluster.check()
-
-
-CASES = total_wipe, total_wipe_with_controller, shared_bucket, object_put_back, object_given_up, lag_in_tier, tier_given_up, restore

@@ -1,28 +1,24 @@
-#!/usr/bin/env python3
 """Three nodes without volumes are killed, stopped, paused, isolated and wiped, while clients write and read.
 
 Their store is Ceph, behind a proxy that adds 100 ms to each request. Node 1 is the voter. The rounds and their checker
-are those of compat-tests/faults, so `compat-tests/faults/run --check DIRECTORY` checks a round that was kept.
+are those of compat-tests/faults, so `python -m faults.series DIRECTORY` checks a round that was kept.
 """
 
-import os
 import shutil
-import subprocess
-import sys
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [TESTS, f"{TESTS}/faults", f"{TESTS}/tier", f"{TESTS}/operator"]
-from brokers import FaultyCluster
+import pytest
 from confluent_kafka import Consumer, KafkaException, TopicPartition
-from disturber import Disturber
+from faults.brokers import FaultyCluster
+from faults.disturber import Disturber
+from faults.rounds import Round
+from faults.series import run_rounds
+from faults.workload import Client, Tail, Watch
 from lib.cluster import until
-from link import Link
-from load import EAGER, EagerTransactor, EagerWriter
-from nodes import SETTINGS, WITHOUT_VOLUMES, through
-from rounds import Round
-from series import common_options, run_rounds
-from servers import Ceph
-from workload import Client, Tail, Watch
+from lib.stores import Ceph
+from operations.load import EAGER, EagerTransactor, EagerWriter
+from tier.link import Link
+
+from .nodes import CLUSTER_ID, SETTINGS, WITHOUT_VOLUMES, cluster_id, through
 
 
 class Committer(Client):
@@ -113,22 +109,14 @@ class Wiper(Disturber):
         return super().kill(node)
 
 
-def main():
-    given = common_options(__doc__).parse_args()
-    try:
-        Ceph.install()
-    except subprocess.CalledProcessError:
-        print("skipped: needs the packages of Ceph")
-        return 0
-    with Ceph() as server:
-        link = Link(server.port)
+@pytest.mark.parametrize("usual_minutes", [
+    pytest.param(2, marks=pytest.mark.timeout(1800)), pytest.param(30, marks=[pytest.mark.long, pytest.mark.timeout(7200)]),
+])
+def test_nodes_without_volumes_lose_nothing_under_faults(seed, minutes, usual_minutes):
+    with Ceph() as server, Link(server.port) as link, cluster_id(CLUSTER_ID):
         link.delays[b"HTTP"] = 0.1
         settings = [*SETTINGS, *WITHOUT_VOLUMES, *through(link, server), "log.roll.ms=5000"]
         with FaultyCluster(3, settings, voter_count=1) as cluster:
-            status = run_rounds(given, lambda seed: (load := LightRound(cluster, f"round-{seed}", seed, 1), Wiper(load, seed)))
+            run_rounds(seed, minutes or usual_minutes,
+                       lambda seed: (load := LightRound(cluster, f"round-{seed}", seed, 1), Wiper(load, seed)))
     assert any(line.startswith(b"GET") and b".segment" in line for line in link.requests), "the tier took no part"
-    return status
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -2,10 +2,11 @@
 
 from lib.api import SERVED
 from lib.cluster import until
-from nodes import Nodes
+
+from .nodes import Nodes
 
 
-def elastic():
+def test_elastic_cluster():
     """New brokers get their shares, one replica is no problem, and a stopped broker hands its partitions over."""
     with Nodes("strom.balance=off", "broker.session.timeout.ms=120000") as cluster:
         cluster.add().start()
@@ -23,7 +24,7 @@ def elastic():
         cluster.await_leaders({1: 3, 2: 3})
 
 
-def modes():
+def test_maintenance_and_decommission():
     with Nodes() as cluster:
         _, second = cluster.add().start(), cluster.add().start()
         cluster.create()
@@ -36,7 +37,7 @@ def modes():
         cluster.await_leaders({1: 6})
 
 
-def racks():
+def test_racks():
     """The brokers of a topic's rack lead it as long as one of them can."""
     with Nodes() as cluster:
         _, second = cluster.add("broker.rack=a").start(), cluster.add("broker.rack=b").start()
@@ -50,7 +51,7 @@ def racks():
         cluster.await_leaders({2: 6})
 
 
-def services():
+def test_services_after_a_move():
     """Look-ups and the table have the records from before and after a move."""
     with Nodes(*SERVED, "log.diskless.enable=true") as cluster:
         cluster.add().start()
@@ -65,6 +66,3 @@ def services():
         cluster.strom("lake flush t")
         (table,) = cluster.json("lake verify t")
         assert table["rows"] == len(keys), table
-
-
-CASES = elastic, modes, racks, services
