@@ -1,1 +1,1 @@
-"""The cases of compat-tests/lake/columns."""
+"""The checks of test_columns.py."""

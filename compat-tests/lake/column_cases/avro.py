@@ -8,10 +8,10 @@ import struct
 import uuid
 
 import fastavro
+from schemas import random_avro
 
-from .table import Bad, Record, Text, check_value, filled, frame, generators, mutated, same
+from .table import Bad, Record, Text, check_value, filled, frame, mutated, same
 
-random_avro = generators("avro")
 # For a value that was not generated, so that its JSON is not known.
 UNKNOWN = object()
 

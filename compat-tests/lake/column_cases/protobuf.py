@@ -6,10 +6,10 @@ import re
 from google.protobuf import descriptor_pool, json_format
 from google.protobuf.descriptor import FieldDescriptor as Field
 from google.protobuf.message import DecodeError
+from schemas import random_protobuf
 
-from .table import Record, Text, check_value, frame, generators, mutated, zigzag
+from .table import Record, Text, check_value, frame, mutated, zigzag
 
-random_protobuf = generators("protobuf")
 AS_TEXT = ["Any", "Struct", "Value", "ListValue"]
 SCALAR_LINE = re.compile(rf"(?:optional|repeated|) (?:{'|'.join(random_protobuf.SCALARS)}) (a_field\d+) = .*")
 

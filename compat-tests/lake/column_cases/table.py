@@ -1,21 +1,17 @@
 """Writes records through `LakeProbe columns`, and reads their rows with pyarrow."""
 
 import collections
-import importlib.machinery
 import json
 import math
-import os
 import re
 import struct
-import subprocess
-import sys
 import tempfile
-import types
 
 import pyarrow as pa
 import pyarrow.parquet as pq
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))))
+from ..probe import Probe
+
 OWN = "__partition __leader_epoch __offset __timestamp __key __headers __value __schema_id __error __schema_name".split()
 Record = collections.namedtuple("Record", "value key headers timestamp", defaults=(None, (), 1_790_000_000_000))
 
@@ -29,15 +25,6 @@ class Text:
 
     def __init__(self, judge=lambda _: True, **options):
         self.judge, self.options = judge, options
-
-
-def generators(name):
-    """A test of compat-tests/schemas as a module: it makes random schemas and values."""
-    sys.path.insert(0, f"{ROOT}/compat-tests/schemas")
-    module = types.ModuleType(f"random_{name}")
-    importlib.machinery.SourceFileLoader(module.__name__, f"{sys.path[0]}/{name}").exec_module(module)
-    del sys.path[0]
-    return module
 
 
 def varint(number):
@@ -74,21 +61,16 @@ def batches(records):
         yield struct.pack(">qiibIhiqqqhii", *numbers) + body
 
 
-class Writer:
-    """A running probe, that of the tests' build unless $LAKE_PROBE names another, and a folder for its files."""
+class Writer(Probe):
+    """A running probe, and a folder for its files."""
 
     def __init__(self):
-        program = os.environ.get("LAKE_PROBE", f"{ROOT}/.build-test/debug/LakeProbe")
-        self.process = subprocess.Popen([program, "columns"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        super().__init__("columns")
         self.folder = tempfile.TemporaryDirectory()
         self.batches, self.file = f"{self.folder.name}/batches", f"{self.folder.name}/rows.parquet"
 
-    def __enter__(self):
-        return self
-
     def __exit__(self, *_):
-        self.process.kill()
-        self.process.communicate()
+        super().__exit__()
         self.folder.cleanup()
 
     def store(self, records):
@@ -98,14 +80,7 @@ class Writer:
     def convert(self, kind="AVRO", schemas=(), **modes):
         """Writes the stored records as `self.file`, and returns the probe's answer."""
         listed = [{"type": kind, "schema": schema} for schema in schemas]
-        question = {"batches": self.batches, "file": self.file, "schemas": listed, **modes}
-        self.process.stdin.write(json.dumps(question).encode() + b"\n")
-        self.process.stdin.flush()
-        line = self.process.stdout.readline()
-        assert line, f"the probe has ended with status {self.process.wait()} at {schemas}"
-        answer = json.loads(line)
-        assert "error" not in answer, f"{answer} at {schemas}"
-        return answer
+        return self.ask(batches=self.batches, file=self.file, schemas=listed, **modes)
 
     def rows(self, records, kind="AVRO", schemas=(), **modes):
         """The rows, with times as numbers. It checks what holds for each, whatever its value."""

@@ -1,1 +1,1 @@
-"""The engines and the tables of compat-tests/lake/engines."""
+"""The engines and the tables of test_engines.py."""

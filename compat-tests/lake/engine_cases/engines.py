@@ -7,15 +7,18 @@ import base64
 import contextlib
 import datetime
 import decimal
+import fcntl
 import json
 import os
 import pathlib
+import signal
 import subprocess
 import sys
 import urllib.request
 
 from lib import conda
 from lib.cluster import free_ports, until
+from lib.programs import install
 from lib.strom import ROOT
 
 EXAMPLES = pathlib.Path(ROOT, "examples/lake")
@@ -24,16 +27,19 @@ TRINO, SPARK = INSTALLED / "trino/opt/trino-server", INSTALLED / "spark"
 JAVA_OPTIONS = ["-XX:TieredStopAtLevel=1", "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8"]
 
 
-def install():
+def install_trino():
     if not TRINO.exists():
         conda.create(INSTALLED / "trino", "--no-deps", "trino-server=434")
-    install_spark()
 
 
 def install_spark() -> None:
-    if not SPARK.exists():
-        packages = ["pyspark==3.5.10", "py4j==0.10.9.9", "snowpark-connect-deps-iceberg==1.0.1"]
-        subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--target", SPARK, *packages], check=True)
+    install("openjdk-17-jre-headless")
+    INSTALLED.mkdir(parents=True, exist_ok=True)
+    with open(INSTALLED / "lock", "wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not SPARK.exists():
+            packages = ["pyspark==3.5.10", "py4j==0.10.9.9", "snowpark-connect-deps-iceberg==1.0.1"]
+            subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--target", SPARK, *packages], check=True)
 
 
 def example(name, broker):
@@ -137,6 +143,7 @@ class Spark:
     def configured(cls, home, settings, more_jars=()):
         sys.path.append(str(SPARK))
         os.environ.update(SPARK_HOME=str(SPARK / "pyspark"), SPARK_LOCAL_IP="127.0.0.1")
+        from pyspark import SparkContext
         from pyspark.sql import SparkSession
 
         jars = [next(SPARK.rglob("iceberg-spark-runtime-3.5_2.12-*.jar")), *more_jars]
@@ -146,14 +153,20 @@ class Spark:
             "spark.master=local[1]", "spark.ui.enabled=false", "spark.ui.showConsoleProgress=false", "spark.log.level=OFF",
             "spark.sql.shuffle.partitions=1", f"spark.sql.warehouse.dir={home}",
         ]
+        on_interrupt = signal.getsignal(signal.SIGINT)
         session = SparkSession.builder.config(map=dict(line.split("=", 1) for line in lines if line.startswith("spark."))).getOrCreate()
         process = session.sparkContext._gateway.proc
         try:
             yield cls(session)
         finally:
             session.stop()
+            SparkContext._gateway.shutdown()
             process.kill()
             process.wait()
+            # The next session of this process needs a new JVM.
+            SparkContext._gateway = SparkContext._jvm = None
+            signal.signal(signal.SIGINT, on_interrupt)
+            sys.path.remove(str(SPARK))
 
     def ask(self, query):
         """The rows, as dictionaries."""

@@ -15,11 +15,11 @@ from lib.cluster import until
 from lib.commands import strom
 from lib.lake import catalog
 from lib.strom import Broker, binary
-from table_cases import sieve
-from table_cases.judges import http
-from table_cases.keyed import UPSERTS, KeyedOrders, agree
-from table_cases.orders import Orders
 
+from ..table_cases import sieve
+from ..table_cases.judges import http
+from ..table_cases.keyed import UPSERTS, KeyedOrders, agree
+from ..table_cases.orders import Orders
 from .engines import EXAMPLES
 
 

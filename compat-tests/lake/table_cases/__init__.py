@@ -1,0 +1,1 @@
+"""Real producers write through kills, and pyiceberg, DuckDB and deltalake agree with a read_committed consumer."""

@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Iterable
 
 from lib.cluster import until
+from lib.stores import BUCKET, Moto
 from lib.strom import Broker, binary
-from servers import BUCKET, Moto
 
 from .judges import added_rows, create, http, strom
 
@@ -46,11 +46,3 @@ def cost(
         assert added_rows([broker]) >= (keys or 1000) + 1000 * commits
         assert strom(broker, "lake", "verify", "t")[0]["comparedRows"] == (keys or 1000 * (commits + 1))
     return {kind: count / commits for kind, count in counts.items()}
-
-
-def a_commit_costs_seven_requests_and_two_for_each_file_that_loses_rows(_: object) -> None:
-    """The first update replaces rows in one file, and the second in two. Their delete files need a manifest."""
-    alone = ["strom.lake.maintenance=false", "strom.lake.partition.by="]
-    with Moto() as server:
-        assert (found := cost(server, 2, settings=alone)) == {"LIST": 1, "PUT": 5, "DELETE": 1}, found
-        assert (found := cost(server, 2, keys=4000, settings=alone)) == {"LIST": 1, "PUT": 5 + 1 + 2 * 1.5, "DELETE": 1}, found

@@ -1,6 +1,8 @@
 """What the outside readers and `strom lake` say of a table."""
 
 import json
+import pathlib
+import subprocess
 import urllib.request
 from collections import Counter
 
@@ -9,10 +11,15 @@ from deltalake import DeltaTable
 from lib.cluster import free_ports, until
 from lib.commands import run
 from lib.lake import attached, catalog
+from lib.strom import ROOT, binary
+from strom import lake
 
 from .orders import PARTITIONS, place, without_nulls
 
 FORMATS = "strom.lake=iceberg,delta"
+OFTEN = "strom.lake.commit.interval.ms=100"
+NEVER = ("strom.lake=iceberg", "strom.lake.commit.interval.ms=3600000")
+EXAMPLES = pathlib.Path(ROOT, "examples/lake")
 # The settings of brokers that have a catalog, and that soon replace a dead one.
 CLUSTER = [
     "strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all", "broker.session.timeout.ms=3000",
@@ -80,3 +87,23 @@ def agree(broker, topic, expected, s3=None):
     assert (told["rows"], told["badRecords"]) == (len(expected), sum("__error" in row for row in expected)), told
     (found,) = strom(broker, "lake", "verify", topic)
     assert found["rows"] == found["comparedRows"] == len(expected), found
+
+
+def fails(words, call):
+    try:
+        call()
+    except lake.LakeError as error:
+        assert words in str(error), error
+    else:
+        raise AssertionError(f"no error with {words}")
+
+
+def fill_as_the_manual(broker, script="orders.sh"):
+    subprocess.run(["bash", EXAMPLES / script], check=True, stdout=subprocess.DEVNULL, env={
+        "PATH": "/usr/bin:/bin", "STROM": binary(), "STROM_BOOTSTRAP": broker.bootstrap, "STROM_REGISTRY": f"http://{broker.admin}",
+    })
+
+
+def restore(settings, *words):
+    overrides = [word for line in settings for word in ("--override", line)]
+    return json.loads(subprocess.check_output([binary(), "cluster", "restore", "--json", *words, *overrides]))

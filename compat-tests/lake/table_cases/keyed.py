@@ -1,15 +1,19 @@
 """Orders whose keys repeat, and what a consumer that keeps the last value of each key expects of their three tables."""
 
 import datetime
+import pathlib
+import subprocess
 
 from deltalake import DeltaTable
 from lib.cluster import until
 from lib.lake import attached, catalog, duck
+from lib.strom import binary
 
-from .judges import FORMATS, status, strom
+from .judges import FORMATS, NEVER, status, strom
 from .orders import Orders, place
 
 UPSERTS = (FORMATS, "strom.lake.mode=upsert", "strom.lake.history=changelog,binlog")
+TEXTS = (*UPSERTS, NEVER[1], "strom.lake.value=string")
 OF_THE_RECORD = ("__partition", "__leader_epoch", "__offset", "__timestamp", "__key")
 START = datetime.datetime(1970, 1, 1)
 
@@ -85,3 +89,24 @@ def agree(broker, topic, records):
         assert (told["mode"], told["rows"], found["rows"]) == (suffix[2:] or "upsert", len(expected), len(expected)), (told, found)
         compared = [row for row in expected if (row["__change"] not in ("-U", "-D", "delete") if suffix else "__key" in row)]
         assert found["comparedRows"] == len(compared), found
+
+
+def write(broker, pairs, partition=0, flushes=True):
+    """`pairs` is like "a:1 b:", in which b gets a tombstone."""
+    words = ["produce", "t", "-K", ":", "--empty-is-null", "-p", str(partition), "-b", broker.bootstrap]
+    subprocess.run([binary(), *words], input=pairs.replace(" ", "\n"), text=True, check=True)
+    if flushes:
+        until(lambda: strom(broker, "lake", "flush", "t"), "a flush", 500)
+
+
+def pairs_in(table):
+    return sorted(f"{key.decode()}:{value}" for key, value in zip(table["__key"].to_pylist(), table["value"].to_pylist()))
+
+
+def all_read(broker, pairs, s3=None, name="t"):
+    for reader, table in readings(broker, name, s3):
+        assert pairs_in(table) == sorted(pairs.split()), (reader, pairs_in(table)[:20])
+
+
+def indexes_of(broker):
+    return list(pathlib.Path(broker.data).glob("lake-keys/*"))

@@ -1,10 +1,8 @@
 """Writes records whose Avro schemas change, and queries their tables."""
 
-import contextlib
 import functools
 import io
 import json
-from collections.abc import Iterator
 from typing import Any
 
 import fastavro
@@ -14,7 +12,7 @@ from lib.cluster import until
 from lib.lake import attached, catalog
 from lib.strom import Broker
 
-from .judges import http, status, strom
+from .judges import status, strom
 
 Row = dict[str, Any]
 
@@ -63,11 +61,5 @@ class Shop:
     def await_defaults(self, *tables: str) -> None:
         """The commit that removes the property comes after the other formats have the rewritten files."""
         for table in tables:
-            until(lambda name=table: "strom.missing.defaults" not in catalog(self.broker).load_table(("strom", name)).properties, f"{table} is rewritten", 60)
+            until(lambda name=table: "strom.missing.defaults" not in catalog(self.broker).load_table(("strom", name)).properties, f"{table} is rewritten", 60, pause=0.2)
             assert status(self.broker, table)["filesWithoutDefaults"] == 0
-
-
-@contextlib.contextmanager
-def new_shop() -> Iterator[Shop]:
-    with Broker(http(), seconds=60) as broker, Producer({"bootstrap.servers": broker.bootstrap}) as producer:
-        yield Shop(broker, producer)

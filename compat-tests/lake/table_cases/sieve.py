@@ -3,15 +3,11 @@
 A reader that counts the rows which it has read, in the place of their positions, then deletes the wrong ones.
 """
 
-import pyarrow
-from deltalake import DeltaTable, QueryBuilder
 from lib.cluster import until
-from lib.lake import attached, catalog, duck
-from lib.strom import Broker
+from lib.lake import catalog
 
-from .judges import create, http, strom
-from .keyed import folder_of
-from .upserts import TEXTS, write
+from .judges import create, strom
+from .keyed import TEXTS, write
 
 COUNT, CONTAINER = 360_000, 1 << 16
 # Of a Roaring bitmap: the longest list, the least bitmap, no container, a full one, and one with a single position.
@@ -46,16 +42,3 @@ def queries(offsets):
     for start, end in RANGES:
         left = offsets.intersection(range(start, end))
         yield f"SELECT count(*), sum(__offset) FROM {{}} WHERE value >= '{start:06}' AND value < '{end:06}'", (len(left), sum(left) or None)
-
-
-def upserts_in_a_large_file_survive_filters(_):
-    with Broker(http(), seconds=60) as broker:
-        offsets, folder = fill(broker), folder_of(broker, "t")
-        by_iceberg, by_delta, fusion = attached(broker), duck("delta"), QueryBuilder().register("t", DeltaTable(folder))
-        for query, row in queries(offsets):
-            assert by_iceberg.execute(query.format("lake.strom.t")).fetchall() == [row], query
-            assert by_delta.execute(query.format(f"delta_scan('{folder}')")).fetchall() == [row], query
-            assert tuple(pyarrow.table(fusion.execute(query.format("t"))).to_pylist()[0].values()) == row, query
-        for start, end in RANGES:
-            found = catalog(broker).load_table("strom.t").scan(f"__offset >= {start} AND __offset < {end}", ("__offset",)).to_arrow()
-            assert sorted(found[0].to_pylist()) == sorted(offsets.intersection(range(start, end))), start

@@ -1,8 +1,5 @@
-#!/usr/bin/env python3
-"""The REST catalog and the served files of real brokers, for pyiceberg, DuckDB and bare HTTP.
+"""The REST catalog and the served files of real brokers, for pyiceberg, DuckDB and bare HTTP."""
 
-usage: compat-tests/lake/catalog [WORD]       $STROM, or the newest build
-"""
 import base64
 import contextlib
 import hashlib
@@ -18,21 +15,18 @@ import signal
 import socket
 import ssl
 import subprocess
-import sys
 import tempfile
 import time
 import urllib.parse
 from xml.etree import ElementTree
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import pytest
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 from lib import commands
-from lib.cases import run_cases
 from lib.certificates import Certificates
 from lib.cluster import Cluster, Node, free_ports, until
 from lib.lake import attached, catalog
 from lib.strom import ROOT, Broker, binary
-
-from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 from pyiceberg.exceptions import ForbiddenError, NoSuchTableError, OAuthError, UnauthorizedError
 
 HTTP = ["strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all"]
@@ -48,6 +42,11 @@ PLAIN = [
 ]
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 NAMESPACES = "/iceberg/v1/namespaces"
+
+
+@pytest.fixture
+def broker(broker_with):
+    return broker_with(HTTP)
 
 
 def login_of(broker: Broker, user: str, password: str) -> list[str]:
@@ -125,23 +124,22 @@ class Files:
             query["continuation-token"] = page.findtext("{*}NextContinuationToken")
 
 
-def readers_need_only_the_url_and_live_has_the_tail():
-    with Broker(HTTP) as broker:
-        tables, sql = catalog(broker), attached(broker)
-        assert tables.list_namespaces() == [("strom",), ("live",)] and tables.list_tables("strom") == []
-        assert not os.path.exists(f"{broker.data}/lake")
-        fill(broker, "Orders.eu", "ab")
-        assert values_in(tables.load_table(("live", "Orders.eu"))) == ["a", "b"]
-        fill(broker, "Orders.eu", "c", create=False)
-        assert values_in(tables.load_table(("strom", "orders.EU"))) == ["a", "b"]
-        assert sql.execute('SELECT value FROM lake.live."Orders.eu" ORDER BY 1').fetchall() == [("a",), ("b",), ("c",)]
-        assert sql.execute("SELECT schema, name FROM (SHOW ALL TABLES) ORDER BY 1").fetchall() == [("live", "Orders.eu"), ("strom", "Orders.eu")]
-        assert tables.table_exists(("strom", "Orders.eu")) and tables.namespace_exists("live") and not tables.namespace_exists("main")
-        strom(broker, "topic", "delete", "Orders.eu")
-        assert values_in(tables.load_table(("live", "Orders.eu"))) == ["a", "b", "c"]
+def test_readers_need_only_the_url_and_live_has_the_tail(broker):
+    tables, sql = catalog(broker), attached(broker)
+    assert tables.list_namespaces() == [("strom",), ("live",)] and tables.list_tables("strom") == []
+    assert not os.path.exists(f"{broker.data}/lake")
+    fill(broker, "Orders.eu", "ab")
+    assert values_in(tables.load_table(("live", "Orders.eu"))) == ["a", "b"]
+    fill(broker, "Orders.eu", "c", create=False)
+    assert values_in(tables.load_table(("strom", "orders.EU"))) == ["a", "b"]
+    assert sql.execute('SELECT value FROM lake.live."Orders.eu" ORDER BY 1').fetchall() == [("a",), ("b",), ("c",)]
+    assert sql.execute("SELECT schema, name FROM (SHOW ALL TABLES) ORDER BY 1").fetchall() == [("live", "Orders.eu"), ("strom", "Orders.eu")]
+    assert tables.table_exists(("strom", "Orders.eu")) and tables.namespace_exists("live") and not tables.namespace_exists("main")
+    strom(broker, "topic", "delete", "Orders.eu")
+    assert values_in(tables.load_table(("live", "Orders.eu"))) == ["a", "b", "c"]
 
 
-def the_catalog_only_reads_and_says_what_is_missing():
+def test_the_catalog_only_reads_and_says_what_is_missing():
     with Broker(HTTP) as broker:
         for topic in ("twin", "Twin"):
             fill(broker, topic, "a")
@@ -166,128 +164,125 @@ def the_catalog_only_reads_and_says_what_is_missing():
         assert ask(broker, "/iceberg/v1/config").status == 404
 
 
-def no_two_tables_have_one_name():
-    with Broker(HTTP) as broker:
-        tables = catalog(broker)
-        for value in "ab":
-            fill(broker, "orders", value)
-            tables.load_table("live.orders")
-            strom(broker, "topic", "delete", "orders")
-        _, (_, ended) = tables.list_tables("strom")
-        fill(broker, ended, "c")
-        assert [values_in(tables.load_table(("live", name))) for name in (ended + "_", "orders", ended)] == [["a"], ["b"], ["c"]]
+def test_no_two_tables_have_one_name(broker):
+    tables = catalog(broker)
+    for value in "ab":
+        fill(broker, "orders", value)
+        tables.load_table("live.orders")
+        strom(broker, "topic", "delete", "orders")
+    _, (_, ended) = tables.list_tables("strom")
+    fill(broker, ended, "c")
+    assert [values_in(tables.load_table(("live", name))) for name in (ended + "_", "orders", ended)] == [["a"], ["b"], ["c"]]
 
 
-def keys_open_only_the_folder_of_their_table():
-    with Broker(HTTP) as broker:
-        for topic in ("own", "other"):
-            fill(broker, topic, "a")
-        own, other = Files(broker, "own"), Files(broker, "other")
-        assert own.ask(own.metadata).body == (own.disk.parent / own.metadata).read_bytes()
-        for key, status in [
-            (other.metadata, 403), (f"{own.folder}x/a", 403), (f"{own.folder}/../{other.metadata}", 404),
-            (f"{own.folder}/%2e%2e/{other.metadata}", 404), (f"{own.folder}/..%2f..%2fmeta.properties", 404), ("../meta.properties", 403),
-            (f"/{own.metadata}", 403), (f"{own.metadata}%00", 404), (f"{own.folder}/metadata", 404), (f"{own.folder}/", 404), (own.folder, 404),
-        ]:
-            assert own.ask(key).status == status, key
-        for prefix in (f"{other.folder}/", "other"):
-            assert own.ask("", query={"list-type": "2", "prefix": prefix}).status == 403
-        assert own.listed(prefix=f"{own.folder}/../") == [] and own.listed(delimiter="/") == [f"{own.folder}/"]
-        assert own.ask(own.metadata, signed_key=f"{own.folder}/a").status == 403 and ask(broker, f"/{own.bucket}/{own.metadata}").status == 403
-        assert [own.ask(own.metadata, method).status for method in ("PUT", "DELETE", "HEAD")] == [405, 405, 200]
-        own.access, right = other.access, own.access
-        assert b"SignatureDoesNotMatch" in own.ask(other.metadata).body
-        own.access = right
-        strom(broker, "topic", "delete", "own")
-        strom(broker, "lake", "drop", "own")
-        until(lambda: own.ask(own.metadata).status == 403, "the keys end with the table")
-        assert ask(broker, f"{NAMESPACES}/strom/tables/own").status == 404
+def test_keys_open_only_the_folder_of_their_table(broker):
+    for topic in ("own", "other"):
+        fill(broker, topic, "a")
+    own, other = Files(broker, "own"), Files(broker, "other")
+    assert own.ask(own.metadata).body == (own.disk.parent / own.metadata).read_bytes()
+    for key, status in [
+        (other.metadata, 403), (f"{own.folder}x/a", 403), (f"{own.folder}/../{other.metadata}", 404),
+        (f"{own.folder}/%2e%2e/{other.metadata}", 404), (f"{own.folder}/..%2f..%2fmeta.properties", 404), ("../meta.properties", 403),
+        (f"/{own.metadata}", 403), (f"{own.metadata}%00", 404), (f"{own.folder}/metadata", 404), (f"{own.folder}/", 404), (own.folder, 404),
+    ]:
+        assert own.ask(key).status == status, key
+    for prefix in (f"{other.folder}/", "other"):
+        assert own.ask("", query={"list-type": "2", "prefix": prefix}).status == 403
+    assert own.listed(prefix=f"{own.folder}/../") == [] and own.listed(delimiter="/") == [f"{own.folder}/"]
+    assert own.ask(own.metadata, signed_key=f"{own.folder}/a").status == 403 and ask(broker, f"/{own.bucket}/{own.metadata}").status == 403
+    assert [own.ask(own.metadata, method).status for method in ("PUT", "DELETE", "HEAD")] == [405, 405, 200]
+    own.access, right = other.access, own.access
+    assert b"SignatureDoesNotMatch" in own.ask(other.metadata).body
+    own.access = right
+    strom(broker, "topic", "delete", "own")
+    strom(broker, "lake", "drop", "own")
+    until(lambda: own.ask(own.metadata).status == 403, "the keys end with the table")
+    assert ask(broker, f"{NAMESPACES}/strom/tables/own").status == 404
 
 
-def files_come_by_range_in_pieces_and_lists_in_pages():
-    with Broker(HTTP) as broker:
-        fill(broker, "orders", "a")
-        files = Files(broker, "orders")
-        data, key = random.randbytes(1 << 20) * 96 + b"end", f"{files.folder}/x/large"
-        (files.disk / "x" / "y").mkdir(parents=True)
-        for name, content in {"large": data, "empty": b"", "a&b c": b"1", "y/1": b"1", "y/2": b"2", "z": b"3"}.items():
-            (files.disk / "x" / name).write_bytes(content)
-        for header, part in [("0-0", data[:1]), ("5-300000", data[5:300001]), ("-3", b"end"), (f"{len(data) - 2}-{10**30}", b"nd")]:
-            answer = files.ask(key, headers={"range": f"bytes={header}"})
-            assert (answer.status, answer.body) == (206, part) and answer.headers["Content-Range"].endswith(f"/{len(data)}"), header
-        assert files.ask(key, headers={"range": f"bytes={len(data)}-"}).status == 416
-        head, before = files.ask(key, "HEAD"), broker.memory()[1]
-        modified = time.strftime("%a, %d %b %Y %H:%M:%S GMT", time.gmtime((files.disk / "x" / "large").stat().st_mtime))
-        assert (head.headers["Content-Length"], head.headers["Last-Modified"]) == (str(len(data)), modified)
-        assert files.ask(key).body == data and broker.memory()[1] - before < 48
-        assert (files.ask(f"{files.folder}/x/empty").body, files.ask(f"{files.folder}/x/a%26b%20c").body) == (b"", b"1")
-        inside = f"{files.folder}/x/"
-        for size in ("1", "2", "1000"):
-            assert files.listed(prefix=inside, delimiter="/", max_keys=size) == [inside + name for name in ("a&b c", "empty", "large", "y/", "z")]
-        assert files.listed(prefix=inside, start_after=inside + "y/1") == [inside + "y/2", inside + "z"]
-        assert files.listed(prefix=inside + "a", encoding_type="url") == [inside + "a%26b%20c"]
+def test_files_come_by_range_in_pieces_and_lists_in_pages(broker):
+    fill(broker, "orders", "a")
+    files = Files(broker, "orders")
+    data, key = random.randbytes(1 << 20) * 96 + b"end", f"{files.folder}/x/large"
+    (files.disk / "x" / "y").mkdir(parents=True)
+    for name, content in {"large": data, "empty": b"", "a&b c": b"1", "y/1": b"1", "y/2": b"2", "z": b"3"}.items():
+        (files.disk / "x" / name).write_bytes(content)
+    for header, part in [("0-0", data[:1]), ("5-300000", data[5:300001]), ("-3", b"end"), (f"{len(data) - 2}-{10**30}", b"nd")]:
+        answer = files.ask(key, headers={"range": f"bytes={header}"})
+        assert (answer.status, answer.body) == (206, part) and answer.headers["Content-Range"].endswith(f"/{len(data)}"), header
+    assert files.ask(key, headers={"range": f"bytes={len(data)}-"}).status == 416
+    head, before = files.ask(key, "HEAD"), broker.memory()[1]
+    modified = time.strftime("%a, %d %b %Y %H:%M:%S GMT", time.gmtime((files.disk / "x" / "large").stat().st_mtime))
+    assert (head.headers["Content-Length"], head.headers["Last-Modified"]) == (str(len(data)), modified)
+    assert files.ask(key).body == data and broker.memory()[1] - before < 48
+    assert (files.ask(f"{files.folder}/x/empty").body, files.ask(f"{files.folder}/x/a%26b%20c").body) == (b"", b"1")
+    inside = f"{files.folder}/x/"
+    for size in ("1", "2", "1000"):
+        assert files.listed(prefix=inside, delimiter="/", max_keys=size) == [inside + name for name in ("a&b c", "empty", "large", "y/", "z")]
+    assert files.listed(prefix=inside, start_after=inside + "y/1") == [inside + "y/2", inside + "z"]
+    assert files.listed(prefix=inside + "a", encoding_type="url") == [inside + "a%26b%20c"]
 
 
-def with_logins_a_table_needs_read_on_its_topic():
-    with Broker([*SCRAM, *HTTP]) as broker:
-        for topic in ("orders", "wages"):
-            fill(broker, topic, "a")
-            catalog(broker, credential="root:root-secret").load_table(("live", topic))
-        strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "orders", "--topic", "absent")
-        tables = catalog(broker, credential="ann:a+b:c")
-        until(lambda: tables.list_tables("strom") == [("strom", "orders")], "ann sees her table")
-        assert values_in(tables.load_table("live.orders")) == ["a"]
-        assert attached(broker, "CLIENT_ID 'ann', CLIENT_SECRET 'a+b:c', OAUTH2_SERVER_URI "
-                        f"'http://{broker.admin}/iceberg/v1/oauth/tokens'").execute("SELECT value FROM lake.live.orders").fetchall() == [("a",)]
-        for error, act in [
-            (ForbiddenError, lambda: tables.load_table("strom.wages")), (ForbiddenError, lambda: tables.load_table("live.WAGES")),
-            (ForbiddenError, lambda: tables.load_table("strom.unknown")), (NoSuchTableError, lambda: tables.load_table("strom.absent")),
-            (UnauthorizedError, lambda: catalog(broker)), (OAuthError, lambda: catalog(broker, credential="ann:wrong")),
-        ]:
-            with contextlib.suppress(error):
-                act()
-                raise AssertionError(f"no {error.__name__}")
-        token = trade(broker, client_id="ann", client_secret="a+b:c")[1]["access_token"]
-        start, _, end, proof = token.split(".")
-        assert [status_with(broker, text) for text in (token, f"{start}.cm9vdA.{end}.{proof}", token.replace(end, end + "0"))] == [200, 401, 401]
-        renewal = ask(broker, "/iceberg/v1/oauth/tokens", {**FORM, "Authorization": f"Bearer {token}"}, "POST", "grant_type=client_credentials")
-        assert renewal.status == 401
-        assert trade(broker, client_id="ann", client_secret="a+b:c", grant_type="password")[1]["error"] == "unsupported_grant_type"
-        assert status_with(broker.restart(), token) == 200
-        strom(broker, "acl", "remove", "--allow", "User:ann", "--operation", "read", "--topic", "orders")
-        until(lambda: ask(broker, f"{NAMESPACES}/strom/tables/orders", {"Authorization": f"Bearer {token}"}).status == 403, "the right ends with its ACL")
-        strom(broker, "user", "password", "ann", "--mechanism", "SCRAM-SHA-512", "--password-file", "-", lines="another\n")
-        until(lambda: status_with(broker, token) == 401, "the token ends with the password")
+def test_with_logins_a_table_needs_read_on_its_topic(broker_with):
+    broker = broker_with([*SCRAM, *HTTP])
+    for topic in ("orders", "wages"):
+        fill(broker, topic, "a")
+        catalog(broker, credential="root:root-secret").load_table(("live", topic))
+    strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "orders", "--topic", "absent")
+    tables = catalog(broker, credential="ann:a+b:c")
+    until(lambda: tables.list_tables("strom") == [("strom", "orders")], "ann sees her table")
+    assert values_in(tables.load_table("live.orders")) == ["a"]
+    assert attached(broker, "CLIENT_ID 'ann', CLIENT_SECRET 'a+b:c', OAUTH2_SERVER_URI "
+                    f"'http://{broker.admin}/iceberg/v1/oauth/tokens'").execute("SELECT value FROM lake.live.orders").fetchall() == [("a",)]
+    for error, act in [
+        (ForbiddenError, lambda: tables.load_table("strom.wages")), (ForbiddenError, lambda: tables.load_table("live.WAGES")),
+        (ForbiddenError, lambda: tables.load_table("strom.unknown")), (NoSuchTableError, lambda: tables.load_table("strom.absent")),
+        (UnauthorizedError, lambda: catalog(broker)), (OAuthError, lambda: catalog(broker, credential="ann:wrong")),
+    ]:
+        with contextlib.suppress(error):
+            act()
+            raise AssertionError(f"no {error.__name__}")
+    token = trade(broker, client_id="ann", client_secret="a+b:c")[1]["access_token"]
+    start, _, end, proof = token.split(".")
+    assert [status_with(broker, text) for text in (token, f"{start}.cm9vdA.{end}.{proof}", token.replace(end, end + "0"))] == [200, 401, 401]
+    renewal = ask(broker, "/iceberg/v1/oauth/tokens", {**FORM, "Authorization": f"Bearer {token}"}, "POST", "grant_type=client_credentials")
+    assert renewal.status == 401
+    assert trade(broker, client_id="ann", client_secret="a+b:c", grant_type="password")[1]["error"] == "unsupported_grant_type"
+    assert status_with(broker.restart(), token) == 200
+    strom(broker, "acl", "remove", "--allow", "User:ann", "--operation", "read", "--topic", "orders")
+    until(lambda: ask(broker, f"{NAMESPACES}/strom/tables/orders", {"Authorization": f"Bearer {token}"}).status == 403, "the right ends with its ACL")
+    strom(broker, "user", "password", "ann", "--mechanism", "SCRAM-SHA-512", "--password-file", "-", lines="another\n")
+    until(lambda: status_with(broker, token) == 401, "the token ends with the password")
 
 
 def basic(login: str) -> dict[str, str]:
     return {"Authorization": f"Basic {base64.b64encode(login.encode()).decode()}"}
 
 
-def keys_end_with_the_right_the_password_and_the_user() -> None:
+def test_keys_end_with_the_right_the_password_and_the_user(broker_with) -> None:
     def answers(status: int, files: Files) -> None:
         until(lambda: files.ask(files.metadata).status == status, f"the keys get {status}")
         assert files.ask("", query={"list-type": "2"}).status == status
 
     right = ["--allow", "User:ann", "--operation", "read", "--topic", "orders"]
-    with Broker([*SCRAM, *HTTP]) as broker:
-        fill(broker, "orders", "a")
-        strom(broker, "acl", "add", *right)
-        first, root = until(lambda: Files(broker, "orders", basic("ann:a+b:c")), "keys"), Files(broker, "orders", basic("root:root-secret"))
-        for verb, status in (("remove", 403), ("add", 200)):
-            strom(broker, "acl", verb, *right)
-            answers(status, first)
-        strom(broker, "user", "password", "ann", "--mechanism", "SCRAM-SHA-512", "--password-file", "-", lines="another\n")
-        answers(403, first)
-        second = Files(broker, "orders", basic("ann:another"))
-        answers(200, second)
-        answers(403, first)
-        strom(broker, "user", "delete", "ann")
-        answers(403, second)
-        answers(200, root)
+    broker = broker_with([*SCRAM, *HTTP])
+    fill(broker, "orders", "a")
+    strom(broker, "acl", "add", *right)
+    first, root = until(lambda: Files(broker, "orders", basic("ann:a+b:c")), "keys"), Files(broker, "orders", basic("root:root-secret"))
+    for verb, status in (("remove", 403), ("add", 200)):
+        strom(broker, "acl", verb, *right)
+        answers(status, first)
+    strom(broker, "user", "password", "ann", "--mechanism", "SCRAM-SHA-512", "--password-file", "-", lines="another\n")
+    answers(403, first)
+    second = Files(broker, "orders", basic("ann:another"))
+    answers(200, second)
+    answers(403, first)
+    strom(broker, "user", "delete", "ann")
+    answers(403, second)
+    answers(200, root)
 
 
-def the_table_of_an_earlier_namesake_needs_a_right_on_the_id_of_its_topic() -> None:
+def test_the_table_of_an_earlier_namesake_needs_a_right_on_the_id_of_its_topic(broker_with) -> None:
     def refused(name: str) -> str:
         until(lambda: ask(broker, f"{NAMESPACES}/strom/tables/{name}", ann).status == 403, "the table is closed")
         assert ("strom", name) not in tables.list_tables("strom") and files.ask(files.metadata).status == 403
@@ -295,24 +290,24 @@ def the_table_of_an_earlier_namesake_needs_a_right_on_the_id_of_its_topic() -> N
         commands.strom(broker, "lake", "verify", name, *as_ann, code=1)
         return re.findall(r"@[\w-]+", ask(broker, f"{NAMESPACES}/live/tables/{name}", ann).body.decode())[0]
 
-    with Broker([*SCRAM, *HTTP]) as broker:
-        ann, tables, as_ann = basic("ann:a+b:c"), catalog(broker, credential="ann:a+b:c"), login_of(broker, "ann", "a+b:c")
-        strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "orders")
-        fill(broker, "orders", "a")
-        strom(broker, "topic", "delete", "orders")
-        files = Files(broker, "orders", ann)
-        for verb in ("create", "delete"):
-            strom(broker, "topic", verb, "orders")
-            refused("orders")
-        fill(broker, "orders", "b")
-        assert values_in(tables.load_table("live.orders")) == ["b"]
-        _, (_, earlier) = catalog(broker, credential="root:root-secret").list_tables("strom")
-        strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", refused(earlier))
-        assert values_in(until(lambda: tables.load_table(("strom", earlier)), "the table opens")) == ["a"]
-        commands.strom(broker, "lake", "verify", earlier, *as_ann)
+    broker = broker_with([*SCRAM, *HTTP])
+    ann, tables, as_ann = basic("ann:a+b:c"), catalog(broker, credential="ann:a+b:c"), login_of(broker, "ann", "a+b:c")
+    strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "orders")
+    fill(broker, "orders", "a")
+    strom(broker, "topic", "delete", "orders")
+    files = Files(broker, "orders", ann)
+    for verb in ("create", "delete"):
+        strom(broker, "topic", verb, "orders")
+        refused("orders")
+    fill(broker, "orders", "b")
+    assert values_in(tables.load_table("live.orders")) == ["b"]
+    _, (_, earlier) = catalog(broker, credential="root:root-secret").list_tables("strom")
+    strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", refused(earlier))
+    assert values_in(until(lambda: tables.load_table(("strom", earlier)), "the table opens")) == ["a"]
+    commands.strom(broker, "lake", "verify", earlier, *as_ann)
 
 
-def the_quick_start_works_in_an_empty_folder_and_columns_come_before_rows() -> None:
+def test_the_quick_start_works_in_an_empty_folder_and_columns_come_before_rows() -> None:
     text = pathlib.Path(ROOT, "docs/how-to/lake.md").read_text().partition("## Quick start")[2].partition("In DuckDB")[0]
     _, create, register, produce = text.replace("\n    ", "\n").split("$ strom ")[1:]
     with Broker(HTTP) as broker, tempfile.TemporaryDirectory() as folder:
@@ -333,7 +328,7 @@ def the_quick_start_works_in_an_empty_folder_and_columns_come_before_rows() -> N
             assert catalog(broker).load_table(("strom", topic)).schema().fields[0].name == first
 
 
-def a_stopping_broker_says_so_to_a_flush() -> None:
+def test_a_stopping_broker_says_so_to_a_flush() -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent, tempfile.TemporaryDirectory() as store:
         with Broker([*HTTP, f"strom.lake.store=file://{store}", f"strom.lake.catalog=http://127.0.0.1:{silent.getsockname()[1]}"]) as broker:
             fill(broker, "orders", "a")
@@ -344,23 +339,23 @@ def a_stopping_broker_says_so_to_a_flush() -> None:
             silent.close()
 
 
-def a_history_needs_read_on_the_topic_of_its_table():
-    with Broker([*SCRAM, *HTTP]) as broker:
-        for topic in ("orders", "wages"):
-            settings = ["strom.lake=iceberg", "strom.lake.value=string", "strom.lake.mode=upsert", "strom.lake.history=changelog"]
-            strom(broker, "topic", "create", topic, *(word for line in settings for word in ("--config", line)))
-            fill(broker, topic, "a", create=False)
-        strom(broker, "lake", "flush", "orders", "wages")
-        strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "orders", "--topic", "wages__changelog")
-        tables = catalog(broker, credential="ann:a+b:c")
-        until(lambda: tables.list_tables("live") == [("live", "orders"), ("live", "orders__changelog")], "ann sees her tables")
-        assert values_in(tables.load_table("live.ORDERS__changelog")) == ["a"]
-        with contextlib.suppress(ForbiddenError):
-            tables.load_table("strom.wages__changelog")
-            raise AssertionError("the name of a history gives a right")
+def test_a_history_needs_read_on_the_topic_of_its_table(broker_with):
+    broker = broker_with([*SCRAM, *HTTP])
+    for topic in ("orders", "wages"):
+        settings = ["strom.lake=iceberg", "strom.lake.value=string", "strom.lake.mode=upsert", "strom.lake.history=changelog"]
+        strom(broker, "topic", "create", topic, *(word for line in settings for word in ("--config", line)))
+        fill(broker, topic, "a", create=False)
+    strom(broker, "lake", "flush", "orders", "wages")
+    strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "orders", "--topic", "wages__changelog")
+    tables = catalog(broker, credential="ann:a+b:c")
+    until(lambda: tables.list_tables("live") == [("live", "orders"), ("live", "orders__changelog")], "ann sees her tables")
+    assert values_in(tables.load_table("live.ORDERS__changelog")) == ["a"]
+    with contextlib.suppress(ForbiddenError):
+        tables.load_table("strom.wages__changelog")
+        raise AssertionError("the name of a history gives a right")
 
 
-def the_mode_schema_needs_the_right_to_read_all_schemas():
+def test_the_mode_schema_needs_the_right_to_read_all_schemas(broker_with):
     def outcomes():
         mode, topic = {"strom.lake.value": " schema "}, ResourceType.TOPIC
         change = ConfigEntry("strom.lake.key", "schema", incremental_operation=AlterConfigOpType.SET)
@@ -370,34 +365,34 @@ def the_mode_schema_needs_the_right_to_read_all_schemas():
         ]
         return [future.exception(60) for call in calls for future in call.values()]
 
-    with Broker([*SCRAM, *HTTP]) as broker:
-        strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "all", "--topic", "mine", "--topic", "new")
-        strom(broker, "topic", "create", "mine")
-        admin = AdminClient({
-            "bootstrap.servers": broker.bootstrap, "security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": "SCRAM-SHA-512",
-            "sasl.username": "ann", "sasl.password": "a+b:c", "log_level": 0,
-        })
-        assert ["needs READ on the topic _schemas" in str(error) for error in outcomes()] == [True] * 3
-        strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "_schemas")
-        until(lambda: outcomes() == [None] * 3, "the mode is allowed")
+    broker = broker_with([*SCRAM, *HTTP])
+    strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "all", "--topic", "mine", "--topic", "new")
+    strom(broker, "topic", "create", "mine")
+    admin = AdminClient({
+        "bootstrap.servers": broker.bootstrap, "security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": "SCRAM-SHA-512",
+        "sasl.username": "ann", "sasl.password": "a+b:c", "log_level": 0,
+    })
+    assert ["needs READ on the topic _schemas" in str(error) for error in outcomes()] == [True] * 3
+    strom(broker, "acl", "add", "--allow", "User:ann", "--operation", "read", "--topic", "_schemas")
+    until(lambda: outcomes() == [None] * 3, "the mode is allowed")
 
 
-def a_token_of_plain_ends_after_its_time():
-    with Broker([*PLAIN, *HTTP]) as broker:
-        def made(user, password, end):
-            claim = f"strom.{base64.urlsafe_b64encode(user.encode()).decode().rstrip('=')}.{end}"
-            signed = f"{broker.cluster} {claim}".encode()
-            proof = hmac.digest(hashlib.pbkdf2_hmac("sha256", password.encode(), signed, 4096), signed, "sha256")
-            return f"{claim}.{base64.urlsafe_b64encode(proof).decode().rstrip('=')}"
+def test_a_token_of_plain_ends_after_its_time(broker_with):
+    broker = broker_with([*PLAIN, *HTTP])
+    def made(user, password, end):
+        claim = f"strom.{base64.urlsafe_b64encode(user.encode()).decode().rstrip('=')}.{end}"
+        signed = f"{broker.cluster} {claim}".encode()
+        proof = hmac.digest(hashlib.pbkdf2_hmac("sha256", password.encode(), signed, 4096), signed, "sha256")
+        return f"{claim}.{base64.urlsafe_b64encode(proof).decode().rstrip('=')}"
 
-        answer = trade(broker, client_id="ann", client_secret="secret")[1]
-        end = int(answer["access_token"].split(".")[2])
-        assert answer["access_token"] == made("ann", "secret", end) and answer["expires_in"] == 3600
-        tokens = [made("ann", "secret", end), made("ann", "secret", end - 3_600_001), made("ann", "wrong", end), made("nobody", "", end)]
-        assert [status_with(broker, token) for token in tokens] == [200, 401, 401, 401]
+    answer = trade(broker, client_id="ann", client_secret="secret")[1]
+    end = int(answer["access_token"].split(".")[2])
+    assert answer["access_token"] == made("ann", "secret", end) and answer["expires_in"] == 3600
+    tokens = [made("ann", "secret", end), made("ann", "secret", end - 3_600_001), made("ann", "wrong", end), made("nobody", "", end)]
+    assert [status_with(broker, token) for token in tokens] == [200, 401, 401, 401]
 
 
-def every_broker_of_a_cluster_has_the_tables_and_takes_the_token():
+def test_every_broker_of_a_cluster_has_the_tables_and_takes_the_token():
     login = 'org.apache.kafka.common.security.scram.ScramLoginModule required username="root" password="root-secret";'
     ports, store = list(free_ports(2)), tempfile.TemporaryDirectory()
     shared = [
@@ -414,7 +409,7 @@ def every_broker_of_a_cluster_has_the_tables_and_takes_the_token():
             assert values_in(table) == ["a", "b"][:index + 1] and table.config == {} and table.location().startswith("file://")
 
 
-def files_come_over_tls_where_the_catalog_does():
+def test_files_come_over_tls_where_the_catalog_does():
     with tempfile.TemporaryDirectory() as home:
         own = Certificates(home)
         with Broker(own.listener(own.broker(), HTTP[1], "strom.admin.listener=HTTPS://localhost:0")) as broker:
@@ -436,7 +431,7 @@ class TwoDisks(Broker):
         return ",".join(f"{self.home}/{name}" for name in self.order)
 
 
-def tables_are_found_in_any_data_directory_and_named_after_a_change_of_the_store():
+def test_tables_are_found_in_any_data_directory_and_named_after_a_change_of_the_store():
     with TwoDisks() as broker:
         fill(broker, "orders", "a")
         strom(broker, "lake", "flush", "orders")
@@ -449,7 +444,7 @@ def tables_are_found_in_any_data_directory_and_named_after_a_change_of_the_store
         assert f"{folder.name} of the data directory" in ask(broker, f"{NAMESPACES}/strom/tables/orders").body.decode()
 
 
-def a_table_without_rows_follows_a_log_that_begins_anew():
+def test_a_table_without_rows_follows_a_log_that_begins_anew():
     with TwoDisks() as broker:
         strom(broker, "topic", "create", "orders", "--config", "strom.lake.value=string")
         fill(broker, "orders", "abc", create=False)
@@ -467,7 +462,7 @@ def a_table_without_rows_follows_a_log_that_begins_anew():
         assert values_in(catalog(broker).load_table("live.orders")) == list("vwxyz")
 
 
-def a_broker_writes_no_rows_to_a_folder_that_it_does_not_share():
+def test_a_broker_writes_no_rows_to_a_folder_that_it_does_not_share():
     class AtHome(Node):
         def command(self):
             return ["env", "-C", self.home, *super().command()]
@@ -478,20 +473,3 @@ def a_broker_writes_no_rows_to_a_folder_that_it_does_not_share():
         strom(second, "produce", "orders", "--partition", "1", lines="a\n")
         assert b"broker 2 does not see the table" in ask(first, f"{NAMESPACES}/live/tables/orders").body
         assert not list(pathlib.Path(second.home).rglob("*.parquet"))
-
-
-CASES = [
-    readers_need_only_the_url_and_live_has_the_tail, the_catalog_only_reads_and_says_what_is_missing,
-    no_two_tables_have_one_name, keys_open_only_the_folder_of_their_table, files_come_by_range_in_pieces_and_lists_in_pages,
-    with_logins_a_table_needs_read_on_its_topic, a_token_of_plain_ends_after_its_time,
-    every_broker_of_a_cluster_has_the_tables_and_takes_the_token, files_come_over_tls_where_the_catalog_does,
-    tables_are_found_in_any_data_directory_and_named_after_a_change_of_the_store, a_table_without_rows_follows_a_log_that_begins_anew,
-    a_broker_writes_no_rows_to_a_folder_that_it_does_not_share, the_mode_schema_needs_the_right_to_read_all_schemas,
-    a_history_needs_read_on_the_topic_of_its_table, keys_end_with_the_right_the_password_and_the_user,
-    the_table_of_an_earlier_namesake_needs_a_right_on_the_id_of_its_topic, a_stopping_broker_says_so_to_a_flush,
-    the_quick_start_works_in_an_empty_folder_and_columns_come_before_rows,
-]
-
-if __name__ == "__main__":
-    titled = [(case.__name__.replace("_", " "), case) for case in CASES]
-    sys.exit(run_cases([(title, case) for title, case in titled if "".join(sys.argv[1:]) in title], seconds=120))

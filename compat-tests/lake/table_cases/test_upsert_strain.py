@@ -2,35 +2,36 @@
 
 import random
 
+import pytest
 from lib.cluster import Cluster, until
 from lib.lake import catalog
-from lib.strom import Broker
-from link import Link
-from servers import BUCKET, Moto
+from lib.stores import BUCKET, Moto
+from tier.link import Link
 
 from .judges import create, http, status, strom
-from .upserts import TEXTS, all_read, write
+from .keyed import TEXTS, all_read, write
 
 
-def strained_upserts_merge_files_amid_a_backlog(given):
+def test_strained_upserts_merge_files_amid_a_backlog(seed, broker_with):
     """Without merges, each of the 20 rounds would delete rows in the files of all rounds before it."""
-    chance = random.Random(given.seed)
+    chance = random.Random(seed)
     pairs = [(chance.randrange(60_000), f"{number:01000}") for number in range(32_000)]
-    with Broker([*http(), "strom.memory.bytes=67108864"], seconds=60) as broker:
-        create(broker, "t", partitions=1)
-        write(broker, " ".join(f"{key}:{value}" for key, value in pairs), flushes=False)
-        strom(broker, "config", "set", "--topic", "t", *(line for line in TEXTS if "history" not in line))
-        strom(broker, "lake", "flush", "t", "--timeout", "5m")
-        all_read(broker, " ".join(f"{key}:{value}" for key, value in dict(pairs).items()))
-        assert strom(broker, "lake", "verify", "t")[0]["comparedRows"] == len(dict(pairs))
-        files = [int(snapshot.summary["total-data-files"]) for snapshot in catalog(broker).load_table("strom.t").snapshots()]
-        assert len(files) >= 20 and max(files) <= 15, files
+    broker = broker_with([*http(), "strom.memory.bytes=67108864"], seconds=60)
+    create(broker, "t", partitions=1)
+    write(broker, " ".join(f"{key}:{value}" for key, value in pairs), flushes=False)
+    strom(broker, "config", "set", "--topic", "t", *(line for line in TEXTS if "history" not in line))
+    strom(broker, "lake", "flush", "t", "--timeout", "5m")
+    all_read(broker, " ".join(f"{key}:{value}" for key, value in dict(pairs).items()))
+    assert strom(broker, "lake", "verify", "t")[0]["comparedRows"] == len(dict(pairs))
+    files = [int(snapshot.summary["total-data-files"]) for snapshot in catalog(broker).load_table("strom.t").snapshots()]
+    assert len(files) >= 20 and max(files) <= 15, files
 
 
-def strained_upserts_wait_for_a_slow_leader(_):
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_strained_upserts_wait_for_a_slow_leader():
     """Broker 2 takes over two minutes for the delete files of seven data files, and broker 1 commits."""
-    with Moto() as server:
-        link = Link(server.port)
+    with Moto() as server, Link(server.port) as link:
         store = [f"strom.lake.store=s3://{BUCKET}/tables", f"strom.tier.endpoint=http://127.0.0.1:{link.port}", *server.settings()[2:]]
         with Cluster.configured(2, store) as cluster:
             first = cluster.node(1)
@@ -45,7 +46,3 @@ def strained_upserts_wait_for_a_slow_leader(_):
             until(lambda: status(first, "t")["rows"] == 7, "the commit", 480, pause=5)
             link.delays = {}
             assert strom(first, "lake", "verify", "t")[0]["comparedRows"] == 7
-
-
-CASES = [strained_upserts_merge_files_amid_a_backlog]
-LONG_CASES = [strained_upserts_wait_for_a_slow_leader]

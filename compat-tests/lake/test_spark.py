@@ -1,33 +1,29 @@
-#!/usr/bin/env python3
 """Spark's routine maintenance runs on tables that a broker is writing, and every row that was not deleted stays there once.
 
-usage: compat-tests/lake/spark [WORD]       installs Spark into compat-tests/out, and needs Java 17
+It installs Spark into compat-tests/out.
 """
 
 import contextlib
-import functools
 import itertools
 import json
 import os
 import pathlib
 import re
-import sys
 import tempfile
 import threading
 import time
 from collections.abc import Iterator
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from engine_cases.engines import Spark, install_spark
-from lib.cases import run_cases
+import pytest
+from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import run, strom
 from lib.lake import catalog
 from lib.strom import Broker
-from outside_catalogs.gate import Gate
-from outside_catalogs.reference import Reference
 
-from confluent_kafka import Producer
+from .engine_cases.engines import Spark, install_spark
+from .outside_catalogs.gate import Gate
+from .outside_catalogs.reference import Reference
 
 ORPHANS = "CALL {catalog}.system.remove_orphan_files('{table}')"
 EXPIRY = "CALL {catalog}.system.expire_snapshots(table => '{table}', older_than => TIMESTAMP '2999-01-01', retain_last => 3)"
@@ -36,6 +32,7 @@ MANIFESTS = "CALL {catalog}.system.rewrite_manifests('{table}')"
 DELETE = "DELETE FROM {table} WHERE value = '{value}'"
 CONFLICT = "CommitFailedException|ValidationException|concurrently modified"
 NUMBERS = itertools.count()
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
 
 
 class Table:
@@ -110,8 +107,16 @@ class Table:
             assert json.loads(strom(self.broker, "lake", "verify", "--json"))[0]["comparedRows"] == len(self.rows)
 
 
-@contextlib.contextmanager
-def written(spark: Spark, is_outside: bool, is_upsert: bool) -> Iterator[Table]:
+@pytest.fixture(scope="module")
+def spark() -> Iterator[Spark]:
+    install_spark()
+    settings = ["spark.sql.extensions=org.apache.iceberg.spark.extensions.IcebergSparkSessionExtensions"]
+    with tempfile.TemporaryDirectory() as home, Spark.configured(home, settings) as spark:
+        yield spark
+
+
+@pytest.fixture
+def table(spark: Spark, is_outside: bool, is_upsert: bool) -> Iterator[Table]:
     with contextlib.ExitStack() as stack:
         store = stack.enter_context(tempfile.TemporaryDirectory())
         gate = stack.enter_context(Gate(Reference(spark.session._jvm, f"file://{store}")))
@@ -151,7 +156,8 @@ def refuses(table: Table, statement: str, name: str, reason: str) -> None:
         raise AssertionError(f"{statement} on {name} succeeds")
 
 
-def every_procedure_fails_without_harm(table: Table) -> None:
+@pytest.mark.parametrize("is_outside, is_upsert", [(False, False), (False, True)])
+def test_every_procedure_fails_without_harm(table: Table) -> None:
     orphan, names = table.age_files(), ["t", *["t__changelog", "t__binlog"] * table.is_upsert]
     for statement, name in itertools.product([ORPHANS, EXPIRY, "DROP TABLE {table} PURGE"], names):
         refuses(table, statement, name, "GC is disabled")
@@ -169,7 +175,8 @@ def clean_up(table: Table) -> None:
     table.check()
 
 
-def every_procedure_works_beside_the_broker(table: Table) -> None:
+@pytest.mark.parametrize("is_outside, is_upsert", [(True, False)])
+def test_every_procedure_works_beside_the_broker(table: Table) -> None:
     table.rewrite(MANIFESTS)
     for value, mode in enumerate(["merge-on-read", "copy-on-write", "merge-on-read"]):
         table.change(f"ALTER TABLE {{table}} SET TBLPROPERTIES ('write.delete.mode'='{mode}')")
@@ -189,7 +196,8 @@ def every_procedure_works_beside_the_broker(table: Table) -> None:
     table.check()
 
 
-def a_commit_of_spark_stops_the_table_until_it_is_undone(table: Table) -> None:
+@pytest.mark.parametrize("is_outside, is_upsert", [(True, True)])
+def test_a_commit_of_spark_stops_the_table_until_it_is_undone(table: Table) -> None:
     def complaint() -> str:
         table.produce(1)
         text = " ".join(strom(table.broker, "lake", "flush", "t", code=1).split())
@@ -208,25 +216,3 @@ def a_commit_of_spark_stops_the_table_until_it_is_undone(table: Table) -> None:
     table.ask("CALL {catalog}.system.rollback_to_snapshot('{table}', {value}L)", value=int(snapshot))
     table.check()
     clean_up(table)
-
-
-CASES = {
-    ("built-in", "append"): every_procedure_fails_without_harm, ("built-in", "upsert"): every_procedure_fails_without_harm,
-    ("outside", "append"): every_procedure_works_beside_the_broker, ("outside", "upsert"): a_commit_of_spark_stops_the_table_until_it_is_undone,
-}
-
-
-def main() -> int:
-    def case(place: str, mode: str) -> None:
-        with written(spark, place == "outside", mode == "upsert") as table:
-            CASES[place, mode](table)
-
-    install_spark()
-    titled = [(f"{' '.join(kind)}: {body.__name__.replace('_', ' ')}", functools.partial(case, *kind)) for kind, body in CASES.items()]
-    settings = ["spark.sql.extensions=org.apache.iceberg.spark.extensions.IcebergSparkSessionExtensions"]
-    with tempfile.TemporaryDirectory() as home, Spark.configured(home, settings) as spark:
-        return run_cases([(title, case) for title, case in titled if "".join(sys.argv[1:]) in title])
-
-
-if __name__ == "__main__":
-    sys.exit(main())

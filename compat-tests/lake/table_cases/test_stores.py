@@ -3,37 +3,31 @@
 import json
 import pathlib
 import signal
-import subprocess
 import tempfile
 
 from lib.cluster import Cluster, Node, until
 from lib.lake import catalog
-from lib.strom import Broker, binary
-from records import SETTINGS
+from lib.strom import Broker
+from tier.records import SETTINGS
 
-from .judges import FORMATS, agree, create, http, metrics, rows_of, same, status, strom
+from .judges import FORMATS, agree, create, http, metrics, restore, rows_of, same, status, strom
 from .orders import Orders
 
 
-def restore(settings, *words):
-    overrides = [word for line in settings for word in ("--override", line)]
-    return json.loads(subprocess.check_output([binary(), "cluster", "restore", "--json", *words, *overrides]))
-
-
-def a_table_begins_at_the_start_of_a_tiered_log(given):
+def test_a_table_begins_at_the_start_of_a_tiered_log(seed):
     """Its oldest records are only in the tier. After a restore the table is back with a suffix, beside a new one."""
     with tempfile.TemporaryDirectory() as folder:
         settings = [*SETTINGS, f"strom.tier=file://{folder}"]
         with Broker([*settings, *http()], seconds=60) as broker:
             create(broker, "orders", "remote.storage.enable=true", "segment.ms=100", "local.retention.bytes=1")
-            orders = Orders([broker], "orders", given.seed)
+            orders = Orders([broker], "orders", seed)
             orders.write_all_versions()
 
             def has_left_the_disk():
                 orders.write()
                 return all(row["localStartOffset"] > 100 for row in strom(broker, "tier", "status"))
 
-            until(has_left_the_disk, "old records are only in the tier", 120)
+            until(has_left_the_disk, "old records are only in the tier", 120, pause=0.2)
             strom(broker, "topic", "delete-records", "orders:0", "--before", "5")
             orders.confirmed -= {b"%d" % (3 * offset) for offset in range(5)}
             expected = orders.expected()
@@ -44,7 +38,7 @@ def a_table_begins_at_the_start_of_a_tiered_log(given):
             assert old["location"].startswith(f"file://{folder}/lake/orders-") and old["lostOffsets"] == 0, old
             # The tier's catalog is written after the pointer, and names later topics too.
             create(broker, "later", "remote.storage.enable=true")
-            until(lambda: "later" in json.dumps(restore(settings, "--dry-run")), "the tier's catalog has the table", 60)
+            until(lambda: "later" in json.dumps(restore(settings, "--dry-run")), "the tier's catalog has the table", 60, pause=0.2)
             broker.end(signal.SIGKILL)
         restored = Node([*settings, *http()])
         restore(settings, "--data-dir", restored.data)
@@ -60,7 +54,7 @@ def a_table_begins_at_the_start_of_a_tiered_log(given):
             assert list(pathlib.Path(old["location"].removeprefix("file://")).glob("*.parquet"))
 
 
-def a_broken_store_stops_no_producer(given):
+def test_a_broken_store_stops_no_producer(seed):
     """Status, metrics and the alert tell of it. Retention waits, so the table loses nothing."""
     def alerts():
         return [each for each in strom(broker, "cluster", "status")["problems"] if "failingLake" in each.values()]
@@ -71,7 +65,7 @@ def a_broken_store_stops_no_producer(given):
     with tempfile.TemporaryDirectory() as home, Broker([*SETTINGS, *http(), f"strom.lake.store=file://{home}/store"], seconds=60) as broker:
         create(broker, "orders", FORMATS, "strom.lake.commit.interval.ms=100")
         create(broker, "plain")
-        orders, plain = (Orders([broker], topic, given.seed) for topic in ("orders", "plain"))
+        orders, plain = (Orders([broker], topic, seed) for topic in ("orders", "plain"))
         orders.write()
         until(lambda: status(broker, "orders")["rows"] == 40, "the first rows", 60)
         done = strom(broker, "lake", "flush", "orders")[0]["nextOffsets"]
@@ -82,7 +76,7 @@ def a_broken_store_stops_no_producer(given):
         orders.write_all_versions()
         plain.write()
         expected = orders.expected()
-        (alert,) = until(alerts, "the alert", 60)
+        (alert,) = until(alerts, "the alert", 60, pause=0.2)
         assert "the table of orders cannot be written" in json.dumps(alert), alert
         strom(broker, "cluster", "status", "--check", code=1)
         (told,) = strom(broker, "lake", "status", "--check", code=1)
@@ -94,13 +88,13 @@ def a_broken_store_stops_no_producer(given):
 
         for topic in ("orders", "plain"):
             strom(broker, "config", "set", "--topic", topic, "retention.ms=1")
-        until(lambda: min(starts("plain")) > 0, "retention deletes the records of a topic without a table", 60)
+        until(lambda: min(starts("plain")) > 0, "retention deletes the records of a topic without a table", 60, pause=0.2)
         assert all(start <= offset + 1 for start, offset in zip(starts("orders"), done)), starts("orders")
         strom(broker, "config", "delete", "--topic", "orders", "retention.ms")
 
         folder.unlink()
         away.rename(folder)
-        until(lambda: strom(broker, "lake", "flush", "orders"), "the table is written again", 60)
+        until(lambda: strom(broker, "lake", "flush", "orders"), "the table is written again", 60, pause=0.2)
         same("pyiceberg", rows_of(catalog(broker).load_table("strom.orders").scan().to_arrow()), expected)
-        until(lambda: not alerts() and metrics(broker)["strom_lake_failing_tables"] == 0, "the alert ends", 60)
+        until(lambda: not alerts() and metrics(broker)["strom_lake_failing_tables"] == 0, "the alert ends", 60, pause=0.2)
         assert strom(broker, "lake", "status", "--check")[0]["lostOffsets"] == 0

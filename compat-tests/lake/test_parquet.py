@@ -1,11 +1,9 @@
-#!/usr/bin/env python3
 """Compares Strom's Parquet files with pyarrow's reading of them, for random nested schemas and values.
 
 Each round writes two files whose schemas lack different fields, and has Strom merge them into a third that has all.
 pyarrow must find the rows, types, field ids and statistics of each. Tools/LakeProbe writes the files.
 """
 
-import argparse
 import base64
 import decimal
 import itertools
@@ -14,14 +12,12 @@ import math
 import os
 import random
 import struct
-import subprocess
-import sys
-import tempfile
 
 import pyarrow as pa
 import pyarrow.parquet as pq
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from .probe import Probe
+
 #: For each type its form in Arrow, and how a value is stored.
 PRIMITIVES = {
     "boolean": (pa.bool_(), "?"), "int": (pa.int32(), "<i"), "long": (pa.int64(), "<q"),
@@ -30,7 +26,6 @@ PRIMITIVES = {
     "string": (pa.string(), None), "binary": (pa.binary(), None),
 }
 SCALARS = "ab\0\x7f\x80é\u07ff€\ud7ff\uffff😀\U0010ffff"
-decimal.getcontext().prec = 50
 
 
 class Field:
@@ -231,16 +226,6 @@ def check_file(path, root, groups, summary):
         assert "(Variant(1))" in str(file.schema), file.schema
 
 
-def ask(probe, **question):
-    probe.stdin.write(json.dumps(question).encode() + b"\n")
-    probe.stdin.flush()
-    line = probe.stdout.readline()
-    assert line, f"the probe has ended with status {probe.wait()}"
-    answer = json.loads(line)
-    assert "error" not in answer, answer
-    return answer
-
-
 def write(probe, rng, path, root, groups):
     """Rows that are begun and taken back lie between the others."""
     leaves, asked = root.leaves(), []
@@ -252,7 +237,7 @@ def write(probe, rng, path, root, groups):
             if rng.random() < 0.1:
                 asked[-1].append({"entries": entries[:rng.randint(0, len(entries))], "discard": True})
             asked[-1].append({"entries": entries, "times": len(same)})
-    check_file(path, root, groups, ask(probe, path=path, schema=root.iceberg(), groups=asked))
+    check_file(path, root, groups, probe.ask(path=path, schema=root.iceberg(), groups=asked))
 
 
 def random_files(rng):
@@ -275,28 +260,17 @@ def large_files(rng):
     return root, [(root, [rows]), (root, [[{1: [[rng.randbytes(3) * 200_000]], 4: 0} for _ in range(3)]])]
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--rounds", type=int, default=100)
-    options = parser.parse_args()
-    command = [os.environ.get("LAKE_PROBE", f"{ROOT}/.build-test/debug/LakeProbe"), "parquet"]
-    with (tempfile.TemporaryDirectory() as folder,
-          subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as probe):
-        for number in range(options.rounds):
-            rng = random.Random(f"{options.seed} {number}")
+def test_random_files_agree_with_pyarrow(seed, tmp_path):
+    with Probe("parquet") as probe, decimal.localcontext(prec=50):
+        for number in range(100):
+            rng = random.Random(f"{seed} {number}")
             root, files = random_files(rng) if number else large_files(rng)
-            paths, merged = [f"{folder}/{index}" for index in range(len(files))], f"{folder}/merged"
+            paths, merged = [f"{tmp_path}/{index}" for index in range(len(files))], f"{tmp_path}/merged"
             try:
                 for path, (schema, groups) in zip(paths, files, strict=True):
                     write(probe, rng, path, schema, groups)
                 rows = [row for _, groups in files for group in groups for row in group]
-                check_file(merged, root, [rows], ask(probe, path=merged, schema=root.iceberg(), merge=paths))
+                check_file(merged, root, [rows], probe.ask(path=merged, schema=root.iceberg(), merge=paths))
             except Exception:
-                print(f"FAILED: seed {options.seed}, round {number}\nschema: {json.dumps(root.iceberg())}")
+                print(f"seed {seed}, round {number}\nschema: {json.dumps(root.iceberg())}")
                 raise
-    print(f"ok: the files of {options.rounds} schemas agree with pyarrow")
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -1,28 +1,58 @@
-#!/usr/bin/env python3
 """Spark and Trino, and so Iceberg's Java library, read the tables of a real broker.
 
 It installs both into compat-tests/out, and needs Java 17, and micromamba or conda.
 """
 
-import argparse
 import datetime
 import decimal
-import functools
 import os
-import pathlib
-import sys
 import tempfile
 import time
 import uuid
+from unittest import mock
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [os.path.dirname(HERE), f"{HERE}/../../packaging/python/src"]
-from engine_cases.engines import EXAMPLES, Spark, Trino, install
-from engine_cases.tables import CHANGES, PRIMITIVES, Tables
-from lib.cases import run_cases
-from table_cases import sieve
+import pytest
+
+from .engine_cases.engines import EXAMPLES, Spark, Trino, install_spark, install_trino
+from .engine_cases.tables import CHANGES, PRIMITIVES, Tables
+from .table_cases import sieve
 
 TOPICS = ["merged", "kinds", "events", CHANGES, "clashes", "empty", "keyed", "keyed__changelog", "keyed__binlog"]
+pytestmark = [pytest.mark.long, pytest.mark.timeout(3600)]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def in_utc():
+    """pyspark gives times in the zone of this process."""
+    with mock.patch.dict(os.environ, TZ="UTC"):
+        time.tzset()
+        yield
+    time.tzset()
+
+
+@pytest.fixture(scope="module")
+def tables(seed):
+    install_spark()
+    install_trino()
+    with tempfile.TemporaryDirectory() as home, Tables.filled(home, seed) as tables:
+        yield tables
+
+
+@pytest.fixture(scope="module")
+def spark(tables, tmp_path_factory):
+    with Spark.started(tmp_path_factory.mktemp("spark"), tables) as engine:
+        yield engine
+
+
+@pytest.fixture(scope="module")
+def trino(tables, tmp_path_factory):
+    with Trino.started(tmp_path_factory.mktemp("trino"), tables) as engine:
+        yield engine
+
+
+@pytest.fixture(scope="module", params=["spark", "trino"])
+def engine(request):
+    return request.getfixturevalue(request.param)
 
 
 def plain(value):
@@ -67,21 +97,23 @@ def literal(engine, value):
     return str(value)
 
 
-def runs_the_example(engine, _):
+def test_runs_the_example(engine):
     query = (EXAMPLES / "spark-and-trino.sql").read_text().strip().removesuffix(";")
     assert engine.ask(query) == [{"item": "coffee", "count": 1, "sum": 4}, {"item": "tea", "count": 2, "sum": 5.5}]
 
 
-def lists_the_tables(engine, _):
+def test_lists_the_tables(engine):
     names = {str(value).lower() for row in engine.ask("SHOW TABLES FROM lake.strom") for value in row.values()}
     assert names >= {topic.lower() for topic in TOPICS}, names
 
 
-def has_the_rows(topic, engine, tables):
+@pytest.mark.parametrize("topic", TOPICS)
+def test_has_the_rows(topic, engine, tables):
     same(engine.ask(f"SELECT * FROM lake.strom.{engine.quote}{topic}{engine.quote}"), rows_of(tables.load(topic)))
 
 
-def has_the_metadata_tables(topic, engine, tables):
+@pytest.mark.parametrize("topic", TOPICS)
+def test_has_the_metadata_tables(topic, engine, tables):
     table = tables.load(topic)
     found = {part: engine.ask(f"SELECT * FROM {engine.about(topic, part)}") for part in ("snapshots", "history", "manifests", "refs")}
     assert {row["snapshot_id"] for row in found["history"]} == {snapshot.snapshot_id for snapshot in table.snapshots()}
@@ -90,7 +122,7 @@ def has_the_metadata_tables(topic, engine, tables):
         assert sum(row["record_count"] for row in engine.ask(f"SELECT * FROM {engine.about(topic, part)}")) == len(rows_of(table)), part
 
 
-def agrees_with_a_consumer(engine, tables):
+def test_agrees_with_a_consumer(engine, tables):
     rows = [row for row in tables.consumed if row["__partition"] < 2]
     query = "SELECT count(*) AS a, count(__error) AS b, sum(id) AS c, count(address.city) AS d FROM lake.live.merged WHERE __partition < 2"
     assert list(engine.ask(query)[0].values()) == [
@@ -112,31 +144,31 @@ def in_each_format(topic, engine, tables):
         yield in_delta(topic, engine, tables)
 
 
-def filters_a_large_keyed_file(engine, tables):
+def test_filters_a_large_keyed_file(engine, tables):
     for name in in_each_format("t", engine, tables):
         for query, row in sieve.queries(tables.sieved):
             assert tuple(engine.ask(query.format(name))[0].values()) == row, query.format(name)
 
 
-def selects_nested_fields_of_keyed(engine, tables):
+def test_selects_nested_fields_of_keyed(engine, tables):
     rows = [{"city": (row["address"] or {}).get("city"), "__partition": row["__partition"], "__offset": row["__offset"]} for row in rows_of(tables.load("keyed"))]
     for name in in_each_format("keyed", engine, tables):
         same(engine.ask(f"SELECT address.city AS city, __partition, __offset FROM {name}"), rows)
 
 
-def lists_the_deleted_positions_of_keyed(spark, tables):
+def test_lists_the_deleted_positions_of_keyed(spark, tables):
     count = int(tables.load("keyed").current_snapshot().summary["total-position-deletes"])
     assert len(spark.ask(f"SELECT file_path, pos FROM {spark.about('keyed', 'position_deletes')}")) == count > 0
 
 
-def reads_increments_only_of_a_keyed_history(spark, tables):
+def test_reads_increments_only_of_a_keyed_history(spark, tables):
     for topic, share in [("keyed__changelog", 1), ("keyed", 0)]:
         last = [each for each in tables.load(topic).snapshots() if each.summary["added-records"]][-1]
         found = spark.session.read.option("start-snapshot-id", last.parent_snapshot_id).table(f"lake.strom.{topic}").count()
         assert found == share * int(last.summary["added-records"]), (topic, found)
 
 
-def skips_no_file_that_a_filter_needs(engine, tables):
+def test_skips_no_file_that_a_filter_needs(engine, tables):
     rows = rows_of(tables.load("kinds"))
     for row in rows:
         row["inner.code"] = (row["inner"] or {}).get("code")
@@ -149,7 +181,7 @@ def skips_no_file_that_a_filter_needs(engine, tables):
             assert found == sorted(row["id"] for row in rows if row[column] == value), (test, found)
 
 
-def travels_in_time(engine, tables):
+def test_travels_in_time(engine, tables):
     table = tables.load("merged")
     for snapshot in table.snapshots()[::4]:
         expected, time = rows_of(table, snapshot_id=snapshot.snapshot_id), datetime.datetime.fromtimestamp(snapshot.timestamp_ms / 1000, datetime.UTC)
@@ -157,49 +189,17 @@ def travels_in_time(engine, tables):
             same(engine.ask(f"SELECT * FROM lake.strom.merged {clause}"), expected)
 
 
-def has_the_tail_in_live(engine, tables):
+def test_has_the_tail_in_live(engine, tables):
     for number in range(2):
         word = f"{type(engine).__name__} {number}"
         tables.strom("produce", "tail", lines=word)
         assert engine.ask(f"SELECT value FROM lake.live.tail WHERE value = '{word}'") == [{"value": word}]
 
 
-def logs_in_and_reads_served_files(engine, _):
+def test_logs_in_and_reads_served_files(engine):
     assert engine.ask("SELECT value FROM served.live.greetings") == [{"value": "hello"}]
 
 
-def reads_the_delta_log(topic, trino, tables):
+@pytest.mark.parametrize("topic", TOPICS)
+def test_reads_the_delta_log(topic, trino, tables):
     same(trino.ask(f"SELECT * FROM {in_delta(topic, trino, tables)}"), rows_of(tables.load(topic)))
-
-
-def cases_of(engine, tables):
-    whole = [
-        runs_the_example, lists_the_tables, agrees_with_a_consumer, skips_no_file_that_a_filter_needs, travels_in_time, has_the_tail_in_live,
-        logs_in_and_reads_served_files, filters_a_large_keyed_file, selects_nested_fields_of_keyed,
-        *[lists_the_deleted_positions_of_keyed, reads_increments_only_of_a_keyed_history] * isinstance(engine, Spark),
-    ]
-    for_each = [has_the_rows, has_the_metadata_tables, *[reads_the_delta_log] * isinstance(engine, Trino)]
-    for case, *topic in [*((case,) for case in whole), *((case, topic) for case in for_each for topic in TOPICS)]:
-        yield " of ".join([f"{type(engine).__name__} {case.__name__.replace('_', ' ')}", *topic]), functools.partial(case, *topic, engine, tables)
-
-
-def main():
-    options = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
-    options.add_argument("--seed", type=int, default=1)
-    options.add_argument("--engine", choices=["spark", "trino"], help="only this one")
-    options.add_argument("--only", default="", metavar="WORD", help="the cases with this word in their titles")
-    given, statuses = options.parse_args(), []
-    # pyspark gives times in the zone of this process.
-    os.environ["TZ"] = "UTC"
-    time.tzset()
-    install()
-    with tempfile.TemporaryDirectory() as home, Tables.filled(home, given.seed) as tables:
-        for name, kind in {"spark": Spark, "trino": Trino}.items():
-            if given.engine in (None, name):
-                with kind.started(pathlib.Path(home, name), tables) as engine:
-                    statuses.append(run_cases([(title, case) for title, case in cases_of(engine, tables) if given.only in title]))
-    return max(statuses)
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -11,14 +11,14 @@ from lib import commands
 from lib.cluster import until
 from lib.lake import duck
 from lib.strom import Broker
-from outside_catalogs.gate import Gate
-from outside_catalogs.mock import Mock
-from outside_catalogs.writer import Writer
-from table_cases.leftovers import await_none
-
 from pyiceberg.catalog.rest import RestCatalog
 from pyiceberg.table import Table
 from pyiceberg.transforms import VoidTransform
+
+from ..outside_catalogs.gate import Gate
+from ..outside_catalogs.mock import Mock
+from ..outside_catalogs.writer import Writer
+from .leftovers import await_none
 
 
 class Shared(Writer):
@@ -69,7 +69,7 @@ def shared(*settings: str, scheme: str = "file://") -> Iterator[Shared]:
             yield Shared(broker, gate, settings)
 
 
-def merges_leave_out_the_rows_that_others_have_deleted_even_during_the_merge() -> None:
+def test_merges_leave_out_the_rows_that_others_have_deleted_even_during_the_merge() -> None:
     with shared("maintenance.merge=false", scheme="file:") as table:
         table.write("ab", "cd", "ef", "gh")
         files, answer, raced = table.files(), table.gate.answer, []
@@ -92,7 +92,7 @@ def merges_leave_out_the_rows_that_others_have_deleted_even_during_the_merge() -
         assert [len(table.files(content)) for content in (1, 2)] == [1, 1]
 
 
-def a_vector_leaves_with_its_file_and_an_unreadable_delete_holds_back_only_its_own() -> None:
+def test_a_vector_leaves_with_its_file_and_an_unreadable_delete_holds_back_only_its_own() -> None:
     with shared("maintenance.merge=false") as table:
         table.write("ab", "c" + "x" * 8, *["de"] * 7)
         table.delete_positions([(table.files()[0], 0)], compression="brotli")
@@ -102,7 +102,7 @@ def a_vector_leaves_with_its_file_and_an_unreadable_delete_holds_back_only_its_o
         assert table.verified() == [17, 15, 8]
 
 
-def verify_reads_the_files_of_others_and_knows_what_they_have_removed() -> None:
+def test_verify_reads_the_files_of_others_and_knows_what_they_have_removed() -> None:
     with shared("snapshot.retention.ms=0", "maintenance.expiry=false", scheme="") as table:
         table.write(map(str, range(70_000)), "ab", "cd")
         table.table().manage_snapshots().rollback_to_snapshot(table.metadata.current_snapshot().parent_snapshot_id).commit()
@@ -126,7 +126,7 @@ def verify_reads_the_files_of_others_and_knows_what_they_have_removed() -> None:
         assert "69999 committed records have no row" in failed.stdout and "drop" not in failed.stderr, failed
 
 
-def expiry_follows_the_policy_of_the_table_and_leaves_tags_and_branches() -> None:
+def test_expiry_follows_the_policy_of_the_table_and_leaves_tags_and_branches() -> None:
     with shared("snapshot.retention.ms=0", "maintenance.expiry=false") as table:
         table.write(*"abcde")
         ids = [snapshot.snapshot_id for snapshot in table.metadata.snapshots][-5:]
@@ -141,7 +141,7 @@ def expiry_follows_the_policy_of_the_table_and_leaves_tags_and_branches() -> Non
         assert table.metadata.refs == {**before, "main": before["main"].model_copy(update={"snapshot_id": table.metadata.current_snapshot_id})}
 
 
-def erased_rows_leave_the_files_of_others_once_no_tag_keeps_them() -> None:
+def test_erased_rows_leave_the_files_of_others_once_no_tag_keeps_them() -> None:
     for mode in "append", "upsert":
         with shared(f"mode={mode}", *["history=binlog"] * (mode == "upsert")) as table:
             table.write(["a", "Ann@secret"])
@@ -154,11 +154,3 @@ def erased_rows_leave_the_files_of_others_once_no_tag_keeps_them() -> None:
             until(lambda: [table.table().manage_snapshots().remove_tag("audit").commit()], "the tag is removed")
             table.broker.restart()
             await_none(table.gate.catalog.home.name, b"Ann@secret")
-
-
-CASES = [
-    erased_rows_leave_the_files_of_others_once_no_tag_keeps_them,
-    merges_leave_out_the_rows_that_others_have_deleted_even_during_the_merge,
-    a_vector_leaves_with_its_file_and_an_unreadable_delete_holds_back_only_its_own,
-    verify_reads_the_files_of_others_and_knows_what_they_have_removed, expiry_follows_the_policy_of_the_table_and_leaves_tags_and_branches,
-]

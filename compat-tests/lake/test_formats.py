@@ -1,28 +1,15 @@
-#!/usr/bin/env python3
-"""Delta, Paimon and Hudi without a broker: their own readers must find the rows that LakeProbe has committed.
-
-usage: compat-tests/lake/formats [--seed N] [--commits N] READER...       after `make test-build`
-
-The readers are deltalake, duckdb, pypaimon and hudi. The last two need compat-tests/lake/long-formats.
-"""
-import argparse
+"""Delta, Paimon and Hudi without a broker: their own readers must find the rows that LakeProbe has committed."""
 import base64
 import datetime
 import decimal
 import functools
-import json
-import os
-import pathlib
 import random
 import shutil
-import subprocess
-import sys
-import tempfile
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from lib.cases import run_cases
+import pytest
 from lib.lake import duck
-from lib.strom import ROOT
+
+from .probe import Probe
 
 DAY = 86_400_000
 START = 20_000 * DAY
@@ -46,11 +33,11 @@ def schema(is_wide):
     ]}
 
 
-def random_row(number, now, is_wide):
+def random_row(rng, number, now, is_wide):
     """A row as the probe takes it, and as readers give it."""
-    micros, small, days = now * 1000 + random.randrange(10**6), random.randint(-99, 99), random.randint(-999, 9999)
-    ratio, cents = random.uniform(-9, 9), random.randint(-10**19, 10**19)
-    name, raw = random.choice([None, "".join(random.choices("az\"é😀", k=20))]), random.randbytes(3)
+    micros, small, days = now * 1000 + rng.randrange(10**6), rng.randint(-99, 99), rng.randint(-999, 9999)
+    ratio, cents = rng.uniform(-9, 9), rng.randint(-10**19, 10**19)
+    name, raw = rng.choice([None, "".join(rng.choices("az\"é😀", k=20))]), rng.randbytes(3)
     time = EPOCH + datetime.timedelta(microseconds=micros)
     leaves = [number, micros, small, number % 2, ratio, small / 2, days, cents, name, base64.b64encode(raw).decode(), "Ulm"]
     leaves += [small] * is_wide + [name, "k", number] + [micros] * is_wide
@@ -69,14 +56,15 @@ def without_nulls(row):
 class Table:
     """A table in a folder of its own, and the rows that it should have."""
 
-    def __init__(self, reader):
-        self.reader, self.folder, self.key = reader, pathlib.Path(tempfile.mkdtemp(dir=HOME)), None
+    def __init__(self, reader, folder, probe, rng):
+        self.probe, self.rng = probe, rng
+        self.reader, self.folder, self.key = reader, folder, None
         self.rows, self.count, self.now, self.is_wide = [], 0, START, False
         self.formats = [READERS[reader][0]]
 
     def commit(self, count, after_ms=60_000, **more):
         self.now += after_ms
-        rows = [random_row(self.count + index, self.now, self.is_wide) for index in range(count)]
+        rows = [random_row(self.rng, self.count + index, self.now, self.is_wide) for index in range(count)]
         self.rows += [row for _, row in rows]
         self.count += count
         question = {
@@ -84,10 +72,7 @@ class Table:
             "partition_by": "day(ts)", "rows": [leaves for leaves, _ in rows], "offsets": [self.count],
             "formats": self.formats, **more,
         }
-        print(json.dumps(question), file=PROBE.stdin, flush=True)
-        answer = json.loads(PROBE.stdout.readline())
-        assert "key" in answer, answer
-        self.key = answer["key"]
+        self.key = self.probe.ask(**question)["key"]
 
     def read(self, equal=None):
         return READERS[self.reader][1](str(self.folder), equal)
@@ -143,9 +128,17 @@ READERS = {
     "deltalake": ("delta", read_deltalake), "duckdb": ("delta", read_duckdb),
     "pypaimon": ("paimon", read_pypaimon), "hudi": ("hudi", read_hudi),
 }
+LONG = [pytest.mark.long, pytest.mark.timeout(1800)]
+# pypaimon needs an older pyarrow than the other tests.
+APART = [*LONG, pytest.mark.packages("lake-formats", "hudi==0.5.0", "pypaimon==2.1.0")]
 
 
-def rows_stay_through_evolution_merges_and_retention(table):
+@pytest.fixture(params=["deltalake", "duckdb", pytest.param("pypaimon", marks=APART), pytest.param("hudi", marks=APART)])
+def table(request, tmp_path, enter, seed):
+    return Table(request.param, tmp_path, enter(Probe("iceberg")), random.Random(seed))
+
+
+def test_rows_stay_through_evolution_merges_and_retention(table):
     table.commit(0)
     table.check()
     table.commit(3)
@@ -166,7 +159,7 @@ def rows_stay_through_evolution_merges_and_retention(table):
     table.check()
 
 
-def bounds_hide_no_row(table):
+def test_bounds_hide_no_row(table):
     for _ in range(4):
         table.commit(2)
     for name in ("id", "ts", "small", "ratio", "born", "name"):
@@ -174,7 +167,7 @@ def bounds_hide_no_row(table):
             assert row["id"] in [found["id"] for found in table.read((name, row[name]))], (name, row)
 
 
-def a_format_that_is_turned_on_late_or_again_has_all_rows(table):
+def test_a_format_that_is_turned_on_late_or_again_has_all_rows(table):
     formats = table.formats
     for table.formats in ([], formats, [], formats):
         for _ in range(5):
@@ -186,8 +179,13 @@ def a_format_that_is_turned_on_late_or_again_has_all_rows(table):
             table.is_wide = True
 
 
-def a_checkpoint_replaces_the_log_before_it(table):
-    for number in range(COMMITS):
+@pytest.mark.parametrize("table, commits", [
+    ("deltalake", 100), ("duckdb", 100),
+    # These logs are long enough to be trimmed.
+    *(pytest.param(reader, 1200, marks=LONG if kind == "delta" else APART) for reader, (kind, _) in READERS.items()),
+], indirect=["table"])
+def test_a_checkpoint_replaces_the_log_before_it(table, commits):
+    for number in range(commits):
         table.is_wide = number > 30
         table.commit(1)
         if number % 50 == 0:
@@ -202,26 +200,3 @@ def a_checkpoint_replaces_the_log_before_it(table):
         if int(old.name.split("-")[-2]) < 100:
             old.unlink()
     table.check()
-
-
-CASES = [
-    rows_stay_through_evolution_merges_and_retention, bounds_hide_no_row,
-    a_format_that_is_turned_on_late_or_again_has_all_rows, a_checkpoint_replaces_the_log_before_it,
-]
-
-if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--commits", type=int, default=100)
-    parser.add_argument("readers", nargs="+", choices=READERS)
-    options = parser.parse_args()
-    random.seed(options.seed)
-    COMMITS = options.commits
-    command = [os.environ.get("LAKE_PROBE", f"{ROOT}/.build-test/debug/LakeProbe"), "iceberg"]
-    with (tempfile.TemporaryDirectory() as HOME,
-          subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as PROBE):
-        status = run_cases([
-            (f"{reader}: {case.__name__.replace('_', ' ')}", functools.partial(case, Table(reader)))
-            for reader in options.readers for case in CASES
-        ])
-    sys.exit(status)

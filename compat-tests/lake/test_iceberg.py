@@ -1,45 +1,37 @@
-#!/usr/bin/env python3
-"""The target Iceberg, without a broker: pyiceberg and DuckDB read and prune what LakeProbe has committed.
+"""The target Iceberg, without a broker: pyiceberg and DuckDB read and prune what LakeProbe has committed."""
 
-usage: compat-tests/lake/iceberg [--seed N] [WORD]       after `make test-build`
-"""
-import argparse
 import base64
 import datetime
 import decimal
+import functools
 import json
 import os
 import random
-import subprocess
-import sys
-import tempfile
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from lib.cases import run_cases
+import pytest
 from lib.lake import duck
-from lib.strom import ROOT
-
 from pyiceberg.conversions import from_bytes
 from pyiceberg.expressions import EqualTo
 from pyiceberg.table import StaticTable
 
+from .probe import Probe
+
 HOUR, DAY = 3_600_000, 86_400_000
 START = 20_000 * DAY
 LETTERS = "az\x7f\xe4\u07ff\ud7ff\uffff\U0001f600\U0010ffff"
-decimal.getcontext().prec = 50
 # For each column its type, and a random value as the probe takes it.
 COLUMNS = {
-    "flag": ("boolean", lambda: random.randint(0, 1)),
-    "small": ("int", lambda: random.randint(-2**30, 2**30)),
-    "large": ("long", lambda: random.randint(-2**62, 2**62)),
-    "ratio": ("double", lambda: random.uniform(-9, 9)),
-    "born": ("date", lambda: random.randint(-9000, 30000)),
-    "ts": ("timestamptz", lambda: random.randint(-10**15, 2 * 10**15)),
-    "wall": ("timestamp", lambda: random.randint(-10**15, 2 * 10**15)),
-    "price": ("decimal(9, 2)", lambda: random.randint(-10**8, 10**8)),
-    "sum": ("decimal(30, 4)", lambda: random.randint(-10**27, 10**27)),
-    "name": ("string", lambda: "".join(random.choices(LETTERS, k=random.randint(1, 24)))),
-    "raw": ("binary", lambda: base64.b64encode(bytes(random.choices([0, 97, 255], k=random.randint(1, 24)))).decode()),
+    "flag": ("boolean", lambda rng: rng.randint(0, 1)),
+    "small": ("int", lambda rng: rng.randint(-2**30, 2**30)),
+    "large": ("long", lambda rng: rng.randint(-2**62, 2**62)),
+    "ratio": ("double", lambda rng: rng.uniform(-9, 9)),
+    "born": ("date", lambda rng: rng.randint(-9000, 30000)),
+    "ts": ("timestamptz", lambda rng: rng.randint(-10**15, 2 * 10**15)),
+    "wall": ("timestamp", lambda rng: rng.randint(-10**15, 2 * 10**15)),
+    "price": ("decimal(9, 2)", lambda rng: rng.randint(-10**8, 10**8)),
+    "sum": ("decimal(30, 4)", lambda rng: rng.randint(-10**27, 10**27)),
+    "name": ("string", lambda rng: "".join(rng.choices(LETTERS, k=rng.randint(1, 24)))),
+    "raw": ("binary", lambda rng: base64.b64encode(bytes(rng.choices([0, 97, 255], k=rng.randint(1, 24)))).decode()),
 }
 SPECS = [
     "none", "year(born), month(ts), day(wall)", "hour(ts), bucket(5, name), bucket(3, small), bucket(7, price), bucket(4, born)",
@@ -51,9 +43,10 @@ SPECS = [
 class Table:
     """A table in a folder of its own; `columns` are pairs of a name and a type."""
 
-    def __init__(self, columns, partition_by):
+    def __init__(self, probe, sql, folder, columns, partition_by):
+        self.probe, self.sql = probe, sql
         self.columns, self.partition_by = list(columns), partition_by
-        self.folder, self.key, self.count = tempfile.mkdtemp(dir=HOME.name), None, 0
+        self.folder, self.key, self.count = folder, None, 0
 
     def commit(self, rows, now=START, **more):
         fields = [{"id": index, "name": name, "required": False, "type": kind} for index, (name, kind) in enumerate(self.columns, 1)]
@@ -62,16 +55,19 @@ class Table:
             "folder": self.folder, "key": self.key, "now": now, "schema": {"type": "struct", "fields": fields},
             "partition_by": self.partition_by, "rows": rows, "offsets": [self.count], **more,
         }
-        print(json.dumps(question), file=PROBE.stdin, flush=True)
-        answer = json.loads(PROBE.stdout.readline())
-        assert "key" in answer, answer
-        self.key = answer["key"]
+        self.key = self.probe.ask(**question)["key"]
 
     def load(self):
         return StaticTable.from_metadata(f"file://{self.folder}/{self.key}")
 
     def query(self, columns="count(*)", rest="", values=()):
-        return DUCK.execute(f"SELECT {columns} FROM iceberg_scan('{self.folder}/{self.key}') {rest}", values).fetchall()
+        return self.sql.execute(f"SELECT {columns} FROM iceberg_scan('{self.folder}/{self.key}') {rest}", values).fetchall()
+
+
+@pytest.fixture
+def new_table(tmp_path):
+    with Probe("iceberg") as probe, duck() as sql, decimal.localcontext(prec=50):
+        yield functools.partial(Table, probe, sql, str(tmp_path))
 
 
 def typed(value, kind):
@@ -83,11 +79,12 @@ def typed(value, kind):
     return base64.b64decode(value) if kind == "binary" else bool(value) if kind == "boolean" else value
 
 
-def every_transform_and_bound_is_what_pyiceberg_computes():
+def test_every_transform_and_bound_is_what_pyiceberg_computes(new_table, seed):
+    rng = random.Random(seed)
     kinds = [kind for kind, _ in COLUMNS.values()]
-    table, rows = Table([*zip(COLUMNS, kinds), ("id", "long")], ""), []
+    table, rows = new_table([*zip(COLUMNS, kinds), ("id", "long")], ""), []
     for table.partition_by in SPECS:
-        new = [[None if random.random() < 0.15 else make() for _, make in COLUMNS.values()] + [len(rows) + n] for n in range(6)]
+        new = [[None if rng.random() < 0.15 else make(rng) for _, make in COLUMNS.values()] + [len(rows) + n] for n in range(6)]
         rows += new
         table.commit(new)
     rows = [[typed(value, kind) for value, kind in zip(row, [*kinds, "long"])] for row in rows]
@@ -95,7 +92,7 @@ def every_transform_and_bound_is_what_pyiceberg_computes():
     schema, seen = loaded.schema(), []
     assert [len(spec.fields) for spec in loaded.specs().values()] == [0, 3, 5, 5, 8]
     for file in (task.file for task in loaded.scan().plan_files()):
-        ids = [row[0] for row in DUCK.execute(f"SELECT id FROM '{file.file_path[len('file://'):]}'").fetchall()]
+        ids = [row[0] for row in table.sql.execute(f"SELECT id FROM '{file.file_path[len('file://'):]}'").fetchall()]
         seen += ids
         for index, part in enumerate(loaded.specs()[file.spec_id].fields):
             transform = part.transform.transform(schema.find_type(part.source_id))
@@ -127,12 +124,12 @@ def check_bounds(file, field, values):
         assert is_cut or bound in present, (field, bound, present)
 
 
-def a_query_for_one_hour_of_thirty_days_plans_only_the_files_of_that_day():
-    table = Table([("id", "long"), ("ts", "timestamptz")], "day(ts)")
+def test_a_query_for_one_hour_of_thirty_days_plans_only_the_files_of_that_day(new_table, seed):
+    table = new_table([("id", "long"), ("ts", "timestamptz")], "day(ts)")
     for half in range(60):
         hours = range(12 * half, 12 * half + 12)
         table.commit([[hour, (START + hour * HOUR) * 1000] for hour in hours], now=START + hours.stop * HOUR, keep_ms=6 * HOUR)
-    hour = random.randrange(30 * 24)
+    hour = random.Random(seed).randrange(30 * 24)
     ends = [datetime.datetime.fromtimestamp((START + n * HOUR) / 1000, datetime.timezone.utc).isoformat() for n in (hour, hour + 1)]
     condition = f"ts >= '{ends[0]}' and ts < '{ends[1]}'"
     loaded = table.load()
@@ -146,8 +143,8 @@ def a_query_for_one_hour_of_thirty_days_plans_only_the_files_of_that_day():
     assert table.query("id", f"WHERE {condition}") == [(hour,)]
 
 
-def merges_expiry_and_retention_keep_the_rows_and_leave_only_what_is_referred_to():
-    table = Table([("id", "long"), ("ts", "timestamptz")], "day(ts)")
+def test_merges_expiry_and_retention_keep_the_rows_and_leave_only_what_is_referred_to(new_table):
+    table = new_table([("id", "long"), ("ts", "timestamptz")], "day(ts)")
     for step in range(40):
         if step == 20:
             table.columns.append(("note", "string"))
@@ -170,8 +167,8 @@ def merges_expiry_and_retention_keep_the_rows_and_leave_only_what_is_referred_to
     assert sorted(path for path in stored if not path.endswith(".metadata.json")) == sorted(used)
 
 
-def a_variant_makes_version_3_in_which_each_row_has_an_id_of_its_own():
-    table = Table([("id", "long")], "none")
+def test_a_variant_makes_version_3_in_which_each_row_has_an_id_of_its_own(new_table):
+    table = new_table([("id", "long")], "none")
     table.commit([[0]])
     table.columns.append(("value", "variant"))
     for step in range(1, 11):
@@ -182,23 +179,3 @@ def a_variant_makes_version_3_in_which_each_row_has_an_id_of_its_own():
     rows = table.query("id, value::INT, _row_id", "ORDER BY id")
     assert [row[:2] for row in rows] == [(step, step or None) for step in range(11)], rows
     assert len({row[2] for row in rows} - {None}) == len(rows), rows
-
-
-CASES = [
-    every_transform_and_bound_is_what_pyiceberg_computes, a_query_for_one_hour_of_thirty_days_plans_only_the_files_of_that_day,
-    merges_expiry_and_retention_keep_the_rows_and_leave_only_what_is_referred_to,
-    a_variant_makes_version_3_in_which_each_row_has_an_id_of_its_own,
-]
-
-if __name__ == "__main__":
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("word", nargs="?", default="")
-    arguments = parser.parse_args()
-    random.seed(arguments.seed)
-    DUCK, HOME = duck(), tempfile.TemporaryDirectory()
-    program = [f"{ROOT}/.build-test/debug/LakeProbe", "iceberg"]
-    with HOME, subprocess.Popen(program, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as PROBE:
-        titled = [(case.__name__.replace("_", " "), case) for case in CASES]
-        status = run_cases([(title, case) for title, case in titled if arguments.word in title], seconds=300)
-    sys.exit(status)

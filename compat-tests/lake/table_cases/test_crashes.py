@@ -5,13 +5,13 @@ import signal
 import tempfile
 import time
 
+import pytest
 from lib.cluster import Cluster, until
-from lib.strom import Broker
 
-from .judges import CLUSTER, FORMATS, added_rows, agree, create, http, status, strom
+from .judges import CLUSTER, FORMATS, OFTEN, added_rows, agree, create, status, strom
 from .orders import Orders
 
-OFTEN = "strom.lake.commit.interval.ms=100"
+LONG = [pytest.mark.long, pytest.mark.timeout(7200)]
 
 
 def write_through(kills, orders, broker, kill, seed):
@@ -32,26 +32,27 @@ def write_through(kills, orders, broker, kill, seed):
     orders.write_all_versions()
 
 
-def one_broker_is_killed(given):
+@pytest.mark.parametrize("kills", [3, pytest.param(1000, marks=LONG)])
+def test_one_broker_is_killed(kills, seed, broker):
     """The table lies in the data directory. The records of an open transaction are no rows yet."""
-    with Broker(http(), seconds=60) as broker:
-        create(broker, "orders", FORMATS, OFTEN)
-        orders = Orders([broker], "orders", given.seed)
-        write_through(given.kills, orders, broker, lambda: broker.restart(signal.SIGKILL), given.seed)
-        expected = orders.expected()
-        keys = orders.begin(10)
-        agree(broker, "orders", expected)
-        orders.producer.commit_transaction(60)
-        orders.confirmed.update(keys)
-        expected = orders.expected()
-        until(lambda: status(broker, "orders")["rows"] == len(expected), "a commit without a flush", 60)
-        assert all(any(name in row for row in expected) for name in ("__error", "__value", "note", "tags"))
+    create(broker, "orders", FORMATS, OFTEN)
+    orders = Orders([broker], "orders", seed)
+    write_through(kills, orders, broker, lambda: broker.restart(signal.SIGKILL), seed)
+    expected = orders.expected()
+    keys = orders.begin(10)
+    agree(broker, "orders", expected)
+    orders.producer.commit_transaction(60)
+    orders.confirmed.update(keys)
+    expected = orders.expected()
+    until(lambda: status(broker, "orders")["rows"] == len(expected), "a commit without a flush", 60)
+    assert all(any(name in row for row in expected) for name in ("__error", "__value", "note", "tags"))
 
 
-def three_brokers_lose_their_committer(given):
-    """They share a folder, or the bucket of --server. Every broker answers for the table."""
+@pytest.mark.parametrize("kills, s3", [(1, "folder"), pytest.param(100, "bucket", marks=LONG)], indirect=["s3"])
+def test_three_brokers_lose_their_committer(kills, s3, seed):
+    """They share a folder, or a bucket. Every broker answers for the table."""
     with tempfile.TemporaryDirectory() as folder:
-        store = given.s3.settings if given.s3 else [f"strom.lake.store=file://{folder}"]
+        store = s3.settings if s3 else [f"strom.lake.store=file://{folder}"]
         with Cluster.configured(3, [*store, *CLUSTER]) as cluster:
             def kill():
                 committer = cluster.node(until(lambda: max(strom(cluster, "lake", "status", "--quick")[0]["committer"], 0), "a committer", 60))
@@ -66,8 +67,8 @@ def three_brokers_lose_their_committer(given):
             until(lambda: len(strom(cluster, "cluster", "info")["brokers"]) == 3, "three brokers", 60)
             create(cluster, "orders", FORMATS, OFTEN)
             until(is_in_sync, "three replicas", 60)
-            orders = Orders(cluster.nodes, "orders", given.seed)
-            write_through(max(1, given.kills // 10), orders, cluster, kill, given.seed)
+            orders = Orders(cluster.nodes, "orders", seed)
+            write_through(kills, orders, cluster, kill, seed)
             expected = orders.expected()
-            agree(cluster.others(status(cluster, "orders")["committer"])[0], "orders", expected, given.s3)
+            agree(cluster.others(status(cluster, "orders")["committer"])[0], "orders", expected, s3)
             until(lambda: all(status(node, "orders")["rows"] == len(expected) for node in cluster.nodes), "all brokers agree")

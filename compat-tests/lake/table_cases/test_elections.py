@@ -10,8 +10,7 @@ from lib.lake import catalog
 from lib.strom import binary
 from strom import lake
 
-from .judges import CLUSTER, status, strom
-from .package import NEVER
+from .judges import CLUSTER, NEVER, status, strom
 
 
 class Swing:
@@ -38,10 +37,10 @@ class Swing:
         self.nodes[5 - number].end()
         self.nodes[number].start()
         until(lambda: self.partition()["leader"] == number or strom(self.first, "topic", "elect", "t", "--unclean") is None,
-              "an unclean election", 60)
+              "an unclean election", 60, pause=0.2)
 
 
-def records_of_an_unclean_leader_get_rows_from_the_tier(_):
+def test_records_of_an_unclean_leader_get_rows_from_the_tier():
     def has_left_the_disk():
         swing.produce("-")
         return int(min(pathlib.Path(swing.nodes[3].data, "t-1").glob("*.log")).stem) > 5
@@ -64,7 +63,7 @@ def records_of_an_unclean_leader_get_rows_from_the_tier(_):
         assert "".join(sorted(values)).lstrip("-") == "UVWXabcde", values
 
 
-def records_that_an_election_brings_back_get_one_row(_):
+def test_records_that_an_election_brings_back_get_one_row():
     def gets(values, offset):
         """`live` commits them, and a follower finds them behind its stored position."""
         batches = until(lambda: [list(lake.follow(url, "t", start=lake.Position.from_properties(stored), wait=False))], "a commit", 60)[0]

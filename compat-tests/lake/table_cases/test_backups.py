@@ -8,18 +8,17 @@ from lib.cluster import until
 from lib.strom import Broker, binary
 from strom import lake
 
-from .judges import FORMATS, agree, create, http, status, strom
+from .judges import FORMATS, NEVER, agree, create, fails, http, status, strom
 from .orders import Orders
-from .package import NEVER, fails
 
 
-def a_copy_leaves_the_table_to_the_original(given):
+def test_a_copy_leaves_the_table_to_the_original(seed):
     """It commits nothing, and its drop deletes nothing. A backup can take the table over as the manual says."""
     with tempfile.TemporaryDirectory() as home:
         original, copy, backup = (Broker([*http(), f"strom.lake.store=file://{home}"], seconds=60) for _ in range(3))
         with original:
             create(original, "orders", FORMATS)
-            orders = Orders([original], "orders", given.seed)
+            orders = Orders([original], "orders", seed)
             orders.write()
             until(lambda: strom(original, "lake", "flush", "orders"), "a flush", 60)
             early = orders.expected()
@@ -31,7 +30,7 @@ def a_copy_leaves_the_table_to_the_original(given):
             until(lambda: strom(original, "lake", "flush", "orders"), "a flush", 60)
             folder = status(original, "orders")["location"].removeprefix("file://")
             with copy:
-                until(lambda: "does not know" in (status(copy, "orders")["error"] or ""), "the copy's error", 60)
+                until(lambda: "does not know" in (status(copy, "orders")["error"] or ""), "the copy's error", 60, pause=0.2)
                 strom(copy, "config", "delete", "--topic", "orders", "strom.lake")
                 strom(copy, "lake", "drop", "orders")
                 assert copy.says("dropped a table")
@@ -45,7 +44,7 @@ def a_copy_leaves_the_table_to_the_original(given):
             agree(backup, "orders", early)
 
 
-def follow_refuses_a_position_that_a_backup_has_lost(_):
+def test_follow_refuses_a_position_that_a_backup_has_lost(broker):
     """The restored table gives the same epoch and offsets to other records."""
     def add(values):
         subprocess.run([binary(), "produce", "t", "-b", broker.bootstrap], input="\n".join(values), text=True, check=True)
@@ -54,20 +53,19 @@ def follow_refuses_a_position_that_a_backup_has_lost(_):
         start = batch and lake.Position.from_properties(batch.position.to_properties())
         return next(lake.follow(f"http://{broker.admin}", "t", start=start, wait=False, patience=0), None)
 
-    with Broker(http(), seconds=60) as broker:
-        create(broker, "t", *NEVER, "strom.lake.value=string", partitions=1)
-        add("a")
-        kept = behind(None)
-        broker.end()
-        backup = shutil.copytree(broker.data, f"{broker.home}/backup")
-        broker.start()
-        add("b")
-        lost = behind(kept)
-        broker.end()
-        shutil.rmtree(broker.data)
-        shutil.move(backup, broker.data)
-        broker.start()
-        fails("restored backup", lambda: behind(lost))
-        add("xy")
-        fails("restored backup", lambda: behind(lost))
-        assert behind(kept).rows["value"].to_pylist() == ["x", "y"]
+    create(broker, "t", *NEVER, "strom.lake.value=string", partitions=1)
+    add("a")
+    kept = behind(None)
+    broker.end()
+    backup = shutil.copytree(broker.data, f"{broker.home}/backup")
+    broker.start()
+    add("b")
+    lost = behind(kept)
+    broker.end()
+    shutil.rmtree(broker.data)
+    shutil.move(backup, broker.data)
+    broker.start()
+    fails("restored backup", lambda: behind(lost))
+    add("xy")
+    fails("restored backup", lambda: behind(lost))
+    assert behind(kept).rows["value"].to_pylist() == ["x", "y"]

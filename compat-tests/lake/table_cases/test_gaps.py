@@ -8,6 +8,7 @@ import signal
 import tempfile
 import time
 
+import pytest
 from confluent_kafka import KafkaException, Producer
 from confluent_kafka.admin import AdminClient
 from lib.cluster import Cluster, until
@@ -15,12 +16,11 @@ from lib.commands import run
 from lib.strom import Broker
 from strom import lake
 
-from .judges import CLUSTER, create, http, status, strom
-from .package import NEVER
-from .upserts import TEXTS, write
+from .judges import CLUSTER, NEVER, create, http, status, strom
+from .keyed import TEXTS, write
 
 
-def no_gap_ends_a_topic_that_is_deleted_under_its_producers(_):
+def test_no_gap_ends_a_topic_that_is_deleted_under_its_producers():
     def fill(name, settings):
         """Writes to all partitions until that fails, in transactions if the settings ask for them."""
         producer = Producer({"bootstrap.servers": cluster.bootstrap, "log_level": 0, "topic.metadata.propagation.max.ms": 1, **settings})
@@ -88,30 +88,31 @@ def no_gap_ends_a_topic_that_is_deleted_under_its_producers(_):
         assert not rows & aborted
 
 
-def no_gap_hides_the_keys_that_have_moved(_):
-    with Broker(http(), seconds=60) as broker:
-        create(broker, "t", *TEXTS, partitions=1)
-        write(broker, "stays:1 deleted:1 up\x1bdated:1")
-        assert "keep their old rows" in run(broker, "topic", "alter", "t", "--partitions", "2", code=0).stderr
-        write(broker, "deleted: up\x1bdated:2 new:1", 1)
-        for (told,) in (strom(broker, "lake", "verify", "t", code=1), strom(broker, "lake", "status", "t")):
-            keys = [(key["key"], key["partition"], key["offset"], key["newerPartition"]) for key in told["splitKeys"]]
-            assert keys == [("deleted", 0, 1, 1), ("up\\x1bdated", 0, 2, 1)], told
-        assert 'the key "up\\x1bdated" has an old row' in run(broker, "lake", "status", "t", code=0).stdout
-        broker.restart(signal.SIGKILL)
-        until(lambda: "more partitions" in run(broker, "cluster", "status").stdout, "the alert", 60)
-        write(broker, "deleted: up\x1bdated:", flushes=False)
-        write(broker, "up\x1bdated:2", 1)
-        assert strom(broker, "lake", "verify", "t")[0]["splitKeyCount"] == 0
-        strom(broker, "lake", "settle", "t")
-        strom(broker, "lake", "status", "--check")
-        # Without records, the rows' own timestamps say which is old.
-        write(broker, "new:2")
-        strom(broker, "topic", "delete", "t")
-        assert [(key["key"], key["partition"]) for key in strom(broker, "lake", "verify", "t")[0]["splitKeys"]] == [("new", 1)]
+def test_no_gap_hides_the_keys_that_have_moved(broker):
+    create(broker, "t", *TEXTS, partitions=1)
+    write(broker, "stays:1 deleted:1 up\x1bdated:1")
+    assert "keep their old rows" in run(broker, "topic", "alter", "t", "--partitions", "2", code=0).stderr
+    write(broker, "deleted: up\x1bdated:2 new:1", 1)
+    for (told,) in (strom(broker, "lake", "verify", "t", code=1), strom(broker, "lake", "status", "t")):
+        keys = [(key["key"], key["partition"], key["offset"], key["newerPartition"]) for key in told["splitKeys"]]
+        assert keys == [("deleted", 0, 1, 1), ("up\\x1bdated", 0, 2, 1)], told
+    assert 'the key "up\\x1bdated" has an old row' in run(broker, "lake", "status", "t", code=0).stdout
+    broker.restart(signal.SIGKILL)
+    until(lambda: "more partitions" in run(broker, "cluster", "status").stdout, "the alert", 60, pause=0.2)
+    write(broker, "deleted: up\x1bdated:", flushes=False)
+    write(broker, "up\x1bdated:2", 1)
+    assert strom(broker, "lake", "verify", "t")[0]["splitKeyCount"] == 0
+    strom(broker, "lake", "settle", "t")
+    strom(broker, "lake", "status", "--check")
+    # Without records, the rows' own timestamps say which is old.
+    write(broker, "new:2")
+    strom(broker, "topic", "delete", "t")
+    assert [(key["key"], key["partition"]) for key in strom(broker, "lake", "verify", "t")[0]["splitKeys"]] == [("new", 1)]
 
 
-def no_gap_of_compaction_goes_uncounted(_):
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_no_gap_of_compaction_goes_uncounted(broker_with):
     """Replaced records are no loss before the table was made, nor for an upsert table without a history."""
     def fill_and_compact(topic):
         def is_compacted():
@@ -127,13 +128,13 @@ def no_gap_of_compaction_goes_uncounted(_):
         return told["lostOffsets"], "before it had them" in (told["error"] or "")
 
     numbers = itertools.count()
-    with Broker([*http(), "log.cleaner.backoff.ms=100"], seconds=60) as broker:
-        for topic, setting, lost in [("all", "mode=append", 2), ("history", "history=changelog", 2), ("latest", "mode=upsert", 0)]:
-            create(broker, topic, "cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0", f"strom.lake.{setting}", partitions=1)
-            assert [fill_and_compact(topic), fill_and_compact(topic)] == [(0, False), (lost, lost > 0)], topic
+    broker = broker_with([*http(), "log.cleaner.backoff.ms=100"], seconds=60)
+    for topic, setting, lost in [("all", "mode=append", 2), ("history", "history=changelog", 2), ("latest", "mode=upsert", 0)]:
+        create(broker, topic, "cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0", f"strom.lake.{setting}", partitions=1)
+        assert [fill_and_compact(topic), fill_and_compact(topic)] == [(0, False), (lost, lost > 0)], topic
 
 
-def no_gap_is_hidden_from_a_follower(_):
+def test_no_gap_is_hidden_from_a_follower(broker):
     def put(value, days):
         producer.produce("t", value, timestamp=int(time.time() - days * 86400) * 1000)
         assert producer.flush(60) == 0
@@ -150,26 +151,27 @@ def no_gap_is_hidden_from_a_follower(_):
             assert words in str(error), error
             return error.position
 
-    with Broker(http(), seconds=60) as broker:
-        create(broker, "t", *NEVER, "strom.lake.value=string", partitions=1)
-        producer = Producer({"bootstrap.servers": broker.bootstrap, "log_level": 0})
-        put("a", 4)
-        _, lagging = read(None)
-        put("b", 3)
-        _, current = read(lagging)
-        put("c", 0)
-        strom(broker, "config", "set", "--topic", "t", "strom.lake.retention.ms=86400000")
-        until(lambda: strom(broker, "lake", "flush", "t") and status(broker, "t")["rows"] == 1, "retention", 60)
-        assert read(current)[0] == read(None)[0] == ["c"]
-        values, current = read(missed(lagging, "1 rows of t have expired"))
-        assert values == ["c"]
-        put("d", 0)
-        strom(broker, "topic", "delete-records", "t:0", "--before", "4")
-        put("e", 0)
-        assert read(missed(current, "1 offsets were removed"))[0] == ["e"]
+    create(broker, "t", *NEVER, "strom.lake.value=string", partitions=1)
+    producer = Producer({"bootstrap.servers": broker.bootstrap, "log_level": 0})
+    put("a", 4)
+    _, lagging = read(None)
+    put("b", 3)
+    _, current = read(lagging)
+    put("c", 0)
+    strom(broker, "config", "set", "--topic", "t", "strom.lake.retention.ms=86400000")
+    until(lambda: strom(broker, "lake", "flush", "t") and status(broker, "t")["rows"] == 1, "retention", 60, pause=0.2)
+    assert read(current)[0] == read(None)[0] == ["c"]
+    values, current = read(missed(lagging, "1 rows of t have expired"))
+    assert values == ["c"]
+    put("d", 0)
+    strom(broker, "topic", "delete-records", "t:0", "--before", "4")
+    put("e", 0)
+    assert read(missed(current, "1 offsets were removed"))[0] == ["e"]
 
 
-def no_gap_comes_from_a_store_that_is_not_mounted(_):
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_no_gap_comes_from_a_store_that_is_not_mounted():
     with tempfile.TemporaryDirectory() as home, Broker([*http(), f"strom.lake.store=file://{home}/store"], seconds=60) as broker:
         create(broker, "old", *NEVER)
         strom(broker, "lake", "flush", "old")
@@ -184,7 +186,3 @@ def no_gap_comes_from_a_store_that_is_not_mounted(_):
         os.rename(f"{home}/disk", f"{home}/store")
         write(broker.start(), "a:1")
         assert os.path.exists(f"{home}/store/strom-store")
-
-
-CASES = [no_gap_ends_a_topic_that_is_deleted_under_its_producers, no_gap_hides_the_keys_that_have_moved, no_gap_is_hidden_from_a_follower]
-LONG_CASES = [no_gap_of_compaction_goes_uncounted, no_gap_comes_from_a_store_that_is_not_mounted]

@@ -12,10 +12,9 @@ from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 from lib.lake import catalog
 from lib.strom import Broker
 
-from .judges import FORMATS, create, http, status, strom
+from .judges import FORMATS, NEVER, create, status, strom
 from .keyed import readings
-from .package import NEVER
-from .shop import array, new_shop, record
+from .shop import array, record
 
 Row = dict[str, Any]
 Change = tuple[Row | None, Row | None]
@@ -118,45 +117,43 @@ def unwraps(source: Source) -> None:
     assert rows == [(key, city, None, "Envelope", None) for key, city in [(2, "Graz"), (1, "Oslo"), (5, "Ulm")]], (source.topic, rows)
 
 
-def upserts_unwrap_debeziums_events(_: object) -> None:
-    with Broker(http(), seconds=60) as broker:
-        for kind in CONVERTERS:
-            source = Source(broker, kind.lower(), kind, "strom.lake.unwrap=debezium", *["strom.lake.history=changelog,binlog"] * (kind == "CONNECT"))
-            unwraps(source)
-        for reader, table in readings(broker, source.topic):
-            assert sorted(table["city"].to_pylist()) == ["Graz", "Oslo", "Ulm"], reader
-        assert source.rows("__change", "city", suffix="__changelog")[6:] == [
-            *[("-U", "Oslo"), ("+U", "Oslo")] * 2, ("-D", "Ulm"), ("+I", "Ulm"), ("-U", "Ulm"), ("+U", "Ulm"), ("-D", "Linz")]
-        strom(broker, "lake", "status", "--check")
+def test_upserts_unwrap_debeziums_events(broker) -> None:
+    for kind in CONVERTERS:
+        source = Source(broker, kind.lower(), kind, "strom.lake.unwrap=debezium", *["strom.lake.history=changelog,binlog"] * (kind == "CONNECT"))
+        unwraps(source)
+    for reader, table in readings(broker, source.topic):
+        assert sorted(table["city"].to_pylist()) == ["Graz", "Oslo", "Ulm"], reader
+    assert source.rows("__change", "city", suffix="__changelog")[6:] == [
+        *[("-U", "Oslo"), ("+U", "Oslo")] * 2, ("-D", "Ulm"), ("+I", "Ulm"), ("-U", "Ulm"), ("+U", "Ulm"), ("-D", "Linz")]
+    strom(broker, "lake", "status", "--check")
 
-        source.commit(change("t"), change("m"), change("u"), (None, change("c", 6, "Cork")[1]), change("u", 7, TOAST))
-        assert source.rows("id", "city", "__error")[3:] == [
-            (None, None, "value: the source table was truncated, and this table keeps its rows"), (None, None, "value: the event is no change of a row"),
-            (None, None, "value: a change without a key cannot find its row; set message.key.columns"), (6, "Cork", None),
-            (7, None, "city: Debezium has sent no value, and no earlier row has it")]
-        told = status(broker, source.topic)
-        assert told["badRecords"] == 4 and "may differ from its source table" in told["error"], told
-        assert "divergedTable" in json.dumps(strom(broker, "cluster", "status"))
-        strom(broker, "lake", "settle", source.topic)
-        assert status(broker, source.topic)["error"] is None
-        compared = {"avro": 3, "protobuf": 3, "json": 3, "connect": 4, "connect__changelog": 14, "connect__binlog": 14}
-        assert [found["comparedRows"] for found in strom(broker, "lake", "verify", *compared)] == list(compared.values())
-
-
-def the_mapping_decides_about_keys_subjects_and_connects_json(_: object) -> None:
-    with Broker(http(), seconds=60) as broker:
-        for kind in ("AVRO", "CONNECT"):
-            for mapping, expected in [("1", [(None, None)] * 2), ("auto", [("d", "Envelope")])]:
-                settings = ["cleanup.policy=compact", f"strom.lake.mapping={mapping}", "confluent.value.subject.name.strategy=TopicRecordNameStrategy"]
-                source = Source(broker, kind + mapping, kind, *settings, partitions=2)
-                source.subjects["Envelope"] = f"{source.topic}-Envelope"
-                source.commit(change("c", 1, "Bern"))
-                source.commit(change("d", 1), bits=64)
-                assert source.rows("op", "__schema_name") == expected, source.topic
-        assert "a key then has a row in each" in status(broker, source.topic)["error"]
+    source.commit(change("t"), change("m"), change("u"), (None, change("c", 6, "Cork")[1]), change("u", 7, TOAST))
+    assert source.rows("id", "city", "__error")[3:] == [
+        (None, None, "value: the source table was truncated, and this table keeps its rows"), (None, None, "value: the event is no change of a row"),
+        (None, None, "value: a change without a key cannot find its row; set message.key.columns"), (6, "Cork", None),
+        (7, None, "city: Debezium has sent no value, and no earlier row has it")]
+    told = status(broker, source.topic)
+    assert told["badRecords"] == 4 and "may differ from its source table" in told["error"], told
+    assert "divergedTable" in json.dumps(strom(broker, "cluster", "status"))
+    strom(broker, "lake", "settle", source.topic)
+    assert status(broker, source.topic)["error"] is None
+    compared = {"avro": 3, "protobuf": 3, "json": 3, "connect": 4, "connect__changelog": 14, "connect__binlog": 14}
+    assert [found["comparedRows"] for found in strom(broker, "lake", "verify", *compared)] == list(compared.values())
 
 
-def unwrapping_completes_arrays_and_reports_an_altered_source(_: object) -> None:
+def test_the_mapping_decides_about_keys_subjects_and_connects_json(broker) -> None:
+    for kind in ("AVRO", "CONNECT"):
+        for mapping, expected in [("1", [(None, None)] * 2), ("auto", [("d", "Envelope")])]:
+            settings = ["cleanup.policy=compact", f"strom.lake.mapping={mapping}", "confluent.value.subject.name.strategy=TopicRecordNameStrategy"]
+            source = Source(broker, kind + mapping, kind, *settings, partitions=2)
+            source.subjects["Envelope"] = f"{source.topic}-Envelope"
+            source.commit(change("c", 1, "Bern"))
+            source.commit(change("d", 1), bits=64)
+            assert source.rows("op", "__schema_name") == expected, source.topic
+    assert "a key then has a row in each" in status(broker, source.topic)["error"]
+
+
+def test_unwrapping_completes_arrays_and_reports_an_altered_source(shop) -> None:
     def event(op: str, row: Row, topic: str = "avro", **kinds: Any) -> tuple[bytes, bytes]:
         return b"1", shop.framed(f"{topic}-value", record("Envelope", after=record("Value", **kinds), op="string"), {"after": row, "op": op})
 
@@ -168,24 +165,20 @@ def unwrapping_completes_arrays_and_reports_an_altered_source(_: object) -> None
     kinds = {"days": array({"type": "int", "connect.name": "io.debezium.time.Date"}), "sizes": array("int"), "ids": array("string"), "data": "bytes"}
     toast = {"days": list(TOAST.encode()), "sizes": list(TOAST.encode()), "ids": ["b68a35a7-17ad-35b3-af2a-ae46edb4545a"], "data": TOAST.encode()}
     added = {name: ({"type": "int", "connect.default": value}, value) for name, value in {"constant": 7, "serial": 0}.items()}
-    with new_shop() as shop:
-        for topic in ("avro", "inline", "late", "late_inline"):
-            create(shop.broker, topic, *NEVER, "strom.lake.unwrap=debezium", partitions=1)
-        shop.commit("avro", event("c", {"days": [1], "sizes": [2], "ids": ["a"], "data": b"b"}, **kinds), event("u", toast, **kinds, **added))
-        rows = shop.sql.execute("SELECT days::text, sizes, ids, data FROM lake.strom.avro").fetchall()
-        assert rows == [("[1970-01-02]", [2], ["a"], b"b")], rows
-        assert "values of serial until" in status(shop.broker, "avro")["error"]
-        shop.commit("inline", inline(old=0), inline(renamed=None), inline(renamed=None, empty=None, constant=7))
-        assert "values of old, renamed, constant until" in status(shop.broker, "inline")["error"]
-        strom(shop.broker, "lake", "settle", "inline")
-        assert status(shop.broker, "inline")["error"] is None
-        older, newer, dropped = (event("c", {"n": 1}, "late", n="int", **more) for more in ({}, added, {"constant": added["constant"]}))
-        shop.commit("late", newer, dropped)
-        assert status(shop.broker, "late")["error"] is None
-        shop.commit("late", older)
-        shop.commit("late_inline", inline(n=None, empty=None, serial=0), inline(n=None))
-        for topic in ("late", "late_inline"):
-            assert "values of serial until" in (status(shop.broker, topic)["error"] or ""), topic
-
-
-CASES = [upserts_unwrap_debeziums_events, the_mapping_decides_about_keys_subjects_and_connects_json, unwrapping_completes_arrays_and_reports_an_altered_source]
+    for topic in ("avro", "inline", "late", "late_inline"):
+        create(shop.broker, topic, *NEVER, "strom.lake.unwrap=debezium", partitions=1)
+    shop.commit("avro", event("c", {"days": [1], "sizes": [2], "ids": ["a"], "data": b"b"}, **kinds), event("u", toast, **kinds, **added))
+    rows = shop.sql.execute("SELECT days::text, sizes, ids, data FROM lake.strom.avro").fetchall()
+    assert rows == [("[1970-01-02]", [2], ["a"], b"b")], rows
+    assert "values of serial until" in status(shop.broker, "avro")["error"]
+    shop.commit("inline", inline(old=0), inline(renamed=None), inline(renamed=None, empty=None, constant=7))
+    assert "values of old, renamed, constant until" in status(shop.broker, "inline")["error"]
+    strom(shop.broker, "lake", "settle", "inline")
+    assert status(shop.broker, "inline")["error"] is None
+    older, newer, dropped = (event("c", {"n": 1}, "late", n="int", **more) for more in ({}, added, {"constant": added["constant"]}))
+    shop.commit("late", newer, dropped)
+    assert status(shop.broker, "late")["error"] is None
+    shop.commit("late", older)
+    shop.commit("late_inline", inline(n=None, empty=None, serial=0), inline(n=None))
+    for topic in ("late", "late_inline"):
+        assert "values of serial until" in (status(shop.broker, topic)["error"] or ""), topic

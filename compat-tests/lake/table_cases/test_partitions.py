@@ -5,6 +5,7 @@ import json
 import random
 
 import fastavro
+import pytest
 from confluent_kafka import Producer
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 from lib.cluster import until
@@ -52,17 +53,17 @@ def scatter(columns: int, records: int, memory: int, buckets: int = 0, hours: in
         assert strom(broker, "lake", "verify", "t")[0]["comparedRows"] == records
 
 
-def scattered_rows_of_a_wide_table_get_a_file_for_each_bucket(_: object) -> None:
+def test_scattered_rows_of_a_wide_table_get_a_file_for_each_bucket() -> None:
     scatter(columns=300, records=500, memory=16, buckets=40)
 
 
-def scattered_rows_get_a_file_for_each_of_1024_buckets(_: object) -> None:
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_scattered_rows_get_a_file_for_each_of_1024_buckets() -> None:
     scatter(columns=300, records=5000, memory=64, buckets=1024)
 
 
-def scattered_rows_get_a_file_for_each_of_5000_hours(_: object) -> None:
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_scattered_rows_get_a_file_for_each_of_5000_hours() -> None:
     scatter(columns=8, records=20_000, memory=256, hours=5000)
-
-
-CASES = [scattered_rows_of_a_wide_table_get_a_file_for_each_bucket]
-LONG_CASES = [scattered_rows_get_a_file_for_each_of_1024_buckets, scattered_rows_get_a_file_for_each_of_5000_hours]

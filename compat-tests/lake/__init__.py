@@ -1,0 +1,1 @@
+"""Topics as tables. Outside readers judge the files, the columns, the formats and the catalogs."""

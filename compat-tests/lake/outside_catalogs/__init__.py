@@ -1,0 +1,1 @@
+"""REST catalogs that take the commits of a broker."""

@@ -1,0 +1,87 @@
+"""pandas, polars and Lance read tables."""
+
+import itertools
+import os
+import random
+import subprocess
+import sys
+import tempfile
+import time
+
+import pytest
+from lib.lake import catalog
+from lib.strom import Broker
+
+from . import keyed
+from .judges import EXAMPLES, NEVER, create, fill_as_the_manual, http, rows_of, same, strom
+from .keyed import UPSERTS, KeyedOrders, tables_of
+from .orders import Orders
+
+# pyarrow looks for numpy when it is imported, so these cases need a new process.
+PACKAGES = pytest.mark.packages("lake-packages", "--no-deps", "-r", "compat-tests/lake/requirements-long.txt")
+pytestmark = [pytest.mark.long, pytest.mark.timeout(7200), PACKAGES]
+
+
+def test_pandas_and_polars_read(seed, broker):
+    import polars
+
+    os.environ["POLARS_ICEBERG_PLANNER"] = "pyiceberg"
+    fill_as_the_manual(broker)
+    printed = subprocess.check_output([sys.executable, EXAMPLES / "with_pandas.py", f"http://{broker.admin}"], text=True)
+    assert [line.split() for line in printed.splitlines()[-2:]] == [["coffee", "1", "4.0"], ["tea", "2", "5.5"]], printed
+    create(broker, "many", *NEVER)
+    orders = Orders([broker], "many", seed)
+    orders.write_all_versions()
+    expected = orders.expected()
+    frame = polars.scan_iceberg(catalog(broker).load_table("live.many")).collect()
+    same("polars", rows_of(frame.to_arrow()), expected)
+
+
+def test_lance_has_every_row_once_through_kills(seed):
+    """The follower is killed at random moments, while the schema grows and the user compacts the data set."""
+    import lance
+
+    def rows():
+        return lance.dataset(folder).count_rows()
+
+    chance = random.Random(seed)
+    with Broker(http(), seconds=60) as broker, tempfile.TemporaryDirectory() as folder:
+        command = [sys.executable, "-m", "strom.lake", "lance", f"http://{broker.admin}", "orders", folder, "--interval", "0.1"]
+        create(broker, "orders", *NEVER)
+        orders = Orders([broker], "orders", seed)
+        kills = 100
+        for number in range(kills):
+            orders.evolve(3 * number // kills)
+            orders.write(200)
+            with subprocess.Popen([*command, "--batch-rows", "10"], stdout=subprocess.PIPE) as follower:
+                try:
+                    assert all(itertools.islice(iter(follower.stdout.readline, None), 2)), "the follower has ended"
+                    if number == 0:
+                        second = subprocess.run([*command, "--once"], capture_output=True, text=True)
+                        assert second.returncode == 1 and "Another follower" in second.stderr, second
+                    time.sleep(chance.uniform(0, 0.2))
+                finally:
+                    follower.kill()
+            if number % 3 == 1:
+                lance.dataset(folder).optimize.compact_files()
+        expected = orders.expected()
+        subprocess.run([*command, "--once"], check=True, stdout=subprocess.DEVNULL)
+        same("Lance", rows_of(lance.dataset(folder).to_table()), expected)
+        lance.dataset(folder, version=1).restore()
+        assert rows() < len(expected)
+        subprocess.run([*command, "--once"], check=True, stdout=subprocess.DEVNULL)
+        same("Lance after a restore", rows_of(lance.dataset(folder).to_table()), expected)
+
+
+def test_upserts_are_read_by_polars(seed, broker):
+    import polars
+
+    os.environ["POLARS_ICEBERG_PLANNER"] = "pyiceberg"
+    create(broker, "orders", *UPSERTS, NEVER[1], "strom.lake.maintenance=false")
+    orders = KeyedOrders([broker], "orders", seed)
+    for _ in range(3):
+        orders.write(200)
+        records = orders.expected()
+        strom(broker, "lake", "flush", "orders")
+    for suffix, expected in tables_of(records).items():
+        keyed.same("polars", polars.scan_iceberg(catalog(broker).load_table(f"strom.orders{suffix}")).collect().to_arrow(), expected)

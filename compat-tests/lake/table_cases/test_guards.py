@@ -1,0 +1,123 @@
+"""Settings and acts that would harm a table are refused, or leave a trace."""
+
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+
+from deltalake import DeltaTable
+from lib.cluster import until
+from lib.commands import run
+from lib.lake import attached, catalog
+from lib.strom import Broker, binary
+from strom import lake
+
+from .judges import FORMATS, NEVER, create, fails, http, status, strom
+from .keyed import folder_of, readings
+
+
+def produce(broker, topic, lines="a\n"):
+    subprocess.run([binary(), "produce", topic, "-b", broker.bootstrap], input=lines, text=True, check=True)
+
+
+def test_harmful_settings_are_refused(broker):
+    create(broker, "t", *NEVER)
+    for words, reason in [
+        ("--topic t strom.lake.key=variant", "for good"), ("--topic t strom.lake.partition.by=[a]", "strom.lake.partition.by"),
+        ("--topic t strom.lake.retention.ms=1 strom.lake.maintenance=false", "would delete nothing"),
+        ("--broker 1 strom.lake.retention.ms=1", "on each topic"), ("--broker 1 strom.lake.stor=x", "no setting"),
+    ]:
+        assert reason in " ".join(strom(broker, "config", "set", *words.split(), code=1).split()), words
+    strom(broker, "config", "delete", "--topic", "t", "strom.lake")
+    strom(broker, "config", "set", "--topic", "t", "strom.lake=iceberg", "strom.lake.key=variant")
+
+
+def test_a_new_default_policy_opens_no_table_to_the_settings_of_another_shape(broker):
+    strom(broker, "config", "set", "--broker", "all", "log.cleanup.policy=compact")
+    create(broker, "t", *NEVER)
+    strom(broker, "lake", "flush", "t")
+    strom(broker, "config", "set", "--broker", "all", "log.cleanup.policy=delete")
+    assert "strom.lake.mode=upsert" in strom(broker, "config", "set", "--topic", "t", "strom.lake=iceberg,hudi", code=1)
+    strom(broker, "config", "set", "--topic", "t", "max.message.bytes=2000000")
+    strom(broker, "config", "set", "--topic", "t", "strom.lake.mode=upsert", "strom.lake.delete.lag.ms=1")
+
+
+def test_live_has_no_table_that_its_topic_does_not_fill(broker):
+    url = f"http://{broker.admin}"
+    create(broker, "Orders", *NEVER)
+    create(broker, "orders")
+    produce(broker, "Orders")
+    assert lake.read(url, "Orders").num_rows == 1
+    fails("no table orders", lambda: lake.read(url, "orders"))
+    strom(broker, "config", "delete", "--topic", "Orders", "strom.lake")
+    fails("has no strom.lake", lambda: lake.read(url, "Orders"))
+    assert lake.read(url, "Orders", live=False).num_rows == 1 and catalog(broker).list_tables("live") == []
+
+
+def test_a_folder_that_is_away_stops_no_start_and_loses_no_tail():
+    with tempfile.TemporaryDirectory() as home:
+        os.symlink(f"{home}/mount", f"{home}/link")
+        with Broker([*http(), f"strom.lake.store=file://{home}/link/tables"], seconds=60) as broker:
+            for topic in ("kept", "deleted"):
+                create(broker, topic, *NEVER)
+                produce(broker, topic)
+            until(lambda: "cannot be used as a folder" in status(broker, "kept")["error"], "the reason", 60)
+            assert "--topic kept strom.lake" in " ".join(run(broker, "topic", "delete", "kept", code=1).stderr.split())
+            produce(broker, "kept")
+            strom(broker, "config", "delete", "--topic", "deleted", "strom.lake")
+            create(broker, "empty", *NEVER)
+            strom(broker, "topic", "delete", "deleted", "empty")
+            os.mkdir(f"{home}/mount")
+            until(lambda: lake.read(f"http://{broker.admin}", "kept").num_rows == 2, "the table", 60)
+
+
+def test_an_empty_folder_does_not_hide_the_tables_of_another_directory():
+    class TwoDisks(Broker):
+        def command(self):
+            return [f"{self.home}/a,{self.home}/b" if word == self.data else word for word in super().command()]
+
+    with TwoDisks(http(), seconds=60) as broker:
+        create(broker, "t", *NEVER)
+        produce(broker, "t")
+        strom(broker, "lake", "flush", "t")
+        broker.end()
+        os.rename(f"{broker.home}/a/lake", f"{broker.home}/b/lake")
+        pathlib.Path(broker.home, "a/lake/.incoming").mkdir(parents=True)
+        assert status(broker.start(), "t")["rows"] == 1
+
+
+def test_bounds_do_not_hide_nan_from_duckdb():
+    with Broker(http(), seconds=60) as broker, tempfile.NamedTemporaryFile("w", suffix=".avsc", buffering=1) as schema:
+        schema.write('"float"\n')
+        subprocess.run([binary(), "schema", "add", "t-value", schema.name, "--registry", f"http://{broker.admin}"], check=True, capture_output=True)
+        create(broker, "t", partitions=1)
+        subprocess.run([binary(), "produce", "t", "-b", broker.bootstrap], input=b"\0\0\x80\x3f\n\0\0\xc0\x7f\n", check=True)
+        strom(broker, "config", "set", "--topic", "t", *NEVER, "strom.lake.value=latest")
+        assert attached(broker).execute("SELECT __offset FROM lake.live.t WHERE value = 'nan'").fetchall() == [(1,)]
+
+
+def fill_with_a_row(broker, topic, types, *settings):
+    """Its Avro fields have these names and types, and the value 1."""
+    schema = {"type": "record", "name": "Row", "fields": [{"name": name, "type": kind} for name, kind in types.items()]}
+    add = [binary(), "schema", "add", f"{topic}-value", "-", "--type", "avro", "--registry", f"http://{broker.admin}"]
+    subprocess.run(add, input=json.dumps(schema), text=True, check=True, capture_output=True)
+    create(broker, topic, FORMATS, "strom.lake.value=latest", *settings, partitions=1)
+    produce(broker, topic, "\2" * len(types))
+    strom(broker, "lake", "flush", topic)
+
+
+def test_readers_find_the_feature_for_required_columns(broker):
+    """Delta for Spark, whose jars PyPI lacks, refuses such a table with DELTA_FEATURES_PROTOCOL_METADATA_MISMATCH otherwise."""
+    fill_with_a_row(broker, "deletionVectors", {"id": "long"}, "strom.lake.mode=upsert")
+    fill_with_a_row(broker, "timestampNtz", {"at": {"type": "long", "logicalType": "local-timestamp-micros"}})
+    for feature in ("timestampNtz", "deletionVectors"):
+        protocol = DeltaTable(folder_of(broker, feature)).protocol()
+        assert (protocol.reader_features, set(protocol.writer_features)) == ([feature], {feature, "invariants"}), protocol
+
+
+def test_readers_find_fields_with_the_names_of_arrows_own(broker):
+    names = ["__filename", "__batch_index", "__fragment_index", "__last_in_fragment"]
+    fill_with_a_row(broker, "t", dict.fromkeys(names, "long"))
+    for reader, table in readings(broker, "t"):
+        assert [table[f"{name}__2"].to_pylist() for name in names] == [[1]] * 4, reader
