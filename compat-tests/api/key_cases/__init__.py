@@ -1,4 +1,4 @@
-"""What the cases share. librdkafka writes the records."""
+"""Look-ups by key: over HTTP, by `strom get` and by the Python package. librdkafka writes the records."""
 
 import json
 import re
@@ -6,8 +6,9 @@ import re
 from confluent_kafka import Producer
 from lib.api import Api
 from lib.commands import run
-from record_cases import column, create, request, write
 from strom import Index
+
+from ..record_cases import column, create, request, write
 
 
 def index_of(api, topic, **more):

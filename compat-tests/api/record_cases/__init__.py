@@ -1,4 +1,4 @@
-"""What the cases share. Records are written and checked by librdkafka, not by the API under test."""
+"""The calls for records. Records are written and checked by librdkafka, not by the API under test."""
 
 import base64
 import contextlib

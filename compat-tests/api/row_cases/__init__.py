@@ -1,4 +1,7 @@
-"""What the cases of rows share with those of Flink and Spark. Records are encoded by fastavro, and read by pyarrow."""
+"""Topics as tables: their description, rows in Arrow, changes, look-ups and prepared transactions.
+
+The tests of Flink and Spark share these helpers. Records are encoded by fastavro, and read by pyarrow.
+"""
 
 import io
 import json
@@ -8,17 +11,18 @@ from decimal import Decimal
 
 import fastavro
 import pyarrow
+import strom
 from lib.cluster import until
 from lib.commands import strom as command
 from lib.lake import attached
-from record_cases import create, register, request, write
 
-import strom
+from ..record_cases import create, register, request, write
 
 #: The settings of a broker that compacts soon, and those of such a topic.
 EAGER = ["log.cleaner.backoff.ms=100", "transaction.state.log.num.partitions=3"]
 COMPACTING = {"min.compaction.lag.ms": "0", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"}
 CHANGES = ("cleanup.policy=compact", "strom.changes=true")
+INDEXED = ("cleanup.policy=compact", "strom.index=key")
 
 
 def record(title, /, **fields):
@@ -130,6 +134,24 @@ def apply(rows, model):
             changes.append(("+I" if old is None else "+U", row["id"], row["n"]))
             model[row["id"]] = row["n"]
     return changes
+
+
+def with_two_key_schemas(api, name):
+    """Key 0 has only the older schema, key 2 only the newer, and key 1 both."""
+    topic = Topic(api, name, {"id": "int", "n": "long"}, *INDEXED, key=["id"])
+    topic.write([{"id": 0, "n": 10}, {"id": 1, "n": 11}])
+    topic.key = topic.encoder("key", record("Key", id="long"))
+    topic.write([{"id": 1, "n": 21}, {"id": 2, "n": 22}])
+    return topic
+
+
+def with_protobuf_zeros(api, name):
+    """The rows (0, 0) and (1, 0) of id and n."""
+    configs = {"cleanup.policy": "compact", "strom.index": "key,value.n"}
+    api.post("/topics", {"topic": name, "partitions": 2, "configs": configs}, 201)
+    _, key = register(api, f"{name}-key", 'syntax = "proto3"; message K { int64 id = 1; }', "PROTOBUF")
+    _, value = register(api, f"{name}-value", 'syntax = "proto3"; message V { int64 n = 1; }', "PROTOBUF")
+    write(api, name, [{"key": key + b"\0" + payload, "value": value + b"\0"} for payload in (b"", b"\x08\x01")])
 
 
 MOMENTS = [datetime(2026, 12, 1, 10) + timedelta(microseconds=step) for step in (0, 1, 999, 1000, -2 * 10**15 - 1)]
