@@ -3,13 +3,12 @@ import contextlib
 import os
 import pathlib
 import shutil
-import sys
 from collections.abc import Iterator
 
+import pytest
 from axe_playwright_python.sync_playwright import Axe
-from playwright.sync_api import Browser, expect, sync_playwright
-
 from lib.strom import ROOT
+from playwright.sync_api import Browser, expect, sync_playwright
 
 POLICY = "default-src 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'"
 #: The name of another site that has come to point at the broker.
@@ -27,8 +26,7 @@ WIDE, NARROW = {"width": 1360, "height": 860}, {"width": 390, "height": 800}
 def chromium():
     program = next(filter(None, map(shutil.which, ["chromium", "chromium-browser", "google-chrome"])), None)
     if not program:
-        print("skipped: needs the package of Chromium or Chrome")
-        sys.exit(0)
+        pytest.skip("needs the package of Chromium or Chrome")
     expect.set_options(timeout=PATIENCE_MS)
     with sync_playwright() as playwright:
         with playwright.chromium.launch(executable_path=program, args=FLAGS) as browser:
@@ -38,7 +36,7 @@ def chromium():
 @contextlib.contextmanager
 def firefox() -> Iterator[Browser]:
     """Playwright drives an unpatched Firefox by WebDriver BiDi."""
-    program = shutil.which("firefox-esr") or shutil.which("firefox") or sys.exit("needs the package of Firefox")
+    program = shutil.which("firefox-esr") or shutil.which("firefox") or pytest.fail("needs the package of Firefox")
     expect.set_options(timeout=PATIENCE_MS)
     with sync_playwright() as playwright:
         with playwright.firefox.launch(channel="moz-firefox", executable_path=program, firefox_user_prefs=FIREFOX) as browser:
@@ -74,9 +72,12 @@ class Tab:
     def __enter__(self):
         return self
 
+    def print_page(self):
+        print(f"{self.page.url} shows: {self.page.inner_text('body')[-1500:]!r}")
+
     def __exit__(self, kind, *_):
         if kind:
-            print(f"{self.page.url} shows: {self.page.inner_text('body')[-1500:]!r}")
+            self.print_page()
         self.context.close()
         assert not self.faults, self.faults
 

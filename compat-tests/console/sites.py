@@ -1,7 +1,6 @@
 """Brokers with a console, and Kafka clients that put and check data without it."""
 import contextlib
 import json
-import subprocess
 import tempfile
 import urllib.request
 
@@ -9,7 +8,7 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, To
 
 from lib.api import SERVED, Api
 from lib.cluster import Cluster, until
-from lib.strom import binary
+from lib.commands import strom
 
 COMMON = [*SERVED, "group.initial.rebalance.delay.ms=0", "remote.log.manager.task.interval.ms=1000",
           "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3", "share.coordinator.state.topic.num.partitions=3"]
@@ -39,6 +38,7 @@ class Site(contextlib.ExitStack):
         self.api = Api(self.cluster.nodes[0], self.user and "admin:admin-secret")
         self.client = {"bootstrap.servers": self.cluster.bootstrap, "log_level": 0} | (ADMIN if self.user else {})
         self.producer = Producer(self.client | {"message.max.bytes": 100_000_000, "enable.idempotence": True})
+        self.callback(self.producer.close)
         until(lambda: sum(n["state"] == "up" and n["voter"] for n in self.call("GET", "cluster")["nodes"]) == count,
               "all nodes vote", 120)
 
@@ -77,8 +77,7 @@ class Site(contextlib.ExitStack):
     def queue(self, group, topic):
         """Creates a share group at the beginning of a topic."""
         login = [word for pair in ADMIN.items() if self.user for word in ("--command-property", "=".join(pair))]
-        words = ["group", "reset", group, "--share", "-t", topic, "--to-earliest", "--execute", "-b", self.cluster.bootstrap]
-        subprocess.run([binary(), *words, *login], check=True, stdout=subprocess.DEVNULL, timeout=120)
+        strom(self.cluster, "group", "reset", group, "--share", "-t", topic, "--to-earliest", "--execute", *login, seconds=120)
 
     def prepare(self, name):
         """Prepares the open transaction of an id."""

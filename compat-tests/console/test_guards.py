@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 SITE = {"settings": ["strom.api.read.only=true", "strom.api.masked.fields=cards:value.card.number,headers.authorization"]}
 
 
-def a_read_only_console_offers_no_change(site, tab):
+def test_a_read_only_console_offers_no_change(site, tab):
     site.produce("seen", ["x"])
     site.commit("watched", "seen", [0])
     changes = re.compile(r"^(Create|Add|Delete|Edit|Reset|Import|Produce|Move|Elect|Change)\b")
@@ -17,7 +17,7 @@ def a_read_only_console_offers_no_change(site, tab):
     assert tab.page.evaluate("async () => (await fetch('../api/v1/topics/seen', {method: 'DELETE'})).status") == 403
 
 
-def masked_fields_are_not_shown_exported_or_found(site, tab):
+def test_masked_fields_are_not_shown_exported_or_found(site, tab):
     site.produce("cards", [{"value": '{"card": {"number": "hush", "brand": "plain"}}', "headers": {"authorization": "hush"}}])
     tab.open("topics/cards/records?record=0:0")
     tab.sees('"number": "***"', "masked")

@@ -3,20 +3,20 @@ import json
 import signal
 
 from confluent_kafka import Producer
-from playwright.sync_api import expect
-
-from browser import Tab
 from lib.api import Api
 from lib.cluster import until
-from other_origin import check_other_origin
-from queries import check_queries
-from shop import Shop, tour
-from sites import Site
+from playwright.sync_api import expect
+
+from .browser import Tab
+from .other_origin import check_other_origin
+from .queries import check_queries
+from .shop import Shop, tour
+from .sites import Site
 
 SITE = {"count": 3, "settings": ["log.retention.ms=-1"]}
 
 
-def a_login_opens_every_page_until_the_logout(site, tab):
+def test_a_login_opens_every_page_until_the_logout(site, tab):
     Shop(site, 24)
     tab.page.goto(f"{site.url}/console/#/topics/orders")
     tab.log_in("admin", "wrong")
@@ -31,7 +31,7 @@ def a_login_opens_every_page_until_the_logout(site, tab):
     assert not tab.context.cookies()
 
 
-def a_record_is_found_by_a_field_and_resent_though_the_session_ends(site, tab):
+def test_a_record_is_found_by_a_field_and_resent_though_the_session_ends(site, tab):
     site.create("sales", [{"key": f"k{n}", "value": json.dumps({"sale": {"n": n}}), "partition": n % 3} for n in range(300)], 3)
     tab.open("topics/sales", "admin")
     tab.search({"Filter": "sale.n = 17"})
@@ -48,7 +48,7 @@ def a_record_is_found_by_a_field_and_resent_though_the_session_ends(site, tab):
     assert [found[:2] for found in site.read("sales", 2)[100:]] == [(b"k17", b'{"sale":{"n":17},"again":true}')]
 
 
-def a_group_is_reset_to_a_time_after_a_preview(site, tab):
+def test_a_group_is_reset_to_a_time_after_a_preview(site, tab):
     site.create("timed", [{"value": "x", "timestamp": 1700000000000 + n * 60_000} for n in range(10)])
     site.commit("replay", "timed", [9])
     tab.open("groups/replay", "admin")
@@ -62,7 +62,7 @@ def a_group_is_reset_to_a_time_after_a_preview(site, tab):
     assert site.committed("replay", "timed") == 4
 
 
-def a_new_user_sees_only_what_the_acls_allow(site, tab):
+def test_a_new_user_sees_only_what_the_acls_allow(site, tab):
     site.create("public", ["for all"])
     site.create("hidden")
     tab.open("access", "admin")
@@ -84,7 +84,7 @@ def a_new_user_sees_only_what_the_acls_allow(site, tab):
     assert tab.button("Produce").count() == tab.button("Delete topic").count() == 0
 
 
-def pages_say_that_they_leave_out_hidden_topics(site: Site, tab: Tab) -> None:
+def test_pages_say_that_they_leave_out_hidden_topics(site: Site, tab: Tab) -> None:
     site.create("unseen", "a")
     site.commit("watched", "unseen", [1])
     acl = {"principal": "watcher", "operation": "DESCRIBE"}
@@ -103,7 +103,7 @@ def pages_say_that_they_leave_out_hidden_topics(site: Site, tab: Tab) -> None:
     expect(tab.rows("nodes")).to_contain_text(["unknown"] * 3)
 
 
-def presets_give_a_client_its_rights(site: Site, tab: Tab) -> None:
+def test_presets_give_a_client_its_rights(site: Site, tab: Tab) -> None:
     site.call("POST", "users", {"name": "team", "password": "team-secret"})
     site.create("team-a.orders")
     tab.open("access/rights?principal=team", "admin")
@@ -132,7 +132,7 @@ def presets_give_a_client_its_rights(site: Site, tab: Tab) -> None:
         assert consumer.poll(120).value() == b"allowed"
 
 
-def a_password_is_changed_and_its_user_deleted(site, tab):
+def test_a_password_is_changed_and_its_user_deleted(site, tab):
     site.call("POST", "users", {"name": "leaver", "password": "old-secret"})
     leaver = Api(site.cluster.nodes[0], "leaver:new-secret")
     tab.open("access?q=leaver", "admin")
@@ -143,15 +143,15 @@ def a_password_is_changed_and_its_user_deleted(site, tab):
     until(lambda: leaver.get("/session", status=401), "a refusal", 120, pause=0.5)
 
 
-def a_page_of_another_origin_cannot_use_the_session(site, tab):
+def test_a_page_of_another_origin_cannot_use_the_session(site, tab):
     check_other_origin(site, tab)
 
 
-def the_copied_queries_log_in(site, tab):
+def test_the_copied_queries_log_in(site, tab):
     check_queries(site, tab)
 
 
-def a_setting_of_another_node_is_changed(site, tab):
+def test_a_setting_of_another_node_is_changed(site, tab):
     tab.open("cluster/nodes/2?q=log.cleaner.delete.retention.ms", "admin")
     tab.submit("Edit", {"Value": "3 days"}, "Save")
     tab.sees("3 days · 259200000")
@@ -159,7 +159,7 @@ def a_setting_of_another_node_is_changed(site, tab):
     tab.sees("1 day · 86400000")
 
 
-def a_move_is_planned_and_shows_its_progress(site, tab):
+def test_a_move_is_planned_and_shows_its_progress(site, tab):
     site.create("moving", ["x" * 500_000] * 12, replicas=1)
     tab.open("cluster", "admin")
     values = {"Goal": "replicate", "Topic": "moving", "Replicas": "2", "Limit for each broker, in MiB/s": "0.01"}
@@ -174,7 +174,7 @@ def a_move_is_planned_and_shows_its_progress(site, tab):
     until(lambda: len(site.call("GET", "topics/moving")["partitions"][0]["inSync"]) == 2, "two replicas")
 
 
-def the_overview_shows_a_node_fail_and_then_the_quorum(site, tab):
+def test_the_overview_shows_a_node_fail_and_then_the_quorum(site, tab):
     site.create("replicated", "abc", 3)
     site.create("unreplicated", partitions=9, replicas=1)
     tab.open("overview", "admin")

@@ -1,18 +1,14 @@
-#!/usr/bin/env python3
 """Fills three brokers with the data of a shop, and takes pictures of every page: light, dark and narrow.
 
 With ASSETS=tree the pages are those of the working tree.
 """
 import argparse
 import math
-import os
-import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from browser import NARROW, WIDE, Tab, chosen_browser
-from shop import Shop, tour
-from sites import Site
+from .browser import NARROW, WIDE, Tab, chosen_browser
+from .shop import Shop, tour
+from .sites import Site
 
 
 def shoot(tab, path):

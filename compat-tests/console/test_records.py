@@ -2,21 +2,21 @@
 import csv
 import json
 
-from playwright.sync_api import expect
-
-from browser import REBOUND, Tab
 from lib.cluster import until
 from lib.commands import strom
 from lib.timing import at_most
-from other_origin import check_other_origin
-from shop import record
-from sites import Site
+from playwright.sync_api import expect
+
+from .browser import REBOUND, Tab
+from .other_origin import check_other_origin
+from .shop import record
+from .sites import Site
 
 SITE = {"settings": ["log.retention.ms=-1"]}
 EXACT = b'{"id":9007199254740993,"2":1.10,"1":1e400,"state":"new"}'
 
 
-def records_are_paged_searched_and_found_by_time(site, tab):
+def test_records_are_paged_searched_and_found_by_time(site, tab):
     site.create("paged", [{"value": json.dumps({"n": n}), "headers": {"h": f"Tag{n}x"}, "timestamp": 1700000000123 + n * 1000}
                           for n in range(70)])
     places = tab.rows("records").locator("a")
@@ -35,7 +35,7 @@ def records_are_paged_searched_and_found_by_time(site, tab):
     expect(tab.page.get_by_role("alert").locator("mark")).to_have_text(")")
 
 
-def a_search_ends_where_it_is_told_and_names_deleted_records(site, tab):
+def test_a_search_ends_where_it_is_told_and_names_deleted_records(site, tab):
     site.create("ending", [{"value": "x", "timestamp": 1700000000000 + n * 1000} for n in range(70)])
     places = tab.rows("records").locator("a")
     tab.open("topics/ending/records?from=1")
@@ -49,7 +49,7 @@ def a_search_ends_where_it_is_told_and_names_deleted_records(site, tab):
     expect(places).to_have_text(["0:62", "0:61"])
 
 
-def typed_times_are_local_or_say_that_they_are_not(site, tab):
+def test_typed_times_are_local_or_say_that_they_are_not(site, tab):
     site.create("hours", [{"value": "x", "timestamp": 1699916400000 + hour * 3600_000} for hour in range(12)])
     for query in "from=2023-11-14 9:00", "from=2023/11/14 09:00%20", "filter=timestamp >= '2023-11-14T09:00%2B01:00'":
         tab.open(f"topics/hours/records?{query}")
@@ -59,14 +59,14 @@ def typed_times_are_local_or_say_that_they_are_not(site, tab):
     tab.sees("2 records", "The time in this filter is UTC")
 
 
-def a_search_waits_for_a_quota(site, tab):
+def test_a_search_waits_for_a_quota(site, tab):
     site.create("rationed", ["at last"])
     tab.page.route("**/records?*", lambda route: route.fulfill(status=429, headers={"Retry-After": "1"}), times=1)
     tab.open("topics/rationed")
     tab.sees("at last")
 
 
-def the_live_view_adds_what_matches(site, tab):
+def test_the_live_view_adds_what_matches(site, tab):
     site.create("live", ["hit"])
     tab.open("topics/live/records?search=hit")
     tab.click("Live")
@@ -79,7 +79,7 @@ def the_live_view_adds_what_matches(site, tab):
     tab.sees("paused")
 
 
-def numbers_keep_their_digits_through_an_edit(site, tab):
+def test_numbers_keep_their_digits_through_an_edit(site, tab):
     site.create("exact", [EXACT])
     tab.open("topics/exact/records?record=0:0")
     tab.sees(EXACT.decode(), '"id": 9007199254740993')
@@ -89,7 +89,7 @@ def numbers_keep_their_digits_through_an_edit(site, tab):
     assert site.read("exact")[1][:2] == (None, EXACT.replace(b"new", b"old"))
 
 
-def a_record_is_produced_by_a_schema(site, tab):
+def test_a_record_is_produced_by_a_schema(site, tab):
     site.create("typed")
     prefix = site.register("typed-value", record("R", n="long"))
     tab.open("topics/typed")
@@ -98,7 +98,7 @@ def a_record_is_produced_by_a_schema(site, tab):
     assert site.read("typed")[0][:3] == (b"k", prefix + b"\xfe" + b"\xff" * 8 + b"\1", [("a", b"b=c")])
 
 
-def a_long_key_keeps_its_digits(site, tab):
+def test_a_long_key_keeps_its_digits(site, tab):
     site.create("longs", configs={"strom.key.format": "long"})
     tab.open("topics/longs")
     tab.submit("Produce", {"Key": "9223372036854775807", "Value": "v"}, "Send")
@@ -107,7 +107,7 @@ def a_long_key_keeps_its_digits(site, tab):
     tab.sees("7fffffffffffffff")
 
 
-def export_import_and_resend_lose_nothing(site, tab):
+def test_export_import_and_resend_lose_nothing(site, tab):
     prefix = site.register("odd-value", record("R", n="long"))
     values = [EXACT, b'{ "a": 1,\n"a": "\\u00fc\\\\" }', b"a\r\nb\0", bytes(range(256)), b"", None, b"null", prefix + b"\2"]
     headers = [("a", b"1"), ("a", b"\xff"), ("none", None), ("x=y", b"two\nlines"), ("empty", b"")]
@@ -126,7 +126,7 @@ def export_import_and_resend_lose_nothing(site, tab):
     assert [found[:3] for found in site.read("odd", 1)] == [(v, v, headers) for v in values] * 2
 
 
-def cells_of_csv_are_no_formulas(site, tab):
+def test_cells_of_csv_are_no_formulas(site, tab):
     formulas = [f"{before}{sign}SUM(1);" for before in ["", " ", 'a","', *(f"a{s}" for s in ",;|\t\n\r :")] for sign in "=+-@"]
     harmless = ['{"amount":-5,"mail":"a@b.example"}', "2026-12-01 - a=b"]
     site.create("cells", [{"key": text, "value": text} for text in formulas + harmless])
@@ -140,7 +140,7 @@ def cells_of_csv_are_no_formulas(site, tab):
     assert [value.replace("'", "") for value in values[:-2]] == formulas and values[-2:] == harmless, values
 
 
-def a_record_of_50_mb_does_not_freeze_the_page(site, tab):
+def test_a_record_of_50_mb_does_not_freeze_the_page(site, tab):
     value = b'{"text":"' + b"x" * 50_000_000 + b'"}'
     site.create("large", [value], configs={"max.message.bytes": "60000000"})
     tab.page.add_init_script("""window.longest = 0;
@@ -156,7 +156,7 @@ def a_record_of_50_mb_does_not_freeze_the_page(site, tab):
     assert download.value.path().read_bytes() == value
 
 
-def a_header_of_50_mb_is_cut_and_not_edited(site, tab):
+def test_a_header_of_50_mb_is_cut_and_not_edited(site, tab):
     site.create("heavy", [{"value": "x", "headers": {"h": b"x" * 50_000_000}}], configs={"max.message.bytes": "60000000"})
     tab.open("topics/heavy/records?record=0:0")
     tab.sees("The headers are cut")
@@ -164,7 +164,7 @@ def a_header_of_50_mb_is_cut_and_not_edited(site, tab):
     assert len(tab.page.content()) < 200_000
 
 
-def a_search_goes_on_past_the_limits_of_a_scan_and_then_asks(site, tab):
+def test_a_search_goes_on_past_the_limits_of_a_scan_and_then_asks(site, tab):
     site.create("haystack", ["hay"] * 17 + ["needle"])
     tab.page.route("**/records?*", lambda route: route.fallback(url=route.request.url + "&maxBytes=1"))
     tab.open("topics/haystack/records?search=needle&direction=forward")
@@ -173,7 +173,7 @@ def a_search_goes_on_past_the_limits_of_a_scan_and_then_asks(site, tab):
     expect(tab.rows("records").locator("a")).to_have_text(["0:17"])
 
 
-def leaving_the_page_ends_its_scan(site, tab):
+def test_leaving_the_page_ends_its_scan(site, tab):
     site.create("left")
     tab.open("topics/left/records?live=1")
     tab.sees("following")
@@ -184,14 +184,14 @@ def leaving_the_page_ends_its_scan(site, tab):
         tab.follow("Partitions")
 
 
-def a_live_view_leaves_its_connection_to_other_tabs(site: Site, tab: Tab) -> None:
+def test_a_live_view_leaves_its_connection_to_other_tabs(site: Site, tab: Tab) -> None:
     site.create("watched")
     with tab.page.expect_event("requestfinished", lambda request: "cursor=" in request.url):
         tab.open("topics/watched/records?live=1")
     tab.sees("following")
 
 
-def a_failed_import_is_aborted_and_marked(site: Site, tab: Tab) -> None:
+def test_a_failed_import_is_aborted_and_marked(site: Site, tab: Tab) -> None:
     site.create("halfway", ["kept"], configs={"max.message.bytes": "500"})
     tab.open("topics/halfway")
     tab.click("Import")
@@ -212,7 +212,7 @@ def a_failed_import_is_aborted_and_marked(site: Site, tab: Tab) -> None:
     until(lambda: [found[1] for found in site.read("halfway")] == [b"kept"] * 2, "the commit")
 
 
-def dead_letters_go_back_from_the_page_of_their_group(site: Site, tab: Tab) -> None:
+def test_dead_letters_go_back_from_the_page_of_their_group(site: Site, tab: Tab) -> None:
     site.create("jobs")
     site.queue("workers", "jobs")
     place = {"__dlq.errors.topic": "jobs", "__dlq.errors.partition": "0", "__dlq.errors.offset": "0"}
@@ -234,7 +234,7 @@ def dead_letters_go_back_from_the_page_of_their_group(site: Site, tab: Tab) -> N
     tab.sees("2 records", "Send back")
 
 
-def a_wrong_file_imports_nothing(site, tab):
+def test_a_wrong_file_imports_nothing(site, tab):
     site.create("untouched")
     tab.open("topics/untouched")
     tab.click("Import")
@@ -246,7 +246,7 @@ def a_wrong_file_imports_nothing(site, tab):
     assert site.read("untouched") == []
 
 
-def a_record_of_html_is_only_downloaded(site, tab):
+def test_a_record_of_html_is_only_downloaded(site, tab):
     site.create("html", ["<!doctype html><h1>A page</h1>"])
     tab.open("topics/html/records?record=0:0")
     with tab.page.expect_download():
@@ -254,16 +254,16 @@ def a_record_of_html_is_only_downloaded(site, tab):
     expect(tab.page.locator("h1")).to_have_text("html")
 
 
-def a_page_of_another_origin_neither_reads_nor_changes(site, tab):
+def test_a_page_of_another_origin_neither_reads_nor_changes(site, tab):
     check_other_origin(site, tab)
 
 
-def a_foreign_name_for_the_broker_is_refused(site, tab):
+def test_a_foreign_name_for_the_broker_is_refused(site, tab):
     answer = tab.page.goto(site.url.replace("127.0.0.1", REBOUND) + "/api/v1/topics")
     assert not answer.ok and "strom.admin.hosts" in answer.text(), answer.text()
 
 
-def keys_are_looked_up_in_the_index(site, tab):
+def test_keys_are_looked_up_in_the_index(site, tab):
     site.create("unindexed")
     tab.open("topics/unindexed/keys")
     tab.sees("strom.index=key")
@@ -284,7 +284,7 @@ def keys_are_looked_up_in_the_index(site, tab):
     tab.sees("Partition 0, offset 10")
 
 
-def the_tab_of_keys_says_why_it_shows_nothing(site, tab):
+def test_the_tab_of_keys_says_why_it_shows_nothing(site, tab):
     deleted = [{"key": f"a{n}", "value": None} for n in range(20_000)]
     site.create("sparse", [*deleted, {"key": "z", "value": '{"n":1}'}], configs={"strom.index": "key,value.n"})
     tab.open("topics/sparse/keys")

@@ -6,14 +6,15 @@ import threading
 import urllib.parse
 from collections.abc import Iterator
 
-from playwright.sync_api import expect
-
-import openid
-from browser import Tab
+import pytest
 from lib.api import SERVED
 from lib.cluster import Cluster, Node
 from lib.strom import Broker
-from sites import LOGINS
+from playwright.sync_api import expect
+
+from . import openid
+from .browser import Tab
+from .sites import LOGINS
 
 BUTTON = "Log in with single sign-on"
 
@@ -55,7 +56,10 @@ class Site(contextlib.ExitStack):
         self.url = self.enter_context(balancer(cluster.nodes[0], cluster.join(settings)))
 
 
-SITE: dict[str, object] = {}
+@pytest.fixture(scope="module")
+def site() -> Iterator[Site]:
+    with Site() as site:
+        yield site
 
 
 def begin(tab: Tab, url: str) -> None:
@@ -69,7 +73,7 @@ def identify(tab: Tab) -> None:
     tab.click("Continue")
 
 
-def a_user_of_the_provider_is_logged_in_until_the_logout(site: Site, tab: Tab) -> None:
+def test_a_user_of_the_provider_is_logged_in_until_the_logout(site: Site, tab: Tab) -> None:
     begin(tab, site.url)
     identify(tab)
     expect(tab.page.locator(".account strong")).to_have_text("ann")
@@ -85,7 +89,7 @@ def a_user_of_the_provider_is_logged_in_until_the_logout(site: Site, tab: Tab) -
     tab.sees("Log out")
 
 
-def an_answer_to_another_login_is_refused(site: Site, tab: Tab) -> None:
+def test_an_answer_to_another_login_is_refused(site: Site, tab: Tab) -> None:
     reasons = {"state": "its state differs", "nonce": "nonce of another login", "code_challenge": "invalid_grant",
                "scope": "refused the login: invalid_scope"}
     tab.page.goto(f"{site.url}/console/?code=1&state=2")
@@ -101,7 +105,7 @@ def an_answer_to_another_login_is_refused(site: Site, tab: Tab) -> None:
         assert not tab.context.cookies(site.url)
 
 
-def an_id_token_counts_only_if_the_listener_takes_it(site: Site, tab: Tab) -> None:
+def test_an_id_token_counts_only_if_the_listener_takes_it(site: Site, tab: Tab) -> None:
     with Broker([*site.settings, *site.client]) as broker:
         begin(tab, f"http://{broker.admin}")
         identify(tab)
@@ -111,14 +115,14 @@ def an_id_token_counts_only_if_the_listener_takes_it(site: Site, tab: Tab) -> No
         expect(tab.page.locator(".account strong")).to_have_text("4711")
 
 
-def a_refusal_without_a_state_is_shown(site: Site, tab: Tab) -> None:
+def test_a_refusal_without_a_state_is_shown(site: Site, tab: Tab) -> None:
     begin(tab, site.url)
     tab.page.wait_for_url(f"{site.issuer}/accounts/**")
     tab.page.goto(f"{site.url}/console/?error=access_denied")
     tab.sees("refused the login: access_denied")
 
 
-def the_first_login_with_a_new_key_succeeds(site: Site, tab: Tab) -> None:
+def test_the_first_login_with_a_new_key_succeeds(site: Site, tab: Tab) -> None:
     openid.rotate_key()
     begin(tab, site.url)
     identify(tab)

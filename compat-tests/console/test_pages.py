@@ -5,27 +5,27 @@ import time
 import urllib.parse
 
 from confluent_kafka import Producer
-from playwright.sync_api import expect
-
-from browser import NARROW, WIDE, Tab
 from lib.cluster import until
 from lib.members import share_member, streams_member
-from queries import check_queries
-from shop import Shop, record, tour
-from sites import Site
+from playwright.sync_api import expect
+
+from .browser import NARROW, WIDE, Tab
+from .queries import check_queries
+from .shop import Shop, record, tour
+from .sites import Site
 
 SITE = {}
 MARKUP = "<img src=x onerror=alert(1)>/?#%"
 
 
-def empty_pages_say_how_to_begin(site, tab):
+def test_empty_pages_say_how_to_begin(site, tab):
     for route, text in ("", "strom produce"), ("topics", "strom topic create"), ("groups", "--group"), \
             ("schemas", site.url), ("tables", "strom.lake"), ("access/acls", "authorizer.class.name"):
         tab.open(route)
         tab.sees(text)
 
 
-def every_page_is_accessible_and_fits_a_narrow_screen(site, tab):
+def test_every_page_is_accessible_and_fits_a_narrow_screen(site, tab):
     Shop(site, 24)
     faults = []
     for name in tour(tab):
@@ -37,7 +37,7 @@ def every_page_is_accessible_and_fits_a_narrow_screen(site, tab):
     assert not faults, faults
 
 
-def the_charts_show_what_was_written(site, tab):
+def test_the_charts_show_what_was_written(site, tab):
     site.create("charted")
     tab.open("overview")
     legends = re.compile(r"In [1-9].*Records in (?!0/s)\d.*p99 \d.*Used \d", re.S)
@@ -51,14 +51,14 @@ def the_charts_show_what_was_written(site, tab):
     expect(tab.main).not_to_contain_text("The charts lack")
 
 
-def the_chosen_theme_stays(site, tab):
+def test_the_chosen_theme_stays(site, tab):
     tab.open("topics")
     tab.click("Theme: auto", "Theme: light")
     tab.page.reload()
     expect(tab.page.locator("body")).to_have_css("background-color", "rgb(15, 19, 24)")
 
 
-def a_topic_is_created_changed_and_deleted(site, tab):
+def test_a_topic_is_created_changed_and_deleted(site, tab):
     tab.open("topics")
     tab.click("Create topic")
     for retention, more in ("30", ""), ("+30", ""), ("1 M", ""), ("", "retention.bytes=30"):
@@ -94,7 +94,7 @@ def a_topic_is_created_changed_and_deleted(site, tab):
     tab.sees("does not exist")
 
 
-def a_setting_that_deletes_records_first_says_how_many(site: Site, tab: Tab) -> None:
+def test_a_setting_that_deletes_records_first_says_how_many(site: Site, tab: Tab) -> None:
     records = [{"value": "x", "timestamp": int(time.time() - days * 86400) * 1000} for days in (40, 20, 10, 0)]
     site.create("invoices", records, configs={"retention.ms": "-1"})
     tab.open("topics/invoices/settings?q=retention.ms")
@@ -111,7 +111,7 @@ def a_setting_that_deletes_records_first_says_how_many(site: Site, tab: Tab) -> 
     tab.sees("30 days · 2592000000")
 
 
-def a_group_in_trouble_is_not_caught_up(site: Site, tab: Tab) -> None:
+def test_a_group_in_trouble_is_not_caught_up(site: Site, tab: Tab) -> None:
     site.create("gaps", [{"value": "x", "partition": n % 3} for n in range(30)], 3)
     site.commit("troubled", "gaps", [2, 50])
     site.call("POST", "topics/gaps/delete-records", {"before": "end", "partitions": [0]})
@@ -122,7 +122,7 @@ def a_group_in_trouble_is_not_caught_up(site: Site, tab: Tab) -> None:
     tab.sees("8 deleted unread")
 
 
-def a_long_list_keeps_its_place_in_the_url_and_obeys_the_keyboard(site, tab):
+def test_a_long_list_keeps_its_place_in_the_url_and_obeys_the_keyboard(site, tab):
     for number in range(103):
         site.create(f"many-{number:03}")
     keys = tab.page.keyboard
@@ -141,7 +141,7 @@ def a_long_list_keeps_its_place_in_the_url_and_obeys_the_keyboard(site, tab):
     expect(tab.page).to_have_title("many-077 · Strom")
 
 
-def a_group_shows_its_lag_and_trend_and_is_deleted(site, tab):
+def test_a_group_shows_its_lag_and_trend_and_is_deleted(site, tab):
     site.create("slow", [{"value": "x", "timestamp": int(time.time() - 2 * 86400) * 1000}] * 5)
     site.commit("late", "slow", [2])
     tab.open("groups/late")
@@ -154,7 +154,7 @@ def a_group_shows_its_lag_and_trend_and_is_deleted(site, tab):
     assert site.committed("late", "slow") < 0
 
 
-def a_share_group_shows_its_readers_and_is_reset(site, tab):
+def test_a_share_group_shows_its_readers_and_is_reset(site, tab):
     site.create("jobs", "abcde")
     site.queue("workers", "jobs")
     with share_member(site.cluster, "workers", "jobs", "-aa"), share_member(site.cluster, "workers", "jobs"):
@@ -165,7 +165,7 @@ def a_share_group_shows_its_readers_and_is_reset(site, tab):
     tab.sees(re.compile(r"Lag in records\s+5"))
 
 
-def a_streams_group_shows_its_tasks(site, tab):
+def test_a_streams_group_shows_its_tasks(site, tab):
     site.create("sentences", partitions=2)
     with streams_member(site.cluster, "counting", "sentences"):
         tab.open("groups/counting")
@@ -173,7 +173,7 @@ def a_streams_group_shows_its_tasks(site, tab):
         assert not (found := tab.violations()), found
 
 
-def a_schema_gets_a_version_and_shows_the_difference(site, tab):
+def test_a_schema_gets_a_version_and_shows_the_difference(site, tab):
     tab.open("schemas")
     first = json.dumps(record("R", a="int", b="string"))
     tab.submit("Add schema", {"Subject": "evolving", "Schema": first}, "Preview", "Register")
@@ -192,7 +192,7 @@ def a_schema_gets_a_version_and_shows_the_difference(site, tab):
     assert site.registry("/subjects/evolving/versions") == [1]
 
 
-def a_transaction_is_aborted_and_its_records_do_not_count(site, tab):
+def test_a_transaction_is_aborted_and_its_records_do_not_count(site, tab):
     site.create("ledger", "ab")
     producer = Producer(site.client | {"transactional.id": "stuck", "transaction.timeout.ms": 900_000})
     producer.init_transactions(60)
@@ -207,7 +207,7 @@ def a_transaction_is_aborted_and_its_records_do_not_count(site, tab):
     tab.sees("4 2 counted")
 
 
-def a_prepared_transaction_is_shown_and_aborted_only_by_its_name(site, tab):
+def test_a_prepared_transaction_is_shown_and_aborted_only_by_its_name(site, tab):
     site.create("sunk", "ab")
     producer = Producer(site.client | {"transactional.id": "sink", "transaction.timeout.ms": 900_000})
     producer.init_transactions(60)
@@ -228,7 +228,7 @@ def a_prepared_transaction_is_shown_and_aborted_only_by_its_name(site, tab):
     tab.sees("Empty")
 
 
-def a_table_is_committed_and_a_quota_is_set(site, tab):
+def test_a_table_is_committed_and_a_quota_is_set(site, tab):
     site.create("rows", "abc", configs={"strom.lake": "iceberg", "strom.lake.commit.interval.ms": "3600000"})
     tab.open("tables/rows")
     tab.click("Commit now")
@@ -240,7 +240,7 @@ def a_table_is_committed_and_a_quota_is_set(site, tab):
     tab.sees("Nothing matches")
 
 
-def the_copied_queries_read_a_table_until_it_is_dropped(site, tab):
+def test_the_copied_queries_read_a_table_until_it_is_dropped(site, tab):
     check_queries(site, tab)
     site.call("DELETE", "topics/queried")
     tab.page.reload()
@@ -248,7 +248,7 @@ def the_copied_queries_read_a_table_until_it_is_dropped(site, tab):
     until(lambda: all(t["state"] == "dropped" for t in site.call("GET", "tables") if t["table"] == "queried"), "the drop")
 
 
-def the_tier_shows_what_is_copied(site, tab):
+def test_the_tier_shows_what_is_copied(site, tab):
     site.create("cold", configs={"remote.storage.enable": "true", "segment.bytes": "1048576"})
     for _ in range(3):
         site.produce("cold", ["x" * 700_000])
@@ -256,7 +256,7 @@ def the_tier_shows_what_is_copied(site, tab):
     expect(tab.rows("partitions").locator("td")).to_have_text(["cold", "0", "0 to 1", "0 to 2", "1"])
 
 
-def markup_in_records_names_and_schemas_stays_text(site, tab):
+def test_markup_in_records_names_and_schemas_stays_text(site, tab):
     site.create("markup", [{"key": MARKUP, "value": json.dumps({MARKUP: MARKUP}), "headers": {MARKUP: MARKUP}}])
     site.register(urllib.parse.quote(MARKUP, safe=""), record("R") | {"doc": MARKUP})
     for group in MARKUP, "..":
@@ -270,7 +270,7 @@ def markup_in_records_names_and_schemas_stays_text(site, tab):
     assert "TrustedHTML" in tab.page.evaluate("() => { try { document.body.innerHTML = '' } catch (e) { return e.message } }")
 
 
-def a_proxy_that_decodes_slashes_cannot_change_what_is_named(site, tab):
+def test_a_proxy_that_decodes_slashes_cannot_change_what_is_named(site, tab):
     site.create("bystander", "a")
     site.commit("../topics/bystander", "bystander", [0])
     tab.page.route("**/api/**", lambda route: route.fallback(url=route.request.url.replace("%2F", "/")))
@@ -281,7 +281,7 @@ def a_proxy_that_decodes_slashes_cannot_change_what_is_named(site, tab):
     tab.sees("A URL cannot hold")
 
 
-def the_topic_of_the_registry_is_not_offered_for_changes(site, tab):
+def test_the_topic_of_the_registry_is_not_offered_for_changes(site, tab):
     site.register("kept", '"int"')
     for part in "records", "partitions":
         tab.open(f"topics/_schemas/{part}")
@@ -289,7 +289,7 @@ def the_topic_of_the_registry_is_not_offered_for_changes(site, tab):
         expect(tab.main.get_by_role("button", name=re.compile("^(Produce|Import|Delete|Add)"))).to_have_count(0)
 
 
-def the_warning_of_a_deletion_stays_until_it_is_closed(site, tab):
+def test_the_warning_of_a_deletion_stays_until_it_is_closed(site, tab):
     site.create("warned")
     tab.open("topics/warned")
     tab.page.route("**/topics/warned", lambda route: route.fulfill(json={"warning": "Rows are missing"})
@@ -302,7 +302,7 @@ def the_warning_of_a_deletion_stays_until_it_is_closed(site, tab):
     tab.finish("Close")
 
 
-def a_page_survives_a_lost_connection(site, tab):
+def test_a_page_survives_a_lost_connection(site, tab):
     tab.open("overview")
     tab.context.set_offline(True)
     tab.sees("The broker does not answer", "out of date", "Nodes up")
@@ -310,7 +310,7 @@ def a_page_survives_a_lost_connection(site, tab):
     expect(tab.page.get_by_role("alert")).to_have_count(0)
 
 
-def it_works_behind_a_prefix(site, tab):
+def test_it_works_behind_a_prefix(site, tab):
     site.register("prefixed", '"int"')
     asked = []
 
