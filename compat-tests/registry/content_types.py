@@ -4,7 +4,7 @@ import json
 from contextlib import closing
 from http.client import HTTPConnection
 
-from rest import address
+from .rest import address
 
 USUAL = "application/vnd.schemaregistry.v1+json"
 

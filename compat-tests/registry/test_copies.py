@@ -5,7 +5,8 @@ from pathlib import Path
 
 from lib.commands import strom
 from lib.strom import Broker
-from rest import SERVED, address, done, register, schema
+
+from .rest import SERVED, address, done, register, schema
 
 # Confluent stores this text as it is. In Strom's canonical text, Line has another position.
 MAPPED: str = 'syntax = "proto3";\n\nmessage Order {\n  map<string, string> tags = 1;\n\n  message Line {}\n}\n'
@@ -39,7 +40,7 @@ def fill(broker: Broker) -> int:
     return highest
 
 
-def copies() -> None:
+def test_export_and_import() -> None:
     """Conflicts change nothing, an import that has failed halfway goes on, and the copy answers as the original."""
     with Broker(SERVED) as old, Broker(SERVED) as new:
         highest = fill(old)
