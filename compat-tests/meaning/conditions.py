@@ -6,9 +6,9 @@ from collections.abc import Callable
 from datetime import date, datetime, timedelta, timezone
 from typing import Any, NamedTuple
 
-from formats import as_number
-from kinds import Kind
-from model import Path, Record, meaning
+from .formats import as_number
+from .kinds import Kind
+from .model import Path, Record, meaning
 
 ORDERS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 

@@ -13,8 +13,9 @@ from confluent_kafka.schema_registry.json_schema import JSONSerializer
 from confluent_kafka.schema_registry.protobuf import ProtobufSerializer
 from confluent_kafka.serialization import SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory, timestamp_pb2, wrappers_pb2
-from kinds import Kind
-from model import Field, Struct
+
+from .kinds import Kind
+from .model import Field, Struct
 
 Serializer = Callable[[dict[int, Any], SerializationContext], bytes]
 #: Gives a simple value the form that a serializer takes.

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
-from kinds import KINDS, Kind
+from .kinds import KINDS, Kind
 
 
 @dataclass(frozen=True)

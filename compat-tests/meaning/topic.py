@@ -6,18 +6,19 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import pyarrow
-from conditions import Condition, compound, simple
+from api.key_cases import index_of
+from api.record_cases import column, create, read_all, write
+from api.row_cases import read
 from confluent_kafka.schema_registry import SchemaRegistryClient, header_schema_id_serializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 from duckdb import DuckDBPyConnection, Error
-from formats import FORMATS, term
-from key_cases import index_of
 from lib.api import Api
 from lib.cluster import until
 from lib.commands import strom
-from model import Lineage, Path, Record, meaning
-from record_cases import column, create, read_all, write
-from row_cases import read
+
+from .conditions import Condition, compound, simple
+from .formats import FORMATS, term
+from .model import Lineage, Path, Record, meaning
 
 VERSIONS = 4
 MAX_INDEXED_FIELDS = 8

@@ -1,37 +1,28 @@
-#!/usr/bin/env python3
 """The tables of version 0.2.0 go on with their columns, and its field indexes give right answers.
-
-    compat-tests/meaning/released                                  opens the data directory in Tests/Golden/fields
-    STROM=PROGRAM compat-tests/meaning/released --write            writes that archive with the release
-    STROM_BEFORE=PROGRAM compat-tests/meaning/released --rolling   upgrades three brokers one by one
 
 Each round writes the same values under new keys, so each round must give the same rows, whichever build wrote them.
 """
 
-import argparse
 import io
 import json
 import os
 import pathlib
-import sys
 import tarfile
 import tempfile
 from datetime import date
 from typing import Any, NamedTuple
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[1:1] = [str(ROOT / folder) for folder in ("compat-tests", "compat-tests/api", "packaging/python/src")]
 import fastavro
-from key_cases import index_of
+import pytest
+from api.key_cases import index_of
+from api.record_cases import column, create, register, write
 from lib.api import SERVED, Api
-from lib.cases import run_cases
 from lib.cluster import Cluster, until
 from lib.commands import strom
 from lib.lake import attached, catalog
-from lib.strom import Broker, level_before
-from record_cases import column, create, register, write
+from lib.strom import ROOT, Broker, level_before
 
-ARCHIVE = ROOT / "Tests/Golden/fields/af1d1d95.tar.xz"
+ARCHIVE = pathlib.Path(ROOT, "Tests/Golden/fields/af1d1d95.tar.xz")
 # Nothing may expire, however old the archive becomes.
 SETTINGS = [*SERVED, "log.retention.ms=-1"]
 RECORD_COLUMNS = "__partition __leader_epoch __offset __timestamp __key __headers __value __schema_id __error".split()
@@ -174,17 +165,7 @@ def finish(api: Api, rounds: int) -> None:
     check_indexes(api, rounds + 1, is_upgraded=True)
 
 
-def write_archive() -> None:
-    with Broker(SETTINGS, seconds=60) as broker:
-        begin(Api(broker), partitions=1)
-        assert broker.end() == 0
-        ARCHIVE.parent.mkdir(exist_ok=True)
-        with tarfile.open(ARCHIVE, "w:xz") as file:
-            # RocksDB's log of its own work is no data.
-            file.add(broker.data, "data", filter=lambda entry: None if entry.name.endswith("/LOG") else entry)
-
-
-def open_archive() -> None:
+def test_the_data_directory_of_the_release_goes_on() -> None:
     """A single broker raises its feature level at the start."""
     broker = Broker(SETTINGS, seconds=60)
     with tarfile.open(ARCHIVE) as file:
@@ -195,7 +176,8 @@ def open_archive() -> None:
         finish(api, 1)
 
 
-def upgrade_cluster() -> None:
+@pytest.mark.upgrade
+def test_tables_and_indexes_go_on_through_a_rolling_upgrade() -> None:
     """The first node also returns to the release once, which must read what the new build has written."""
     if level_before() == 0:
         return print("Version 0.1.0 has neither tables nor indexes.")
@@ -229,11 +211,3 @@ def upgrade_cluster() -> None:
             until(lambda: clean_up_of(Api(first), name) == ["false"] * 2, f"{name} is guarded", 120, 0.2)
         assert all(path.exists() for path in files)
         finish(Api(first), len(steps) + 1)
-
-
-if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--write", dest="case", action="store_const", const=write_archive)
-    parser.add_argument("--rolling", dest="case", action="store_const", const=upgrade_cluster)
-    case = parser.parse_args().case or open_archive
-    sys.exit(run_cases([(case.__name__.replace("_", " "), case)]))
