@@ -3,7 +3,6 @@
 import contextlib
 import datetime
 import decimal
-import functools
 import json
 import os
 import subprocess
@@ -11,15 +10,18 @@ import tempfile
 from pathlib import Path
 
 import build
+from api.row_cases import EAGER, EVERY_TYPE, read_lake
 from lib.api import Api
 from lib.cluster import Cluster, Node, free_ports, until
-from row_cases import EAGER
 
 HERE = Path(__file__).parent
-OUT = HERE.parent / "out/engines"
 OPENED = "java.lang java.lang.invoke java.net java.nio java.util java.util.concurrent.atomic sun.nio.ch sun.util.calendar sun.security.action"
 JAVA = ["java", "-Xmx3g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Duser.timezone=UTC", "-Dfile.encoding=UTF-8",
         *(f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in OPENED.split())]
+# Flink's settings for a delta join and a regular one, and its hint for a scan that ends.
+FORCE = {"table.optimizer.delta-join.strategy": "FORCE"}
+REGULAR = {"table.optimizer.delta-join.strategy": "NONE"}
+BOUNDED = "/*+ OPTIONS('scan.bounded' = 'true') */"
 
 
 class EngineError(Exception):
@@ -44,6 +46,10 @@ def plain(value):
     return value.hex() if isinstance(value, bytes) else str(value) if isinstance(value, (datetime.date, decimal.Decimal)) else value
 
 
+def rows_of_lake(api, topic):
+    return plain(read_lake(api, topic).select(["id", *EVERY_TYPE]).to_pylist())
+
+
 @contextlib.contextmanager
 def brokers(count):
     """Brokers that keep their HTTP addresses over a restart, and advertise them."""
@@ -59,30 +65,28 @@ def brokers(count):
         yield cluster
 
 
-@functools.cache
-def compiled(engine):
-    jar = build.build(engine, OUT)
-    build.compile_java([HERE / "shell", HERE / engine], OUT / engine, [jar, *getattr(build, engine)()])
-    return [jar, OUT / engine]
+def compiled(engine, folder):
+    jar = build.build(engine, folder)
+    build.compile_java([HERE / "shell", HERE / engine], folder / engine, [jar, *getattr(build, engine)()])
+    return [jar, folder / engine]
 
 
 class Shell(contextlib.AbstractContextManager):
-    """The JVM starts with the first request, and again after it was killed. Its log is in compat-tests/out/engines."""
+    """The JVM starts with the first request, and again after it was killed."""
 
     def __init__(self, cluster, engine, jars, properties):
         self.cluster, self.api, self.process = cluster, Api(cluster.nodes[0]), None
         self.home = Path(tempfile.mkdtemp(dir=cluster.nodes[0].home))
         self.command = [*JAVA, f"-Djava.io.tmpdir={self.home}", *(f"-D{name}={value}" for name, value in properties.items()),
-                        "-cp", build.class_path(compiled(engine) + jars), f"{engine.title()}Shell"]
-        self.log = open(OUT / f"{engine}.log", "w")
+                        "-cp", build.class_path(compiled(engine, self.home) + jars), f"{engine.title()}Shell"]
 
     def ask(self, **request):
-        self.process = self.process or subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log,
+        self.process = self.process or subprocess.Popen(self.command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                                         encoding="utf-8", cwd=self.home, env=os.environ | {"SPARK_LOCAL_IP": "127.0.0.1"})
         try:
             print(json.dumps(request), file=self.process.stdin, flush=True)
             answer = json.loads(self.process.stdout.readline())
-        except Exception:
+        except BaseException:
             self.kill()
             raise
         if "error" in answer:
@@ -97,7 +101,6 @@ class Shell(contextlib.AbstractContextManager):
 
     def __exit__(self, *_):
         self.kill()
-        self.log.close()
 
 
 class Flink(Shell):

@@ -6,18 +6,19 @@ import shutil
 import signal
 from pathlib import Path
 
+import pytest
+from api.record_cases import create, register, write
+from api.row_cases import CHANGES, Topic, apply, read, tuples, updates
 from confluent_kafka import Producer
 from lib.cluster import until
 from lib.commands import strom
 from lib.lake import attached
 from lib.strom import ROOT
-from record_cases import create, register, write
-from row_cases import CHANGES, Topic, apply, read, tuples, updates
-from shells import failure
 
+from .shells import FORCE, REGULAR, failure
+
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 RESTARTS = {"restart-strategy.type": "fixed-delay", "restart-strategy.fixed-delay.attempts": "1"}
-FORCE = {"table.optimizer.delta-join.strategy": "FORCE"}
-REGULAR = {"table.optimizer.delta-join.strategy": "NONE"}
 
 
 def rows(flink, topic, *columns):

@@ -4,31 +4,15 @@ import random
 import re
 import time
 
+import pytest
+from api.record_cases import create, register, stored, write
+from api.row_cases import Topic, of_every_type, random_filter, read, record, tuples, with_protobuf_zeros, with_two_key_schemas
 from lib.certificates import Certificates
 from lib.strom import Broker
-from record_cases import create, register, stored, write
-from row_cases import EVERY_TYPE, Topic, of_every_type, random_filter, read, read_lake, record, tuples
-from row_cases.lookups import with_protobuf_zeros, with_two_key_schemas
-from shells import failure, plain
 
-BOUNDED = "/*+ OPTIONS('scan.bounded' = 'true') */"
+from .shells import BOUNDED, failure, rows_of_lake
 
-
-def test_first_steps_make_tables_and_join_them(flink):
-    flink.sql("CREATE TABLE customers (id BIGINT, name STRING, PRIMARY KEY (id) NOT ENFORCED)",
-              "CREATE TABLE orders (customer BIGINT, amount INT, proctime AS PROCTIME())",
-              "EXECUTE STATEMENT SET BEGIN INSERT INTO customers VALUES (1, 'Ada'), (2, 'Bo'), (1, 'Ann')" + on_conflict(flink) + ";"
-              "INSERT INTO orders VALUES (1, 5), (2, 6), (3, 7); END")
-    join = f"SELECT amount, name FROM orders {BOUNDED} AS o JOIN customers FOR SYSTEM_TIME AS OF o.proctime AS c ON o.customer = c.id"
-    assert sorted(flink.sql(join)) == [[5, "Ann"], [6, "Bo"]]
-
-
-def on_conflict(flink):
-    return " ON CONFLICT DO DEDUPLICATE" if flink.version >= "2.3" else ""
-
-
-def rows_of_lake(api, topic):
-    return plain(read_lake(api, topic).select(["id", *EVERY_TYPE]).to_pylist())
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 
 
 def test_1_rows_equal_those_of_the_lake_and_are_written_back_unchanged(flink):

@@ -3,17 +3,13 @@
 import random
 import re
 
-from flink_queries import rows_of_lake
-from record_cases import write
-from row_cases import Topic, of_every_type, random_filter, read, tuples
-from shells import failure
+import pytest
+from api.record_cases import write
+from api.row_cases import Topic, of_every_type, random_filter, read, tuples
 
+from .shells import failure, rows_of_lake
 
-def test_first_steps_make_a_table_and_read_its_current_rows(spark):
-    spark.sql("CREATE TABLE strom.customers (id INT, name STRING) TBLPROPERTIES ('primary.key' = 'id')")
-    spark.sql("INSERT INTO strom.customers VALUES (1, 'Ada'), (2, 'Bo')")
-    spark.sql("INSERT INTO strom.customers VALUES (1, 'Ann')")
-    assert sorted(spark.sql("SELECT * FROM strom.customers WHERE name < 'C'")) == [[1, "Ann"], [2, "Bo"]]
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 
 
 def test_1_rows_equal_those_of_the_lake_and_are_written_back_unchanged(spark):

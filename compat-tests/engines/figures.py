@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """What rows cost: the broker's CPU for Arrow beside Parquet, the bytes after pushdown, and the state of a delta join.
 
-    compat-tests/engines/figures [--rows 1000000] [--only cpu|bytes|checkpoint]
+    PYTHONPATH=benchmarks python -m engines.figures [--rows 1000000] [--only cpu|bytes|checkpoint]
 
 It fails if a size misses its goal. CPU times are only printed, and need an idle machine.
 """
@@ -10,20 +9,16 @@ import argparse
 import pathlib
 import random
 import statistics
-import sys
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-FOLDERS = ("compat-tests", "compat-tests/api", "compat-tests/lake", "benchmarks", "packaging/python/src", "connectors")
-sys.path[1:1] = [str(ROOT / folder) for folder in FOLDERS]
+from api.record_cases import request, served, write
+from api.row_cases import CHANGES, Topic, read
 from bench.orders import AVRO_TYPES, Order, as_avro, order
 from build import FLINK_VERSIONS
-from column_cases.table import zigzag
-from flink_jobs import FORCE, REGULAR
+from lake.column_cases.table import zigzag
 from lib.commands import strom
-from record_cases import request, served, write
-from row_cases import CHANGES, Topic, read
-from shells import Flink, brokers
+
+from .shells import FORCE, REGULAR, Flink, brokers
 
 FIELDS = dict(zip(Order._fields, AVRO_TYPES))
 

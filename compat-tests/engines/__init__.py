@@ -1,0 +1,1 @@
+"""Flink and Spark read and write topics through Strom's connectors, on three brokers."""

@@ -1,0 +1,23 @@
+"""One job of each engine."""
+
+from .shells import BOUNDED
+
+
+def test_first_steps_make_tables_and_join_them(flink):
+    flink.sql("CREATE TABLE customers (id BIGINT, name STRING, PRIMARY KEY (id) NOT ENFORCED)",
+              "CREATE TABLE orders (customer BIGINT, amount INT, proctime AS PROCTIME())",
+              "EXECUTE STATEMENT SET BEGIN INSERT INTO customers VALUES (1, 'Ada'), (2, 'Bo'), (1, 'Ann')" + on_conflict(flink) + ";"
+              "INSERT INTO orders VALUES (1, 5), (2, 6), (3, 7); END")
+    join = f"SELECT amount, name FROM orders {BOUNDED} AS o JOIN customers FOR SYSTEM_TIME AS OF o.proctime AS c ON o.customer = c.id"
+    assert sorted(flink.sql(join)) == [[5, "Ann"], [6, "Bo"]]
+
+
+def on_conflict(flink):
+    return " ON CONFLICT DO DEDUPLICATE" if flink.version >= "2.3" else ""
+
+
+def test_first_steps_make_a_table_and_read_its_current_rows(spark):
+    spark.sql("CREATE TABLE strom.customers (id INT, name STRING) TBLPROPERTIES ('primary.key' = 'id')")
+    spark.sql("INSERT INTO strom.customers VALUES (1, 'Ada'), (2, 'Bo')")
+    spark.sql("INSERT INTO strom.customers VALUES (1, 'Ann')")
+    assert sorted(spark.sql("SELECT * FROM strom.customers WHERE name < 'C'")) == [[1, "Ann"], [2, "Bo"]]
