@@ -11,7 +11,8 @@ from typing import NamedTuple
 
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Message, TopicPartition
 from lib.cluster import until
-from postgres import Postgres
+
+from .postgres import Postgres
 
 TOPIC: str = "shop.public.customers"
 # The page's own customers have smaller ids.

@@ -1,38 +1,40 @@
-#!/usr/bin/env python3
 """Java's producer, consumer, share consumer and admin client against three brokers that are restarted and killed.
 
-compat-tests/java/clients [PART OF A NAME]
-
-The cases are the methods `test*` of the classes in ./cases. They need a JDK 17 or newer.
+The cases are the methods `test*` of the classes in ./cases.
 """
 
-import functools
-import os
 import signal
 import subprocess
-import sys
-import tempfile
 from pathlib import Path
 
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-import jars
-from lib.cases import run_cases
+import pytest
 from lib.cluster import Cluster, until
-from lib.strom import binary
+from lib.commands import run
 
+from . import jars
+
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1200)]
 SOURCES: list[Path] = sorted(Path(__file__).parent.glob("cases/*.java"))
 SETTINGS: list[str] = ["min.insync.replicas=2", "group.initial.rebalance.delay.ms=0"]
 
 
 def restart_each(cluster: Cluster, how: signal.Signals) -> None:
     """Goes on to the next broker when the cluster is sound again."""
-    status = [binary(), "cluster", "status", "--check", "--bootstrap", cluster.bootstrap]
     for node in cluster.nodes:
         node.restart(how)
-        until(lambda: subprocess.run(status, capture_output=True, check=False).returncode == 0, "the cluster is sound", 120, pause=0.3)
+        until(lambda: run(cluster, "cluster", "status", "--check").returncode == 0, "the cluster is sound", 120, pause=0.3)
 
 
-def run_case(classes: str, suite: str, method: str) -> None:
+@pytest.fixture(scope="module")
+def classes(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    jars.install()
+    classes = tmp_path_factory.mktemp("classes")
+    jars.compile_java(SOURCES, classes)
+    return classes
+
+
+@pytest.mark.parametrize(("suite", "method"), jars.cases(SOURCES))
+def test_java_clients(classes: Path, suite: str, method: str) -> None:
     """Gives the case a cluster, and restarts that when the case asks for it: see Brokers.java."""
     with Cluster.configured(3, SETTINGS) as cluster:
         command = [*jars.JAVA, "-cp", f"{classes}:{jars.LIBRARIES}", "Brokers", cluster.bootstrap, suite, method]
@@ -47,15 +49,3 @@ def run_case(classes: str, suite: str, method: str) -> None:
                 assert java.wait() == 0, "the case has failed; its error is above"
             finally:
                 java.kill()
-
-
-def main(part: str = "") -> int:
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
-    jars.install()
-    with tempfile.TemporaryDirectory(prefix="strom-java-") as classes:
-        jars.compile_java(SOURCES, Path(classes))
-        return run_cases([(title, functools.partial(run_case, classes, *case)) for title, case in jars.cases(SOURCES).items() if part in title])
-
-
-if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]))

@@ -1,28 +1,22 @@
-#!/usr/bin/env python3
 """Runs docs/tutorials/debezium-to-flink.md with PostgreSQL, Kafka Connect, Debezium and Flink, and then kills its servers under load.
 
 It needs Java 17 or newer, PostgreSQL's server, curl and jq.
 """
 
-import argparse
-import functools
-import os
 import shutil
-import signal
-import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path.append(str(Path(__file__).resolve().parents[2] / "connectors"))
 import build
-import jars
-from changes import Changes
-from lib.cases import run_cases
+import pytest
 from lib.cluster import free_ports
 from lib.pages import Command, Page, Shell
+from lib.programs import install
 from lib.strom import ROOT
-from postgres import Postgres
+
+from . import jars
+from .changes import Changes
+from .postgres import Postgres
 
 STAND_INS: Path = Path(__file__).parent / "connect"
 VARYING: list[tuple[str, str]] = [(r"cluster=\S+", "cluster=ID")]
@@ -63,11 +57,10 @@ def survives(changes: Changes, shell: Shell, stop: str, start: str) -> None:
     changes.check()
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seed", type=int, default=1, help="decides the changes of rows")
-    seed = parser.parse_args().seed
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
+@pytest.mark.long
+@pytest.mark.timeout(3600)
+def test_the_tutorial_on_debezium_holds_and_each_change_arrives_once(seed: int, subtests: pytest.Subtests) -> None:
+    install("postgresql", "curl", "jq")
     jars.install()
     page = Page(Path(ROOT, "docs/tutorials/debezium-to-flink.md"), VARYING, REPEATED, patience=300)
     kafka, http, connect = map(str, free_ports(3))
@@ -75,19 +68,11 @@ def main() -> int:
         shell = Shell(Path(folder).resolve(), {"9092": kafka, "9644": http, "8083": connect, "5432": str(postgres.port)})
         try:
             furnish(shell)
-            status = run_cases([("the commands print what the page says", functools.partial(page.run, shell))], seconds=1200)
-            if status == 0:
-                changes = Changes(postgres, f"127.0.0.1:{kafka}", seed)
-                status = run_cases([
-                    (f"each change arrives once through {outage}", functools.partial(survives, changes, shell, *commands))
-                    for outage, commands in OUTAGES.items()
-                ])
-            if status != 0:
-                shell.print_logs()
-            return status
+            page.run(shell)
+            changes = Changes(postgres, f"127.0.0.1:{kafka}", seed)
+            for outage, commands in OUTAGES.items():
+                with subtests.test(outage):
+                    survives(changes, shell, *commands)
         finally:
+            shell.print_logs()
             shell.close()
-
-
-if __name__ == "__main__":
-    sys.exit(main())
