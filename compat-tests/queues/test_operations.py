@@ -10,13 +10,13 @@ import tempfile
 from conformance.lib import logs
 from conformance.lib.broker import connect
 from conformance.lib.shares import ACCEPT, Queue, Worker, counted
-from crew import SETTINGS
-from failover import GROUPS, STATE, await_copies, leader, partition
 from lib.cluster import Cluster, Node, until
 from lib.commands import run
 from lib.strom import binary
 
-world = contextlib.nullcontext
+from .crew import SETTINGS
+from .leaders import GROUPS, STATE, await_copies, leader, partition
+
 COORDINATOR_NOT_AVAILABLE = 15
 
 
@@ -35,38 +35,38 @@ def begun(node):
     return queue.put(3)
 
 
-def test_the_status_tells_of_lost_state_and_a_reset_mends_it(_):
-    with Node(SETTINGS) as node:
-        queue = begun(node)
-        worker = queue.worker()
-        Queue(to=node.bootstrap).worker()
-        request = {"GroupId": queue.group, "Topics": [{"TopicId": queue.id, "Partitions": [{"Partition": 0}]}]}
-        queue.c.call("DeleteShareGroupState", 0, request)
-        [alert] = until(lambda: alerts(node), "the alert", pause=0.3)
-        assert f"{queue.topic}:0" in str(alert), alert
-        worker.leave()
-        queue.reset({0: 2})
-        queue.worker().gets(counted(range(2, 5)))
-        until(lambda: not alerts(node), "the end of the alert", pause=0.3)
+def test_the_status_tells_of_lost_state_and_a_reset_mends_it(enter):
+    node = enter(Node(SETTINGS))
+    queue = begun(node)
+    worker = queue.worker()
+    Queue(to=node.bootstrap).worker()
+    request = {"GroupId": queue.group, "Topics": [{"TopicId": queue.id, "Partitions": [{"Partition": 0}]}]}
+    queue.c.call("DeleteShareGroupState", 0, request)
+    [alert] = until(lambda: alerts(node), "the alert", pause=0.3)
+    assert f"{queue.topic}:0" in str(alert), alert
+    worker.leave()
+    queue.reset({0: 2})
+    queue.worker().gets(counted(range(2, 5)))
+    until(lambda: not alerts(node), "the end of the alert", pause=0.3)
 
 
-def test_the_status_tells_why_members_get_no_partitions(_):
-    with Node(SETTINGS) as node:
-        begun(node)
-        strom(node, "config", "set", "--topic", STATE, "max.message.bytes=70")
-        worker = Worker(Queue(to=node.bootstrap))
-        worker.join()
-        [alert] = until(lambda: worker.beat() and alerts(node), "the alert", pause=0.3)
-        assert "larger than a record" in str(alert), alert
+def test_the_status_tells_why_members_get_no_partitions(enter):
+    node = enter(Node(SETTINGS))
+    begun(node)
+    strom(node, "config", "set", "--topic", STATE, "max.message.bytes=70")
+    worker = Worker(Queue(to=node.bootstrap))
+    worker.join()
+    [alert] = until(lambda: worker.beat() and alerts(node), "the alert", pause=0.3)
+    assert "larger than a record" in str(alert), alert
 
 
-def test_a_group_that_cannot_be_deleted_without_the_feature_keeps_its_position(_):
-    with Node(SETTINGS) as node:
-        queue = begun(node)
-        strom(node, "cluster", "downgrade", "--feature", "share.version=0")
-        assert queue.c.call("DeleteGroups", 1, {"GroupsNames": [queue.group]})["Results"][0]["ErrorCode"]
-        strom(node, "cluster", "upgrade")
-        queue.worker().gets(counted(range(2, 5)))
+def test_a_group_that_cannot_be_deleted_without_the_feature_keeps_its_position(enter):
+    node = enter(Node(SETTINGS))
+    queue = begun(node)
+    strom(node, "cluster", "downgrade", "--feature", "share.version=0")
+    assert queue.c.call("DeleteGroups", 1, {"GroupsNames": [queue.group]})["Results"][0]["ErrorCode"]
+    strom(node, "cluster", "upgrade")
+    queue.worker().gets(counted(range(2, 5)))
 
 
 def move(node, topic, *nodes):
@@ -77,52 +77,52 @@ def move(node, topic, *nodes):
     until(lambda: partition(node, topic)["ReplicaNodes"] == replicas, f"the move of {topic}", pause=0.05)
 
 
-def test_a_paused_coordinator_does_not_delete_what_its_successor_has_stored(_):
-    with Cluster.joined(1, SETTINGS) as cluster:
-        old = cluster.nodes[0]
-        queue = begun(old)
-        keeper, third = cluster.join(SETTINGS), cluster.join(SETTINGS)
-        await_copies(cluster, GROUPS, STATE)
-        follower = cluster.join(SETTINGS)
-        move(old, STATE, keeper, follower, third)
-        strom(keeper, "config", "set", "--topic", STATE, "min.insync.replicas=3")
-        assert leader(cluster.nodes, GROUPS) is old
-        # With too few replicas the keeper refuses the deletion, and the group's coordinator repeats it.
-        follower.end()
-        until(lambda: follower.node not in partition(keeper, STATE)["IsrNodes"], "two replicas in sync")
-        deletion = connect(to=old.bootstrap)
-        deletion.send("DeleteGroups", 1, {"GroupsNames": [queue.group]})
-        until(lambda: not queue.offsets(), "the start of the deletion")
-        assert strom(keeper, "cluster", "status")["problems"]
-        old.pause()
-        queue.c = connect(to=leader([keeper, third], GROUPS).bootstrap)
-        strom(keeper, "config", "set", "--topic", STATE, "min.insync.replicas=1")
-        until(lambda: queue.reset({0: 3})["Responses"][0]["Partitions"][0]["ErrorCode"] == 0, "the reset")
-        old.resume()
-        deletion.receive(30)
-        assert (told := queue.offsets())[queue.topic, 0]["StartOffset"] == 3, told
+def test_a_paused_coordinator_does_not_delete_what_its_successor_has_stored(cluster_of):
+    cluster = cluster_of(1, SETTINGS)
+    old = cluster.nodes[0]
+    queue = begun(old)
+    keeper, third = cluster.join(SETTINGS), cluster.join(SETTINGS)
+    await_copies(cluster, GROUPS, STATE)
+    follower = cluster.join(SETTINGS)
+    move(old, STATE, keeper, follower, third)
+    strom(keeper, "config", "set", "--topic", STATE, "min.insync.replicas=3")
+    assert leader(cluster.nodes, GROUPS) is old
+    # With too few replicas the keeper refuses the deletion, and the group's coordinator repeats it.
+    follower.end()
+    until(lambda: follower.node not in partition(keeper, STATE)["IsrNodes"], "two replicas in sync")
+    deletion = connect(to=old.bootstrap)
+    deletion.send("DeleteGroups", 1, {"GroupsNames": [queue.group]})
+    until(lambda: not queue.offsets(), "the start of the deletion")
+    assert strom(keeper, "cluster", "status")["problems"]
+    old.pause()
+    queue.c = connect(to=leader([keeper, third], GROUPS).bootstrap)
+    strom(keeper, "config", "set", "--topic", STATE, "min.insync.replicas=1")
+    until(lambda: queue.reset({0: 3})["Responses"][0]["Partitions"][0]["ErrorCode"] == 0, "the reset")
+    old.resume()
+    deletion.receive(30)
+    assert (told := queue.offsets())[queue.topic, 0]["StartOffset"] == 3, told
 
 
-def test_a_late_request_of_a_deposed_coordinator_changes_no_state(_):
+def test_a_late_request_of_a_deposed_coordinator_changes_no_state(cluster_of):
     """The test sends the requests itself, since a pause hits the moment before one only by chance."""
     def answer(api, epoch, **fields):
         topics = [{"TopicId": queue.id, "Partitions": [{"CoordinatorEpoch": epoch, **fields}]}]
         with connect(to=old.bootstrap) as c:
             return c.call(api, 0, {"GroupId": queue.group, "Topics": topics})["Results"][0]["Partitions"][0]["ErrorCode"]
 
-    with Cluster.joined(1, SETTINGS) as cluster:
-        old = cluster.nodes[0]
-        queue = begun(old)
-        deposed = partition(old, GROUPS)["LeaderEpoch"]
-        new, _ = cluster.join(SETTINGS), cluster.join(SETTINGS)
-        await_copies(cluster, GROUPS, STATE)
-        move(old, GROUPS, new, cluster.nodes[2])
-        queue.c = connect(to=new.bootstrap)
-        until(lambda: queue.reset({0: 3})["Responses"][0]["Partitions"][0]["ErrorCode"] == 0, "the reset")
-        assert answer("DeleteShareGroupState", deposed) == COORDINATOR_NOT_AVAILABLE
-        assert answer("InitializeShareGroupState", deposed, StateEpoch=100, StartOffset=1) == COORDINATOR_NOT_AVAILABLE
-        assert queue.offsets()[queue.topic, 0]["StartOffset"] == 3
-        assert answer("DeleteShareGroupState", partition(old, GROUPS)["LeaderEpoch"]) == 0
+    cluster = cluster_of(1, SETTINGS)
+    old = cluster.nodes[0]
+    queue = begun(old)
+    deposed = partition(old, GROUPS)["LeaderEpoch"]
+    new, _ = cluster.join(SETTINGS), cluster.join(SETTINGS)
+    await_copies(cluster, GROUPS, STATE)
+    move(old, GROUPS, new, cluster.nodes[2])
+    queue.c = connect(to=new.bootstrap)
+    until(lambda: queue.reset({0: 3})["Responses"][0]["Partitions"][0]["ErrorCode"] == 0, "the reset")
+    assert answer("DeleteShareGroupState", deposed) == COORDINATOR_NOT_AVAILABLE
+    assert answer("InitializeShareGroupState", deposed, StateEpoch=100, StartOffset=1) == COORDINATOR_NOT_AVAILABLE
+    assert queue.offsets()[queue.topic, 0]["StartOffset"] == 3
+    assert answer("DeleteShareGroupState", partition(old, GROUPS)["LeaderEpoch"]) == 0
 
 
 @contextlib.contextmanager
@@ -152,7 +152,7 @@ def parted(settings):
         yield queue, elect, ahead, behind
 
 
-def test_after_each_unclean_election_a_group_gets_the_other_records_at_offsets_that_it_had_finished(_):
+def test_after_each_unclean_election_a_group_gets_the_other_records_at_offsets_that_it_had_finished():
     with parted(SETTINGS) as (queue, elect, ahead, behind):
         worker = elect(behind, ahead)
         queue.put(2)
@@ -161,7 +161,7 @@ def test_after_each_unclean_election_a_group_gets_the_other_records_at_offsets_t
         elect(ahead, behind).gets(counted(range(5, 8)))
 
 
-def test_a_group_gets_the_records_of_an_unclean_leader_that_are_only_in_the_tier(_):
+def test_a_group_gets_the_records_of_an_unclean_leader_that_are_only_in_the_tier():
     def has_left_the_disk():
         logs.fill_up(queue.c, queue.topic)
         return int(min(pathlib.Path(behind.data, f"{queue.topic}-0").glob("*.log")).stem) > 7
@@ -177,21 +177,21 @@ def test_a_group_gets_the_records_of_an_unclean_leader_that_are_only_in_the_tier
         assert sorted(taken)[:3] == [2, 5, 6], taken
 
 
-def test_a_group_gets_the_new_records_at_offsets_that_a_power_loss_has_freed(_):
-    with Node([*SETTINGS, "strom.durability=async"]) as node:
-        queue = Queue(to=node.bootstrap).put(2, 3)
-        queue.worker().gets(counted(range(5))).acknowledge((0, 4, ACCEPT)).leave()
-        node.end(signal.SIGKILL)
-        # The second batch was only in the page cache.
-        [segment] = pathlib.Path(node.data, f"{queue.topic}-0").glob("*.log")
-        stored = segment.read_bytes()
-        segment.write_bytes(stored[:12 + int.from_bytes(stored[8:12])])
-        queue.c = connect(to=node.start().bootstrap)
-        queue.c.await_leaders(queue.topic)
-        queue.put(4).worker().gets(counted(range(2, 6)))
+def test_a_group_gets_the_new_records_at_offsets_that_a_power_loss_has_freed(enter):
+    node = enter(Node([*SETTINGS, "strom.durability=async"]))
+    queue = Queue(to=node.bootstrap).put(2, 3)
+    queue.worker().gets(counted(range(5))).acknowledge((0, 4, ACCEPT)).leave()
+    node.end(signal.SIGKILL)
+    # The second batch was only in the page cache.
+    [segment] = pathlib.Path(node.data, f"{queue.topic}-0").glob("*.log")
+    stored = segment.read_bytes()
+    segment.write_bytes(stored[:12 + int.from_bytes(stored[8:12])])
+    queue.c = connect(to=node.start().bootstrap)
+    queue.c.await_leaders(queue.topic)
+    queue.put(4).worker().gets(counted(range(2, 6)))
 
 
-def test_a_restored_cluster_delivers_the_records_that_waited(_):
+def test_a_restored_cluster_delivers_the_records_that_waited():
     with tempfile.TemporaryDirectory() as store:
         settings = [*SETTINGS, f"strom.tier=file://{store}", "strom.tier.catalog.interval.ms=100",
                     "remote.log.manager.task.interval.ms=100"]

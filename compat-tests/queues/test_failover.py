@@ -2,40 +2,24 @@
 
 import signal
 
-from conformance.lib.broker import DISKLESS, connect, expect
+import pytest
+from conformance.lib.broker import connect, expect
 from conformance.lib.cluster import configure, create_assigned
 from conformance.lib.groups import new_group
 from conformance.lib.shares import ACCEPT, REJECT, RELEASE, Queue, Worker, counted, parts
-from crew import SETTINGS, Crew, Interruption
 from lib.cluster import Cluster, until
-from retries import COPY, ENABLED, TOPIC, letters
 
-GROUPS, STATE = "__consumer_offsets", "__share_group_state"
+from .crew import SETTINGS, Crew, Interruption
+from .dead_letters import COPY, ENABLED, TOPIC, letters
+from .leaders import GROUPS, STATE, await_copies, leader
+
 NOT_LEADER = 6
-COPIES = 1 if DISKLESS else 3
 
 
-def world():
-    return Cluster.configured(3, [*SETTINGS, "min.insync.replicas=2", "auto.leader.rebalance.enable=false"])
-
-
-def partition(node, topic):
-    with connect(to=node.bootstrap) as c:
-        answer = c.call("Metadata", 7, {"Topics": [{"Name": topic}], "AllowAutoTopicCreation": False})
-    return answer["Topics"][0]["Partitions"][0]
-
-
-def leader(nodes, topic):
-    """The one of these nodes that all of them take for the topic's leader."""
-    def agreed():
-        leaders = {partition(node, topic)["LeaderId"] for node in nodes}
-        return next(node for node in nodes if leaders == {node.node})
-    return until(agreed, f"a leader of {topic}", 60, pause=0.05)
-
-
-def await_copies(cluster, *topics):
-    until(lambda: all(len(partition(node, topic)["IsrNodes"]) == COPIES for node in cluster.nodes for topic in topics),
-          "all replicas in sync", 60, pause=0.05)
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster.configured(3, [*SETTINGS, "min.insync.replicas=2", "auto.leader.rebalance.enable=false"]) as cluster:
+        yield cluster
 
 
 def replicated(cluster):

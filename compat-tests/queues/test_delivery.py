@@ -1,24 +1,25 @@
 """Each record reaches one consumer: among many, through kills, and from compacted and tiered logs."""
 
-import contextlib
 import signal
 import tempfile
 import threading
 
+import pytest
 from conformance.lib import logs
 from conformance.lib.broker import connect, expect
 from conformance.lib.shares import ACCEPT, REJECT, RELEASE, Queue, counted, parts
-from crew import SETTINGS, Crew, Interruption, stumble
 from lib.cluster import until
 from lib.strom import Broker
+
+from .crew import SETTINGS, Crew, Interruption, stumble
 
 OFTEN = ["log.cleaner.backoff.ms=100", "log.retention.check.interval.ms=200", "log.initial.task.delay.ms=200",
          "remote.log.manager.task.interval.ms=200"]
 EARLIEST_LOCAL = -4
 
 
-@contextlib.contextmanager
-def world():
+@pytest.fixture(scope="module")
+def broker():
     with tempfile.TemporaryDirectory(prefix="strom-test-") as store:
         with Broker([*SETTINGS, *OFTEN, f"strom.tier=file://{store}"]) as broker:
             yield broker

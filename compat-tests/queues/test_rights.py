@@ -1,22 +1,22 @@
 """ACLs, quotas and TLS. The listener without a login may do everything, and alice what a case allows."""
 
-import contextlib
-
+import pytest
 from conformance.lib.broker import connect, eventually, expect
 from conformance.lib.cluster import allow
 from conformance.lib.shares import ACCEPT, RELEASE, Queue, Worker, acquired, counted, parts, text_of
-from crew import SETTINGS, Crew, stumble
 from lib.cluster import free_ports
 from lib.secured import Secured
 from lib.strom import Broker, binary
+
+from .crew import SETTINGS, Crew, stumble
 
 TOPIC, GROUP = 2, 3
 READ, DELETE, DESCRIBE = 3, 6, 8
 TOPIC_DENIED, GROUP_DENIED, CLUSTER_DENIED = 29, 30, 31
 
 
-@contextlib.contextmanager
-def world():
+@pytest.fixture(scope="module")
+def broker():
     secured, address = Secured(binary()), f"127.0.0.1:{next(free_ports(1))}"
     settings = [f"listeners=PLAINTEXT://127.0.0.1:{next(free_ports(1))},SASL_SSL://{address}", *secured.settings[1:],
                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",

@@ -1,17 +1,21 @@
 """The limits of one group (KIP-1240), and quotas that last longer than a lock."""
 
+import pytest
 from conformance.lib import wire
 from conformance.lib.broker import CLIENT, expect
 from conformance.lib.shares import ACCEPT, BAD_RECORD_STATE, RELEASE, RENEW, Queue, counted
-from crew import SETTINGS, Crew
 from lib.strom import Broker
+
+from .crew import SETTINGS, Crew
 
 INVALID_CONFIG = 40
 SHORT_LOCK = {"share.record.lock.duration.ms": 2000}
 
 
-def world():
-    return Broker([*SETTINGS, "quota.window.num=2"])
+@pytest.fixture(scope="module")
+def broker():
+    with Broker([*SETTINGS, "quota.window.num=2"]) as broker:
+        yield broker
 
 
 def test_a_group_has_its_own_limit_of_deliveries(broker):

@@ -1,17 +1,21 @@
 """Habits of clients and operators that must neither stall a queue nor cost it records."""
 
+import pytest
 from conformance.lib.broker import expect
 from conformance.lib.shares import ACCEPT, BAD_RECORD_STATE, RELEASE, Queue, acquired, counted, parts
-from crew import SETTINGS
 from lib.cluster import until
 from lib.strom import Broker
+
+from .crew import SETTINGS
 
 STATE = "__share_group_state"
 TOPIC_RESOURCE, INVALID_CONFIG = 2, 40
 
 
-def world():
-    return Broker(SETTINGS)
+@pytest.fixture(scope="module")
+def broker():
+    with Broker(SETTINGS) as broker:
+        yield broker
 
 
 def started(broker, partitions):

@@ -3,23 +3,26 @@
 import signal
 import time
 
+import pytest
 from confluent_kafka import AcknowledgeType
 from conformance.lib import logs, wire
 from conformance.lib.broker import connect, expect
 from conformance.lib.shares import ACCEPT, GAP, REJECT, RELEASE, Queue, counted
-from crew import SETTINGS, Crew
 from lib.cluster import until
 from lib.strom import Broker
 from lib.timing import at_most
 
-TOPIC, COPY = "errors.deadletterqueue.topic.name", "errors.deadletterqueue.copy.record.enable"
-ENABLED = {"errors.deadletterqueue.group.enable": "true"}
+from .crew import SETTINGS, Crew
+from .dead_letters import COPY, ENABLED, TOPIC, letters
+
 BACKOFF, MAX_BACKOFF = "strom.share.retry.backoff.ms", "strom.share.retry.backoff.max.ms"
 REJECTED, EXHAUSTED = "Offset rejected by client.", "Offset delivery count exceeded the threshold."
 
 
-def world():
-    return Broker(SETTINGS)
+@pytest.fixture(scope="module")
+def broker():
+    with Broker(SETTINGS) as broker:
+        yield broker
 
 
 def with_dead_letters(broker, settings=None, partitions=1):
@@ -28,14 +31,6 @@ def with_dead_letters(broker, settings=None, partitions=1):
     topic = queue.c.create_topic(2, configs=ENABLED, name=f"dlq.{queue.topic}")
     queue.configure({TOPIC: topic})
     return queue, topic
-
-
-def letters(c, topic, count, partition=0):
-    """Waits for so many dead letters, and returns all."""
-    def read():
-        records = [record for batch in c.fetch(topic, 0, partition)["batches"] for record in batch.records]
-        return len(records) >= count and records
-    return until(read, f"{count} dead letters")
 
 
 def origin(letter, *names):

@@ -3,6 +3,7 @@
 import subprocess
 from pathlib import Path
 
+import pytest
 from conformance.lib.shares import Queue, Worker, counted, parts
 from lib.strom import Broker
 
@@ -22,8 +23,10 @@ class BrokerWithDrive(Broker):
         return ["env", f"LD_PRELOAD={self.library}", *drive, *super().command()]
 
 
-def world():
-    return BrokerWithDrive()
+@pytest.fixture(scope="module")
+def broker():
+    with BrokerWithDrive() as broker:
+        yield broker
 
 
 def test_a_group_begins_at_its_subscription_although_that_is_stored_late(broker):

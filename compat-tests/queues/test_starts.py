@@ -3,21 +3,25 @@
 import contextlib
 import time
 
+import pytest
 from confluent_kafka import ShareConsumer
 from conformance.lib import logs, wire
 from conformance.lib.broker import connect, expect
 from conformance.lib.groups import new_group
 from conformance.lib.shares import Queue, Worker, counted, parts
-from failover import GROUPS, await_copies, leader
 from lib.cluster import Cluster, until
 from lib.strom import Broker
 from lib.timing import at_most
 
+from .leaders import GROUPS, await_copies, leader
+
 LATEST = {"share.auto.offset.reset": None}
 
 
-def world():
-    return Broker([])
+@pytest.fixture(scope="module")
+def broker():
+    with Broker([]) as broker:
+        yield broker
 
 
 def grow(queue, count):
@@ -69,26 +73,26 @@ def test_a_partition_that_a_reset_leaves_out_begins_at_the_subscription(broker):
     assert queue.offsets()[queue.topic, 1]["StartOffset"] == 3
 
 
-def test_a_group_begins_at_its_subscription_where_other_brokers_lead(_):
-    with Cluster.configured(3, ["offsets.topic.num.partitions=1"]) as cluster:
-        with connect(to=cluster.bootstrap) as c:
-            c.call("FindCoordinator", 6, {"CoordinatorKeys": ["any"]})
-            topic = c.create_topic(3, replicas=3)
-        await_copies(cluster, GROUPS)
-        queue = Queue(LATEST, partitions=3, topic=topic, to=leader(cluster.nodes, GROUPS).bootstrap)
-        told = queue.c.call("Metadata", 12, {"Topics": [{"Name": topic}]})["Topics"][0]
-        leaders = {part["PartitionIndex"]: part["LeaderId"] for part in told["Partitions"]}
-        assert len(set(leaders.values())) > 1, leaders
+def test_a_group_begins_at_its_subscription_where_other_brokers_lead(enter):
+    cluster = enter(Cluster.configured(3, ["offsets.topic.num.partitions=1"]))
+    with connect(to=cluster.bootstrap) as c:
+        c.call("FindCoordinator", 6, {"CoordinatorKeys": ["any"]})
+        topic = c.create_topic(3, replicas=3)
+    await_copies(cluster, GROUPS)
+    queue = Queue(LATEST, partitions=3, topic=topic, to=leader(cluster.nodes, GROUPS).bootstrap)
+    told = queue.c.call("Metadata", 12, {"Topics": [{"Name": topic}]})["Topics"][0]
+    leaders = {part["PartitionIndex"]: part["LeaderId"] for part in told["Partitions"]}
+    assert len(set(leaders.values())) > 1, leaders
 
-        def put(count):
-            for number, node in leaders.items():
-                with connect(to=cluster.node(node).bootstrap) as c:
-                    c.await_leaders(topic, 3)
-                    expect(c.produce(topic, wire.batch([b"job"] * count), number)["ErrorCode"], 0)
-        put(2)
-        queue.worker()
-        put(1)
-        until(lambda: lags(queue) == {0: 1, 1: 1, 2: 1}, "a lag of one record in each partition", 10)
+    def put(count):
+        for number, node in leaders.items():
+            with connect(to=cluster.node(node).bootstrap) as c:
+                c.await_leaders(topic, 3)
+                expect(c.produce(topic, wire.batch([b"job"] * count), number)["ErrorCode"], 0)
+    put(2)
+    queue.worker()
+    put(1)
+    until(lambda: lags(queue) == {0: 1, 1: 1, 2: 1}, "a lag of one record in each partition", 10)
 
 
 @contextlib.contextmanager
@@ -104,7 +108,7 @@ def check_wait(since, what):
     assert seconds < at_most(0.2, 3), seconds
 
 
-def test_the_first_job_comes_at_once(_):
+def test_the_first_job_comes_at_once():
     with Broker([]) as broker, connect(to=broker.bootstrap) as c:
         for what in "the first subscription of a broker", "a later subscription":
             topic, since = c.create_topic(), time.monotonic()
