@@ -124,6 +124,8 @@ package final class ApiRouter: Sendable {
         if !endpoint.changes { lease.client.isAbandoned = request.hasLeft }
         defer {
             let pauseMs = max(lease.client.quotaRemainingMs, call.pauseMs)
+            // The next call may get another client, so the pause is kept for the principal. A stream goes on using its
+            // client after this function has returned.
             if pauseMs > 0 {
                 pauses.begin(pauseMs, of: caller.principal, at: endpoint.name, now: .now())
             } else if !call.isStream {

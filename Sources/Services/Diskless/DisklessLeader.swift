@@ -49,6 +49,7 @@ final class DisklessLeader: @unchecked Sendable {
         context.runner.preconditionOnQueue()
         let broker: BrokerCore = context.runner.broker
         let image: MetadataImage = broker.image
+        // The image may still show this broker's former process, whose WAL this one must not write.
         guard let own = image.brokers[broker.nodeID], own.incarnation == broker.incarnation else {
             return
         }
@@ -101,6 +102,7 @@ final class DisklessLeader: @unchecked Sendable {
     /// Whether new caches keep breaking, so that other brokers should lead until a minute has passed.
     private var hasBadDisk: Bool { breakdowns.count >= 3 }
 
+    /// Ends the writer for good; after a failure of the store, the next one uploads nothing before a probe succeeds.
     private func replaceWriter(by wal: WalImage?) {
         if let failure {
             isStoreKnown = false
@@ -194,6 +196,7 @@ final class DisklessLeader: @unchecked Sendable {
         where partition.stage == .waiting && partition.replica.status.isOnline {
             partition.spans.removeAll { image.objects(of: $0)?.isEmpty == true }
             let span: WalSpan? = partition.spans.first
+            // A span without a seal must wait, because its former leader may still confirm objects.
             guard let objects = span.map(image.objects(of:)) ?? 0..<0 else { continue }
             partition.stage = .replaying
             groups[span?.wal ?? .zero, default: []].append(WalReplay.Member(partition, objects))
@@ -227,6 +230,7 @@ final class DisklessLeader: @unchecked Sendable {
                 let state = image.topics[key.topic]?.partition(key.partition),
                 state.diskless?.spans.isEmpty == false, replayed.isCovered(by: state.tier)
             {
+                // The replayed records are not in this WAL, so their spans must stay until the tier has them (ZD2).
                 report.releases.append(.init(of: partition))
             }
         }

@@ -104,6 +104,7 @@ package final class DisklessService: Service {
         }
         guard inbox.requestRound() else { return }
         parts.context.runner.run { [inbox] in
+            // This comes first, so that an image which arrives during the round gets another one.
             inbox.beginRound()
             parts.leader.proceed()
             parts.sealer.proceed()

@@ -96,6 +96,9 @@ final class LedPartition: @unchecked Sendable {
     }
 
     /// Ends the epoch for good; all that was acknowledged lies before the object `confirmedEnd`.
+    ///
+    /// The range begins with the first entry that the tier lacks. It leaves out unconfirmed objects, which may never
+    /// reach the store, and which the next leader would then take for lost.
     func resign(confirmedEnd: Int64) {
         replica.resign()
         let end: Int64 = min(endObject, confirmedEnd)

@@ -72,6 +72,7 @@ extension LedPartition {
         guard stage == .leading, let (view, start) = replica.walSource else { return nil }
         var position = WalPosition(start: start, end: packed.end)
         guard packed.end < view.endOffset else {
+            // An entry without batches makes a deletion of records durable.
             return position == packed ? nil : ([], position, false)
         }
         do {

@@ -19,8 +19,9 @@ import Telemetry
 /// shows whether it lacks something.
 struct WalReplay {
     /// A partition, and the objects of its span.
+    ///
+    /// It is not Sendable by itself: only the service's serial queue uses its variables.
     final class Member: @unchecked Sendable {
-        // Only the service's serial queue uses its variables.
         let partition: LedPartition
         let objects: Range<Int64>
         /// The first lost object since the partition's last entry.
@@ -128,6 +129,10 @@ struct WalReplay {
 
     // MARK: Objects
 
+    /// Reads the indexes of some objects, and then of each the one range that holds the wanted batches.
+    ///
+    /// An object mixes all partitions of the former leader, and this broker may have got only some of them. Downloads run
+    /// side by side, but their batches are appended in the order of the objects.
     private func readObjects() async throws {
         guard let first = active.map(\.objects.lowerBound).min(),
             let end = active.map(\.objects.upperBound).max(), first < end
@@ -181,6 +186,7 @@ struct WalReplay {
             guard let start = download.index?.byteCount, !download.place.isEmpty else { return nil }
             let range: Range<Int> =
                 start + download.place.lowerBound..<start + download.place.upperBound
+            // The read of the index may have brought these batches already.
             guard range.upperBound > download.front.count else {
                 return Array(download.front[range])
             }
@@ -245,6 +251,7 @@ struct WalReplay {
                 }
                 member.partition.replayed?.end = entry.offsets.upperBound
             }
+            // This entry joins the log, so the lost objects before it had no records that the log lacks.
             member.doubt = nil
             let replica: Replica = member.partition.replica
             replica.change { try replica.replay(batches, logStart: entry.logStart, now: now) }

@@ -98,8 +98,13 @@ final class WalSealer: @unchecked Sendable {
 
     // MARK: Seals
 
+    /// Fences a closed WAL, lists it, and asks the controller to record its end.
+    ///
+    /// The order matters (ZD3). The writer confirms an object only if it finds no fence after the upload, so a list that
+    /// begins after the fence has every confirmed object.
     private func seal(_ wal: WalImage) async throws {
         try await context.call { [context] store in
+            // Another store would list nothing, and the seal would drop all records.
             try context.checkHome(in: store)
             try store.putMark(context.folder.fence(of: wal.id))
         }.get()
@@ -128,7 +133,9 @@ final class WalSealer: @unchecked Sendable {
         func gap(from first: Int64) -> Int64 {
             (min(first, last)...last).first { sizes[$0] == nil } ?? last + 1
         }
+        // The writer had room for the last object, so it had confirmed all but the few before it.
         let end: Int64 = gap(from: max(wal.floor, last + 1 - Int64(WalLimits.maxUnconfirmed)))
+        // If those have a gap, the last object tells how far the confirmations had come when it was packed.
         guard end < last else { return end }
         do throws(ObjectStoreError) {
             return gap(
@@ -203,6 +210,9 @@ final class WalSealer: @unchecked Sendable {
     }
 
     /// Closes these WALs, unless the store fails for the controller too.
+    ///
+    /// In an outage of the whole store a failover cannot help: the next leader would wait for the seal and the replay,
+    /// which both need the store.
     private func closeStuckWals() async throws {
         let time: Range<Instant> = context.runner.next(Self.maxProbeMs)
         try await context.probe().get()

@@ -50,6 +50,9 @@ final class WalWriter: @unchecked Sendable {
     var outage: Outage? { unconfirmed.first?.outage }
 
     /// The first object with an entry that the tier lacks.
+    ///
+    /// A failover replays from here, so one quiet partition with an open segment holds it back for all. That is why
+    /// ``rollSegments()`` closes segments by their age.
     var floor: Int64 {
         partitions.values.reduce(confirmedEnd) { min($0, $1.runs.first?.firstObject ?? $0) }
     }
@@ -115,6 +118,7 @@ final class WalWriter: @unchecked Sendable {
         context.metrics.unconfirmedBytes.set(inbox.backlog.value)
     }
 
+    /// Has the first append wake an idle writer; one with a queue waits for its timer or for a full object.
     private func waitForWork(at now: Instant) {
         let missing: Int = settings.maxBufferBytes - (hasRoom ? queuedBytes : 0)
         inbox.setAlarm(atByteCount: queue.isEmpty ? 0 : missing) { [weak self] in
@@ -147,6 +151,7 @@ final class WalWriter: @unchecked Sendable {
                 context.metrics.requests.add(1)
                 let isFenced: Bool = try await context.call { try $0.has(fence) }.get()
                 guard !isClosed else { return }
+                // The seal may or may not include this object, so its records must not be acknowledged.
                 guard !isFenced else { return close() }
                 object.isStored = true
                 confirmStored()
@@ -158,6 +163,10 @@ final class WalWriter: @unchecked Sendable {
         }
     }
 
+    /// Confirms the stored objects at the front.
+    ///
+    /// Uploads end in any order, but a seal ends the WAL at its first gap. So an object behind a missing one is not
+    /// durable yet.
     private func confirmStored() {
         context.runner.preconditionOnQueue()
         precondition(!isClosed, "a closed WAL confirms an object")

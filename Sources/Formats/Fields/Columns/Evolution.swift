@@ -67,6 +67,7 @@ package struct Evolution {
     private func fits(_ field: SourceField, _ column: Column, among columns: [Column]) -> Bool {
         guard fit != .exact else { return field.shape == column.shape }
         guard fit == .widening, !field.canFill(column) else { return field.canFill(column) }
+        // A column is not widened if the field has another one that holds it already.
         return field.shape.holds(column.shape)
             && !columns.contains { $0.keys.contains(field.key) && field.canFill($0) }
     }
@@ -119,6 +120,8 @@ package struct Evolution {
             let first = owners[field.key]?.compactMap { field.firstNumber(of: columns[$0]) }.first
             return first != nil && first != field.aliases.first
         }
+        // Each pass serves all fields before the next begins, so an alias never takes the column that another field
+        // has by its name.
         for pass in 0..<(isRenumbered ? 2 : 3) {
             for (index, field) in fields.enumerated() where found[index] == nil {
                 let keys = pass < 2 ? [field.key] : field.aliases + field.otherNames

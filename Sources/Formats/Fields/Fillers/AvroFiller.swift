@@ -4,6 +4,9 @@ import Parquet
 import SchemaCore
 
 /// Decodes one Avro payload directly into the columns of a row, by following the steps of a `Plan`.
+///
+/// Avro has no tags: the values follow each other in the order of the writer's schema. So one pass suffices, but it
+/// must also decode the values that nobody wants, to find where the next one begins.
 struct AvroFiller: ~Escapable {
     private var reader: PayloadReader
     private let steps: Span<Step>
@@ -22,6 +25,7 @@ struct AvroFiller: ~Escapable {
 
     mutating func fill(_ root: Int, _ cells: inout Cells) throws(DataError) {
         try call(root, 0, &cells)
+        // Without tags, bytes that are left over may be the only sign of a wrong schema.
         guard reader.remaining == 0 else {
             throw DataError(
                 "the value ends after \(reader.position) of \(reader.bytes.byteCount) bytes")
@@ -146,6 +150,7 @@ struct AvroFiller: ~Escapable {
         var done = 0
         guard count > 0 else { return cells.empty(steps[index], repetition) }
         while count > 0 {
+            // An entry can take no bytes, as a null does, so the size of the payload does not bound the count.
             try cells.spend(entries: count, in: steps[index].leaves)
             for _ in 0..<count {
                 let level = done == 0 ? repetition : steps[index].repetition
@@ -178,6 +183,7 @@ struct AvroFiller: ~Escapable {
             throw Self.missing(branch)
         }
         guard branch != step.nullBranch else { return cells.null(step, repetition) }
+        // Each branch has columns of its own, and those of the other branches need their nulls.
         for part in step.parts {
             if steps[part].branch == branch {
                 try call(part, repetition, &cells)

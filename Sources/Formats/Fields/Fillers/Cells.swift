@@ -63,6 +63,7 @@ package struct Cells: ~Copyable {
     @inline(__always) mutating func spend(entries count: Int, in leaves: Range<Int>)
         throws(DataError)
     {
+        // The count comes from the payload. The cap exceeds any budget, and keeps the product from wrapping.
         try spend(min(count, 1 << 40) &* 8 &* (leaves.upperBound &- leaves.lowerBound))
     }
 

@@ -62,6 +62,7 @@ package final class Plan {
 
     /// Whether an Avro payload is null in the place of the record whose fields are the columns.
     package func isNull(_ payload: RawSpan) -> Bool {
+        // Avro writes the number of a branch in zigzag encoding, which doubles it.
         payload.byteCount == 1 && Int(payload[at: 0]) == 2 * steps[steps.count - 1].nullBranch
     }
 

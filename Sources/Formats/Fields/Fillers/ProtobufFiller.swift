@@ -52,6 +52,7 @@ struct ProtobufFiller: ~Escapable {
         let node = try cells.tape.open(index)
         var source = Tape.Word(bits: cells.fields.last(of: chain).bits)
         let isRepeated = steps[index].action == .list || steps[index].action == .map
+        // A printer needs the message in one piece, and joining its parts is how Protobuf merges them.
         if chain.first != chain.last, !isRepeated, steps[index].fieldType.isMessage {
             source = Tape.Word(cells.fields.join(chain, of: payload, into: &cells.tape.bytes))
             cells.tape.last.isMerged = true
@@ -128,11 +129,13 @@ struct ProtobufFiller: ~Escapable {
                 let (number, wire) = try reader.tag()
                 let value = try Value(wire, number: number, from: &reader)
                 guard let part = steps.find(number, among: parts), accepts(part, wire) else {
+                    // No column holds this field, so the row must keep the record's bytes.
                     cells.isLossy = true
                     cells.hasUnknownFields = true
                     continue
                 }
                 let chain = base &+ part &- parts.lowerBound
+                // Of the fields of a oneof, the last on the wire counts, and clears the one before it.
                 if steps[part].oneof >= 0 {
                     let oneof = base &+ parts.count &+ steps[part].oneof
                     let held = cells.fields.chains[oneof].first
@@ -176,6 +179,7 @@ struct ProtobufFiller: ~Escapable {
             let value = cells.fields.values[rest.first]
             let single = Chain(first: rest.first, last: rest.first)
             rest = cells.fields.rest(of: rest)
+            // Another wire type means packed numbers, which may alternate with single ones.
             guard value.wire == wire else {
                 var reader = reader(of: value)
                 while reader.remaining > 0 {
@@ -243,6 +247,7 @@ struct ProtobufFiller: ~Escapable {
             cells.put(payload.extracting(value.content), leaf, repetition)
         case .symbol:
             let number = Int32(truncatingIfNeeded: bits)
+            // A newer writer may know more symbols, so an unknown number becomes its digits.
             if let symbol = steps.find(Int(number), among: steps[index].parts) {
                 return try cells.symbol(name(of: symbol), leaf, repetition)
             }

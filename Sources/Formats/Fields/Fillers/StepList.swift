@@ -1,4 +1,11 @@
 /// Compiles fields into the steps of a `Plan`.
+///
+/// A table has the columns of all its schemas, and each leaf needs an entry in every row. So the step of a record has
+/// three ranges: its own fields, the defaults of fields that later schemas have added, and the remaining columns,
+/// which get nulls.
+///
+/// Siblings lie side by side, so a range names them, and a filler can search them by number or by name. Steps hold
+/// positions instead of references, so following them retains nothing.
 struct StepList {
     /// Where in a row a step is, and which schema describes it.
     struct Level {
@@ -72,6 +79,7 @@ struct StepList {
         step.branchLabels = add(labels: field.branchLabels)
         if let schema = level.schema { link(&step, to: schema) }
         if field.kind.isNested { level.definition += 1 }
+        // One more level tells an empty list from one with entries.
         if field.kind == .list || field.kind == .map {
             level.definition += 1
             level.repetition += 1

@@ -2,6 +2,12 @@ import Bytes
 import SchemaCore
 
 /// The values of one payload that paths ask for, each followed by the values inside it.
+///
+/// A filter or an index must see the value that a table's column would hold. So paths use the same fillers as tables,
+/// with a plan whose wanted steps are *noted*: their values come here instead of into a row.
+///
+/// The nodes are a tree in preorder. The first child of a node follows it, and `next` leads to its sibling, so a
+/// walker skips a nested value in one step. The buffers keep their memory from payload to payload.
 struct Tape: ~Copyable {
     /// A number, or a range in its high and low 32 bits.
     struct Word {

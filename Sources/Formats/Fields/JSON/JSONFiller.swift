@@ -96,6 +96,7 @@ struct JSONFiller: ~Escapable {
         let start = scanner.position
         var hasFraction = false
         let exponent = scanner.number { hasFraction = $1 }
+        // Any integer of 18 digits fits into 64 bits.
         if exponent == 0, scanner.position &- start <= 18, action == .double || !hasFraction {
             return true
         }
@@ -149,6 +150,11 @@ struct JSONFiller: ~Escapable {
         if close == "}" { try cells.endMap(from: firstKey) }
     }
 
+    /// Fills the columns of an object, whose members may come in any order or not at all.
+    ///
+    /// Each leaf has a buffer of its own, so the order does not matter. But each field must be filled exactly once, or
+    /// later values would land in the wrong rows. A mark for each field finds those that come twice, and those that
+    /// need a null.
     @inline(never)
     private mutating func object(_ index: Int, _ repetition: Int, _ cells: inout Cells)
         throws(DataError)

@@ -60,6 +60,7 @@ struct VariantEncoder: ~Copyable {
         case "\"":
             let string = scanner.string()
             text.assign(unescaping: scanner.bytes.extracting(string))
+            // A short string has its length in the upper six bits of its header.
             if text.count < 64 {
                 value.append(UInt8(text.count << 2 | 1))
             } else {
@@ -119,6 +120,7 @@ struct VariantEncoder: ~Copyable {
                 try append(&scanner)
             } while scanner.hasMore(before: close)
         }
+        // Readers search the table by name. Only it must be sorted, so the values stay where they are.
         if isObject { try entries.sort(from: first) }
         let own = first..<entries.entries.count
         let size = value.count - start
@@ -144,6 +146,7 @@ struct VariantEncoder: ~Copyable {
         let slot = hash & 1_023
         let next = bounds.count - 1
         let id = recent[slot]
+        // The cache is never cleared, so the id may be that of an earlier payload or of another name.
         if id < next, names.bytes.extracting(bounds[id]..<bounds[id + 1]).compare(text.bytes) == 0 {
             return id
         }
@@ -153,6 +156,7 @@ struct VariantEncoder: ~Copyable {
         return next
     }
 
+    /// The bytes that a number takes, at least one.
     private static func width(of number: Int) -> Int { (71 - (number | 1).leadingZeroBitCount) / 8 }
 }
 

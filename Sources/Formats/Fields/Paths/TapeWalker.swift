@@ -84,6 +84,7 @@ final class TapeWalker {
         var child = node + 1
         var found: Int?
         while child < cells.tape.nodes[node].next {
+            // Keys and values alternate. The search goes on after a match, since a key may come again.
             if action == .map {
                 child += 1
                 if isKey(child - 1, of: position, plan, payload) { found = child }

@@ -140,6 +140,10 @@ package final class SchemaRouter {
         return isFound
     }
 
+    /// Routes bytes that look like a frame.
+    ///
+    /// A `long` or a UUID can begin with a zero byte and the id of some schema by chance, and keys often have these
+    /// types. So the more a record looks like one of them, the more its payload must prove.
     private func find(frame bytes: RawSpan, isHeader: Bool) throws {
         var mustBelong = false
         var isStrict = false
@@ -252,6 +256,7 @@ package final class SchemaRouter {
     }
 
     private func known(_ bytes: RawSpan) -> Route? {
+        // Hashes can collide, so the bytes decide.
         guard let route = routes[Self.hash(bytes)]?.route, route.begins(bytes) else { return nil }
         return route
     }

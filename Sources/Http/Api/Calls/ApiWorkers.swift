@@ -32,6 +32,7 @@ final class ApiWorkers: Sendable {
     private let followers: Lock<[Principal]> = Lock([])
     private let state: Monitor<State> = Monitor(State())
 
+    /// Each call that waits for rows holds a thread; their pool has eight more, for the calls that have rows.
     private static let maxPolls: Int = 32
 
     /// Creates pools in which the streams and one lane together cannot take all `slots` that the listener gives the

@@ -20,6 +20,8 @@ struct ScanTurns<Work> {
     }
 
     /// Returns a scan that may start, which counts as running until ``end(of:)``.
+    ///
+    /// The user with the fewest running scans goes first, and among equals the scan that has waited longest.
     mutating func next() -> Work? {
         let loads = waiting.map { scan in running.count { $0 == scan.user } }
         guard let least = loads.min(), least == 0 || running.count < Self.sharedTurns,

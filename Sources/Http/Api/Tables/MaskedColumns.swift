@@ -61,6 +61,7 @@ struct MaskedColumns {
         let own: [[String]] = column.sourceNames.map {
             outer + $0.split(separator: ".").map(String.init)
         }
+        // A column with so many keys remembers no further names, and one of those may be masked.
         return column.keys.count >= Evolution.maxKeys || own.contains(where: paths.mayHide)
             || column.parts.contains { hides($0, below: own.first ?? outer, paths) }
     }

@@ -145,6 +145,9 @@ final class OpenTable {
     private var widens: Bool { settings.formats.allSatisfy { $0 == "iceberg" } }
 
     /// Lets `fill` add records to a page; it begins again with a new page after a record that needed more columns.
+    ///
+    /// The buffers of a page are laid out for its columns, and an Arrow stream has one schema. So `fill` may run several
+    /// times, and must add the same records each time.
     func page(_ fill: (RowPage) throws -> Void) throws -> RowPage {
         while true {
             let page: RowPage = RowPage(columns, modes: modes, supplier) {
@@ -165,6 +168,7 @@ final class OpenTable {
                 try columns.evolve(
                     for: missing.use, by: supplier(of: missing.use.part), taken: takenNames,
                     widens: widens)
+                // With the same columns, the next attempt would stop at the same record.
                 guard columns != before, !call.isAbandoned, let origin else {
                     throw ApiError(
                         503, "a schema of topic \(topic.name) is changing", advice: "Try again.")

@@ -13,6 +13,10 @@ import RowPages
 /// One page of a partition's rows: from its log, from its changes, or from the files of its lake table.
 ///
 /// The broker keeps nothing between pages. Each answer says at which offset the next one begins.
+///
+/// So any broker can serve the next page, but the caller must bring what shows that its offset still means the same:
+/// the topic's id, and the log's version. If the topic was created again, or has lost records that the caller has
+/// read, the answer is 410 instead of other rows at the same offsets.
 final class PartitionRows {
     private let table: OpenTable
     private let call: ApiCall
@@ -51,6 +55,7 @@ final class PartitionRows {
         let snapshot: Int64? = try call.query.integer("snapshotOffset", in: 0...Int64.max)
         var answer: HttpAnswer =
             try call.query.flag("changes") || snapshot != nil ? changes(after: snapshot) : records()
+        // The reads name the topic, which may have been deleted and created again meanwhile.
         try table.require(id: call.client.topic(table.topic.name).topicId)
         answer.headers += [
             ("Strom-Next-Offset", "\(next.rawValue)"),
@@ -73,6 +78,7 @@ final class PartitionRows {
             epoch: LeaderEpoch(rawValue: numbers[0]), lossCount: numbers[1])
         // This broker's metadata may be older than that of the last one.
         guard known.epoch <= current.epoch else { return known }
+        // A change of leaders alone keeps all committed records, so only a loss needs a request.
         guard known.lossCount != current.lossCount else { return current }
         let shared: Offset = try call.client.restart(
             from: from, of: known, in: PartitionName(table.topic.name, partition))
@@ -82,6 +88,7 @@ final class PartitionRows {
             advice: "Read it again from there.")
     }
 
+    /// Fetches records; a wait holds a thread, so the call returns at once if too many others wait.
     private func fetch(from start: Offset, maxBytes: Int) throws -> FetchedRecords {
         let waits: Bool = maxWaitMs > 0 && start < end && call.workers.beginPoll()
         defer { if waits { call.workers.endPoll() } }
@@ -97,6 +104,7 @@ final class PartitionRows {
 
     // MARK: Records
 
+    /// Tries the log first, and the lake only if that fails, because retention can move the log's start at any time.
     private func records() throws -> HttpAnswer {
         let start: Offset =
             try from ?? table.start(of: partition, log: leaders.stableRanges(of: [partition])[0])
@@ -184,6 +192,8 @@ final class PartitionRows {
         ) { page in
             next = Offset(rawValue: response.nextChange)
             let hits: [LookUpKeysResponse.Hits] = response.hits
+            // An old row precedes the record that replaces it. A page never ends between them, since the next one can
+            // only begin at an offset.
             for index in hits.indices where !hits[index].isReplaced {
                 guard !page.isFull else { return next = Offset(rawValue: hits[index].offset) }
                 try add(

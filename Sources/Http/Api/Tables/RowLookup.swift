@@ -17,6 +17,10 @@ import ServiceMessages
 import Syscalls
 
 /// Looks up the current rows for a batch of typed keys, or of values of an indexed column.
+///
+/// An engine knows the values of columns, while the index knows the keys of records. So the values are first spelled
+/// as the topic's keys are. A value can find no row or several, so each row has the position of its value in
+/// `__lookup`.
 final class RowLookup {
     private let table: OpenTable
     private let reader: KeyReader
@@ -84,6 +88,7 @@ final class RowLookup {
                 409, "topic \(table.topic.name) has no index on \(names.joined(separator: ", "))",
                 advice: "Look up its whole key, or one column that its setting strom.index names.")
         }
+        // The records that were found may have schemas that are newer than the first load.
         try table.loadColumns()
         return try RowSelection.answer(of: table, extra: ["__lookup"]) { page in
             for (index, key, hit) in found {
@@ -141,6 +146,7 @@ final class RowLookup {
                 try keep($0, for: rest.removeFirst().index)
             }
         } catch is Failure where skipsMisfits && notation == .schema && rest.count == keys.count {
+            // One key that does not fit has failed the whole batch, so each is tried alone.
             for key in keys where keys.count > 1 {
                 try find([key], as: notation, skipsMisfits: true)
             }

@@ -10,6 +10,9 @@ import RowPages
 import SchemaFormats
 
 /// The columns and the filter that a call asks for, among those that its table has at the moment.
+///
+/// Every name, in `columns`, `filter` or `by`, is resolved by one function, which refuses masked columns. A filter on
+/// such a column would otherwise reveal its values by the rows that pass.
 final class RowSelection {
     private struct UnknownColumn: Error {
         let name: String
@@ -25,6 +28,7 @@ final class RowSelection {
                 guard let column = byID[placed.field.id] else { continue }
                 for name in column.sourceNames { members[name] = (placed, column.parts) }
             }
+            // These come last, so a column's own name wins over another one's name in a schema.
             for placed in fields {
                 members[placed.field.name] = (placed, byID[placed.field.id]?.parts ?? [])
             }
@@ -66,6 +70,7 @@ final class RowSelection {
         throws -> HttpAnswer
     {
         try learningColumns(of: table) {
+            // Filling can add columns, which moves the leaves. So the names are resolved afterwards.
             let page: RowPage = try table.page(fill)
             return try RowSelection(of: table).answer(page, extra: extra)
         }
@@ -131,6 +136,7 @@ final class RowSelection {
         {
             throw ApiError(inFilter: error)
         }
+        // A caller who gets `__error` can tell a bad row from one with nulls. Any other could not.
         let policy: String =
             table.query.badRecords
             ?? (chosen.contains { $0.field.id == RecordColumn.error.id } ? "keep" : "fail")

@@ -11,6 +11,7 @@ struct TableSample {
     private(set) var plainBytes: Int64 = 0
     private(set) var storedBytes: Int64 = 0
 
+    /// Each partition costs two fetches, one after the other, so this bounds the time of a sample.
     private static let maxPartitions: Int = 8
     private static let fetchBytes: Int = 16 << 10
     /// The last offsets of a partition may be markers, or aborted.

@@ -142,6 +142,7 @@ final class Delivery {
             transaction?.count(batch.count, in: entries[batch[batch.startIndex]].partition)
         }
         guard !isFaulty, let failure = outcome.error else { return queue }
+        // Later records would overtake the failed ones, which the caller may send again.
         for later in queue { settle(later, .refused(failure)) }
         return []
     }
@@ -192,6 +193,9 @@ final class Delivery {
     }
 
     /// Whether an error proves that the batch was not appended.
+    ///
+    /// A timeout or a lost leadership does not: the leader may have appended the batch, and its successor may have it. So
+    /// any error that is not listed leaves the outcome unknown.
     private static func precedesAppend(_ error: ClientError) -> Bool {
         switch error {
         case .noLeader, .notReachable, .noSuchAddress, .loginFailed, .refusedRecord: true
