@@ -40,7 +40,7 @@ final class TestLog {
     @discardableResult
     func append(
         _ count: Int = 1, bytes: Int = 50, at timestamp: Int64? = nil, batch: TestBatch? = nil,
-        mayHold: Bool = false
+        policy: WritePolicy = .immediate
     ) throws(LogError) -> Appended {
         var bytes =
             batch?.bytes
@@ -50,7 +50,7 @@ final class TestLog {
         var raw = unsafe span.mutableBytes
         guard let header = RecordBatchHeader(raw.bytes) else { fatalError("no batch") }
         return try log.append(
-            &raw, batchAt: range, header: header, leaderEpoch: epoch, now: now, mayHold: mayHold)
+            &raw, batchAt: range, header: header, leaderEpoch: epoch, now: now, policy: policy)
     }
 
     /// Appends a record of a producer's transaction, once the coordinator has been asked; it is at

@@ -1,6 +1,7 @@
 import Configuration
 import KafkaProtocol
 import LogEngine
+import Syscalls
 
 /// What makes the records of a replica durable.
 ///

@@ -90,41 +90,24 @@ extension Replica {
         }
     }
 
-    /// Appends a batch without requesting a sync; with `mayHold` the batch may also stay in a write buffer.
+    /// Appends a batch that may stay in memory, and requests no sync.
     ///
     /// The caller must call ``writeAppends()`` before it acknowledges the batch.
     package func appendUnsynced(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin = .client,
-        transaction: TransactionalAppend? = nil, mayHold: Bool = false, admitsUnknown: Bool = true
+        transaction: TransactionalAppend? = nil, unknown: UnknownProducers = .admit
     ) throws(ReplicaError) -> AppendedBatch {
         let (appended, loops) = try appending { state throws(ReplicaError) in
             let appended = try state.lead(
                 &frame, batchAt: range, header: header, requiredAcks: requiredAcks, now: now,
-                origin: origin, transaction: transaction, mayHold: mayHold,
-                admitsUnknown: admitsUnknown)
+                origin: origin, transaction: transaction,
+                policy: requiredAcks == -1 ? .deferredOrHeld : .held,
+                unknown: unknown)
             return (appended, state.advance())
         }
         tell(loops)
         return appended
-    }
-
-    /// Writes the buffered batches, queues the log for a sync, and wakes waiting readers.
-    ///
-    /// The caller wakes the sync queue after the last of its logs, so that they share a round.
-    ///
-    /// - Throws: ``ReplicaError/log(_:)``; batches appended since the last call must then not be acknowledged.
-    package func writeAppends() throws(ReplicaError) {
-        let (loops, sync, failure) = state.withLock { state in
-            let failure = state.writeHeld()
-            let loops =
-                state.isOnline
-                ? state.advance().and(state.takeFollowerWatchers()) : state.takeWatchers()
-            return (loops, state.takeSyncRequest(), failure)
-        }
-        request(sync, wakes: false)
-        tell(loops)
-        if let failure { throw .log(failure) }
     }
 }
 
@@ -132,7 +115,8 @@ extension Replica.State {
     fileprivate mutating func lead(
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         requiredAcks: Int16, now: Timestamp, origin: AppendOrigin,
-        transaction: TransactionalAppend?, mayHold: Bool = false, admitsUnknown: Bool = true
+        transaction: TransactionalAppend?, policy: WritePolicy = .immediate,
+        unknown: UnknownProducers = .admit
     ) throws(ReplicaError) -> AppendedBatch {
         try checkLeading()
         try checkWritable(by: origin)
@@ -152,8 +136,7 @@ extension Replica.State {
         do throws(LogError) {
             let appended = try log.append(
                 &frame, batchAt: range, header: header, leaderEpoch: leaderEpoch, now: now,
-                origin: origin, transaction: transaction, mayHold: mayHold,
-                mayDefer: mayHold && requiredAcks == -1, admitsUnknown: admitsUnknown)
+                origin: origin, transaction: transaction, policy: policy, unknown: unknown)
             isFull = false
             self.appended.records += Int64(header.recordCount)
             self.appended.bytes += Int64(range.count)
@@ -164,17 +147,6 @@ extension Replica.State {
         } catch {
             note(error)
             throw .log(error)
-        }
-    }
-
-    /// Writes the log's buffered batches, and returns the error if that fails.
-    fileprivate mutating func writeHeld() -> LogError? {
-        do throws(LogError) {
-            try log?.writeHeld()
-            return nil
-        } catch {
-            note(error)
-            return error
         }
     }
 

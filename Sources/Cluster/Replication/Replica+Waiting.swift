@@ -22,27 +22,6 @@ extension Replica {
         }
     }
 
-    /// Returns whether a batch that was appended here is still to be committed, and if so arranges to wake the loop.
-    ///
-    /// - Throws: why this broker will not commit it.
-    package func awaitsCommit(of batch: AppendedBatch, tell mailbox: Mailbox<LoopEvent>)
-        throws(ReplicaError) -> Bool
-    {
-        try state.withLock { state throws(ReplicaError) in
-            let isCurrent: Bool = state.isLeading && state.leaderEpoch == batch.leaderEpoch
-            if isCurrent, state.highWatermark >= batch.end { return false }
-            if let last = state.lastLed, last.epoch == batch.leaderEpoch,
-                last.endOffset >= batch.end
-            {
-                return false
-            }
-            try state.checkLeading()
-            guard isCurrent else { throw .notLeader(leader: -1, epoch: state.leaderEpoch) }
-            state.watch(mailbox)
-            return true
-        }
-    }
-
     /// As ``watch(before:tell:)``, for the last stable offset: records of a transaction that is open
     /// wake nobody, its marker does.
     package func watch(stableBefore goal: Offset, tell mailbox: Mailbox<LoopEvent>) -> Bool {
@@ -143,15 +122,6 @@ extension Replica {
 
     /// Has every request that waits for this replica look again.
     package func wakeWatchers() { tell(state.withLock { $0.takeWatchers() }) }
-
-    /// Tells the loops that something has moved.
-    ///
-    /// Called after the lock is let go.
-    func tell(_ loops: [LoopWatch]) {
-        for watch in loops {
-            watch.mailbox.post(.advanced(watch.object ?? ObjectIdentifier(self)))
-        }
-    }
 }
 
 extension Replica.State {

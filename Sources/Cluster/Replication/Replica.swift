@@ -17,14 +17,14 @@ package import Syscalls
 /// - `Backing`: whether disks or a write-ahead log make its records durable, and all that depends on that
 /// - `Replica+Opening`: its log is found on the disk
 /// - `Replica+Reopening`: its log is opened again after a shortage
-/// - `Replica+Leading`: appends of producers and coordinators, the high watermark
+/// - `Replica+Leading`: appends of producers and coordinators
+/// - `Replica+Committing`: syncs, the high watermark, and the wake-up of producers
 /// - `Replica+Followers`: what the leader knows of them, the in-sync set
 /// - `Replica+Following`: what a follower fetches
 /// - `Replica+Elections`: what the controller needs to know before it chooses a leader
 /// - `Replica+Truncation`: what a follower removes
 /// - `Replica+Reading`, `Replica+Lookup`: fetches; offsets by time and by epoch
-/// - `Replica+Waiting`: who is told of an advance
-/// - `Replica+Syncing`: when the log is synced, and what that moves
+/// - `Replica+Waiting`: readers and coordinators that wait for an advance
 /// - `Replica+Maintenance`: changes of role and configuration, retention
 /// - `Replica+Checkpoints`: what the next start is told of the log
 /// - `Replica+Compaction`: rounds of compaction, whose swaps take the lock
@@ -313,44 +313,6 @@ extension Replica.State {
     /// whose marker is not below the high watermark (T-13).
     var lastStableOffset: Offset {
         log?.lastStableOffset(highWatermark: highWatermark) ?? highWatermark
-    }
-
-    /// Moves the high watermark to what all brokers of the in-sync set have.
-    ///
-    /// It rests where less is synced than it says: after a change from `async` to `sync` until the
-    /// syncs have caught up.
-    ///
-    /// - Returns: the loops to tell, if it moved.
-    mutating func advance() -> [LoopWatch] {
-        guard isLeading, inSync.members.count >= minInsyncReplicas else { return [] }
-        guard unconfirmedEpoch == nil else { return [] }
-        let end = inSync.replicatedEnd(own: acknowledgedEnd)
-        guard end > highWatermark else { return [] }
-        raiseHighWatermark(to: end)
-        let countsSyncs = configuration.durability == .sync && inSync.isAlone
-        let written = countsSyncs ? nil : log?.writtenByteCount
-        progress.commit(written: written)
-        log?.advanced(highWatermark: end)
-        let followers: [LoopWatch] = followerWatches.take(highWatermark: end)
-        return takeAdvanced().and(followers)
-    }
-
-    /// Raises the high watermark, which never passes the end of a log that is in service.
-    mutating func raiseHighWatermark(to end: Offset) {
-        precondition(end > highWatermark, "a high watermark goes back")
-        precondition(
-            !isOnline || end <= log?.endOffset ?? .zero,
-            "a high watermark passes the end of its log")
-        highWatermark = end
-    }
-
-    /// The loops that wait for the high watermark, and where it has reached the goal, those that
-    /// wait for the last stable offset.
-    private mutating func takeAdvanced() -> [LoopWatch] {
-        guard stableWatchers.isEmpty || lastStableOffset < stableGoal else {
-            return takeClientWatchers()
-        }
-        return watchers.take()
     }
 
     /// The loops to tell that something other than the high watermark has changed: all readers look again.

@@ -25,12 +25,12 @@ extension PartitionLog {
         _ frame: inout MutableRawSpan, batchAt range: Range<Int>, header: RecordBatchHeader,
         leaderEpoch: LeaderEpoch, now: Timestamp, origin: AppendOrigin = .client,
         transaction: TransactionalAppend? = nil, policy: WritePolicy = .immediate,
-        admitsUnknown: Bool = true
+        unknown: UnknownProducers = .admit
     ) throws(LogError) -> Appended {
         try checkInService()
         if held.refusal != nil { try writeHeld() }
         let marker = header.isControl ? TransactionMarker(of: frame.bytes.extracting(range)) : nil
-        if let earlier = try earlier(header, marker, origin: origin, transaction, admitsUnknown) {
+        if let earlier = try earlier(header, marker, origin: origin, transaction, unknown) {
             if !policy.mayDefer, link.segment != nil { try flush() }
             return earlier
         }
@@ -68,7 +68,7 @@ extension PartitionLog {
     /// - Returns: the batch or the marker that this one repeats.
     private func earlier(
         _ header: RecordBatchHeader, _ marker: TransactionMarker?, origin: AppendOrigin,
-        _ transaction: TransactionalAppend?, _ admitsUnknown: Bool
+        _ transaction: TransactionalAppend?, _ unknown: UnknownProducers
     ) throws(LogError) -> Appended? {
         guard header.hasProducerID else { return nil }
         do throws(ProducerStateError) {
@@ -78,7 +78,7 @@ extension PartitionLog {
                 return isRepeated
                     ? Appended(baseOffset: endOffset, end: endOffset, isDuplicate: true) : nil
             }
-            let admission = try admit(header, origin, transaction, admitsUnknown: admitsUnknown)
+            let admission = try admit(header, origin, transaction, unknown: unknown)
             guard case .duplicate(let batch) = admission else { return nil }
             return Appended(
                 baseOffset: batch.firstOffset, end: batch.lastOffset.advanced(by: 1),

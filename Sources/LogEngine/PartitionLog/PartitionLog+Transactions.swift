@@ -54,11 +54,11 @@ extension PartitionLog {
     /// The first batch of a transaction needs its verification guard. The coordinator's own batches have no sequence.
     func admit(
         _ header: RecordBatchHeader, _ origin: AppendOrigin, _ transaction: TransactionalAppend?,
-        admitsUnknown: Bool
+        unknown: UnknownProducers
     ) throws(ProducerStateError) -> ProducerStates.Admission {
         guard header.isTransactional else {
             guard origin == .client else { return .new }
-            return try producers.admit(header, admitsUnknown: admitsUnknown)
+            return try producers.admit(header, unknown: unknown)
         }
         if origin == .client, let batch = producers.repeated(header) {
             return .duplicate(of: batch)
@@ -70,7 +70,7 @@ extension PartitionLog {
         else { throw .unverified(header.producerID) }
         guard origin == .client else { return .new }
         try checkFirstSequence(of: header, isNewProtocol: transaction?.usesNewProtocol ?? false)
-        return try producers.admit(header, admitsUnknown: admitsUnknown)
+        return try producers.admit(header, unknown: unknown)
     }
 
     /// Checks the sequence of the batch that opens a transaction.

@@ -10,6 +10,8 @@ package import Syscalls
 /// and reported back. Reads use a ``LogView``, which needs no lock. Only opening and truncation sync directly, and the
 /// log is out of service meanwhile.
 ///
+/// ``WritePolicy`` names the states through which appended bytes go.
+///
 /// - `PartitionLog+Append`: offsets, the one write
 /// - `PartitionLog+Copying`: what a follower appends
 /// - `PartitionLog+Newest`: what a follower that keeps up is given

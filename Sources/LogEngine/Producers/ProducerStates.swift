@@ -3,7 +3,7 @@ package import Syscalls
 
 /// What a log knows of the idempotent producers that write to it (Kafka's `ProducerStateManager`).
 ///
-/// Each batch is checked with ``admit(_:admitsUnknown:)`` before it is written and noted with
+/// Each batch is checked with ``admit(_:unknown:)`` before it is written and noted with
 /// ``appended(_:from:timestamp:now:)`` after. The states are rebuilt after a crash or a truncation
 /// from the newest snapshot and the batches behind it; all five batches of a producer are in the
 /// snapshot, so a duplicate is found across it as well (I-1 … I-8).
@@ -39,7 +39,7 @@ package struct ProducerStates: Equatable, Sendable {
 
     /// Whether a client's batch may be written; one without a producer always may.
     package func admit(
-        _ header: RecordBatchHeader, admitsUnknown: Bool = true
+        _ header: RecordBatchHeader, unknown: UnknownProducers = .admit
     ) throws(ProducerStateError) -> Admission {
         guard header.hasProducerID else { return .new }
         guard let state = producers[header.producerID] else {

@@ -64,14 +64,14 @@ final class JournaledLogs {
     }
 
     /// Appends a record whose value has so many bytes, and queues the log.
-    func append(to index: Int, bytes count: Int = 50, mayDefer: Bool = false) throws {
+    func append(to index: Int, bytes count: Int = 50, policy: WritePolicy = .immediate) throws {
         var bytes = TestBatch(bytes: count).bytes
         var span = bytes.mutableSpan
         var raw = unsafe span.mutableBytes
         guard let header = RecordBatchHeader(raw.bytes) else { fatalError("no batch") }
         _ = try members[index].log.append(
             &raw, batchAt: 0..<raw.byteCount, header: header, leaderEpoch: LeaderEpoch(rawValue: 0),
-            now: Self.now, mayDefer: mayDefer)
+            now: Self.now, policy: policy)
         queue.add(members[index])
     }
 

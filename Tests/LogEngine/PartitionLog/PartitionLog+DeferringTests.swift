@@ -21,7 +21,7 @@ import Testing
             $0.ledger = ledger
         }
         for count in [2000, 50, 50, 50] {
-            try test.append(to: 0, bytes: count, mayDefer: true)
+            try test.append(to: 0, bytes: count, policy: .deferred)
             test.queue.runRound()
         }
         try #require(!isWritten)
@@ -56,7 +56,7 @@ import Testing
         case "pressure": ledger.enter(1 << 20, in: .requests)
         default: log.files.reservations.takeBack()
         }
-        if ["pressure", "room"].contains(event) { try test.append(to: 0, mayDefer: true) }
+        if ["pressure", "room"].contains(event) { try test.append(to: 0, policy: .deferred) }
         #expect(isWritten)
         #expect(ledger[.tails] == 0)
     }

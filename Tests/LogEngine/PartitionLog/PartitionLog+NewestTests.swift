@@ -32,12 +32,12 @@ import Testing
         }
     }
 
-    @Test func `batches that are held are no part of the newest`() throws {
+    @Test func `batches that are held are not among the newest`() throws {
         let test = try TestLog { $0.preallocate = true }
         try test.append()
         #expect(try newest(test, from: 1) == nil)
         try test.append()
-        try test.append(mayHold: true)
+        try test.append(policy: .held)
         #expect(try newest(test, from: 1) == [1])
         #expect(try newest(test, from: 2) == nil)
         try test.log.writeHeld()
@@ -45,7 +45,9 @@ import Testing
     }
 
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    func `a newest is what a search finds, across rolls and truncations`(seed: UInt64) throws {
+    func `the newest batches are what a search finds, across rolls and truncations`(seed: UInt64)
+        throws
+    {
         let test = try TestLog(seed: seed)
         var random = SeededGenerator(seed: seed)
         var found = 0

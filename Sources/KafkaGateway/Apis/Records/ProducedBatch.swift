@@ -52,25 +52,25 @@ enum ProducedBatch {
         if case .judged(let refusal?) = schemas { throw refusal }
         var transaction: TransactionalAppend?
         if case .inTransaction(let append) = terms { transaction = append }
-        var admitsUnknown = false
+        var unknown: UnknownProducers = .refuse
         while true {
             do throws(ReplicaError) {
                 guard rewritten.isEmpty else {
                     var bytes = rewritten.mutableBytes
                     return try replica.appendUnsynced(
                         &bytes, batchAt: 0..<header.byteCount, header: header, requiredAcks: acks,
-                        now: context.loop.wallTime, transaction: transaction, mayHold: true,
-                        admitsUnknown: admitsUnknown)
+                        now: context.loop.wallTime, transaction: transaction,
+                        unknown: unknown)
                 }
                 return try replica.appendUnsynced(
                     &frame, batchAt: range.lowerBound..<range.lowerBound + header.byteCount,
                     header: header, requiredAcks: acks, now: context.loop.wallTime,
-                    transaction: transaction, mayHold: true, admitsUnknown: admitsUnknown)
+                    transaction: transaction, unknown: unknown)
             } catch {
                 let refusal = ProduceRefusal(error)
                 guard refusal.isOfUnknownProducer else { throw refusal }
                 switch judge(header) {
-                case .admitted: admitsUnknown = true
+                case .admitted: unknown = .admit
                 case .outOfOrder: throw ProduceRefusal(.outOfOrderSequenceNumber)
                 case .sendAgain: throw refusal
                 }

@@ -126,7 +126,7 @@ package final class DamageWorld: CrashWorld {
         let replica = try replica(partition, of: broker)
         var span = bytes.mutableBytes
         _ = try replica.appendUnsynced(
-            &span, batchAt: 0..<count, header: header, requiredAcks: -1, now: now, mayHold: true)
+            &span, batchAt: 0..<count, header: header, requiredAcks: -1, now: now)
         try replica.writeAppends()
         acknowledged[Int(partition)].append(unsafe span.withUnsafeBytes { unsafe Array($0) })
     }

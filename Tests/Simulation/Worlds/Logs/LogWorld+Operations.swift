@@ -74,10 +74,12 @@ extension LogWorld {
         var bytes = batch.bytes
         var span = bytes.mutableSpan
         var frame = unsafe span.mutableBytes
+        let (holding, writing): (WritePolicy, WritePolicy) =
+            mayDefer ? (.deferredOrHeld, .deferred) : (.held, .immediate)
         return try log.append(
             &frame, batchAt: 0..<frame.byteCount, header: batch.header,
             leaderEpoch: LeaderEpoch(rawValue: epoch), now: timestamp, origin: origin,
-            transaction: transaction, mayHold: random.happens(0.5), mayDefer: mayDefer)
+            transaction: transaction, policy: random.happens(0.5) ? holding : writing)
     }
 
     /// Writes what is held, as the end of a loop's turn does.

@@ -6,7 +6,7 @@ import StorageSimulation
 import Syscalls
 import Testing
 
-@Suite struct ReplicaSyncingTests {
+@Suite struct ReplicaCommittingTests {
     @Test func `where no descriptor is free, records wait for their sync, and are not lost (ST5)`()
         throws
     {
