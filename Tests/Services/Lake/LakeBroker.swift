@@ -3,7 +3,6 @@ import Bytes
 import ClusterBroker
 import ClusterController
 import ClusterMetadata
-import ClusterPeers
 import ClusterReplication
 import Configuration
 import KafkaMessages
@@ -24,25 +23,7 @@ final class LakeBroker {
     let world: BrokerWorld
     /// The most that the lake's account has held between two steps.
     private(set) var maxMemory = 0
-    private let stage = Stage()
-
-    /// The clock, the timers and the steps that wait.
-    private final class Stage: PeerNetwork {
-        let milliseconds = Lock<Int64>(0)
-        let timers = Lock<[@Sendable () -> Void]>([])
-        let steps = Lock<[@Sendable () -> Void]>([])
-
-        var now: Instant { Instant(nanoseconds: milliseconds.withLock { $0 } * 1_000_000) }
-
-        func send<Request: RequestMessage>(
-            _ request: Request, over line: ConnectionKey, to addresses: [PeerAddress],
-            timeoutMs: Int64, minimumVersion: Int16,
-            _ completion:
-                @escaping @Sendable (Result<PeerReply<Request.Response>, PeerFailure>) -> Void
-        ) {}
-        func wake(at time: Instant?) {}
-        func stop() {}
-    }
+    private let stage = ServiceStage()
 
     /// The topic is committed each second, unless `configs` say otherwise.
     init(partitions: Int32 = 1, _ configs: [String: String] = [:], memoryBytes: Int64 = -1) throws {
@@ -56,12 +37,7 @@ final class LakeBroker {
             $0.tier = tier
             $0.memory.maxBytes = memoryBytes
         } equip: { [stage] environment in
-            environment.clock = { stage.now }
-            environment.serviceWork = { step in stage.steps.withLock { $0.append(step) } }
-            environment.network = { _, timer in
-                stage.timers.withLock { $0.append(timer) }
-                return stage
-            }
+            stage.equip(&environment)
         }
         try create("t", partitions: partitions, configs)
     }
@@ -82,30 +58,17 @@ final class LakeBroker {
     /// Moves the clocks, and runs at most so many of the steps that follow.
     func tick(_ milliseconds: Int64, steps: Int = .max) {
         world.wall += milliseconds
-        stage.milliseconds.withLock { $0 += milliseconds }
         store.setTime(world.wall)
-        world.broker.scheduler.tick(now: stage.now, wallTime: world.now)
-        callTimers()
+        stage.tick(milliseconds, on: world.broker, wallTime: world.now)
         for _ in 0..<steps {
-            if stage.steps.withLock({ $0.isEmpty }) {
-                world.settle()
-                callTimers()
-                guard stage.steps.withLock({ !$0.isEmpty }) else { return }
-            }
-            stage.steps.withLock { $0.removeFirst() }()
+            guard stage.takeStep(orElse: world.settle) else { return }
             maxMemory = max(maxMemory, memory)
         }
     }
 
-    private func callTimers() {
-        stage.milliseconds.withLock { $0 += 1 }
-        for timer in stage.timers.withLock({ $0 }) { timer() }
-    }
-
     /// Ends the process with the steps that it has not taken, and starts another.
     func crash(meanwhile: () throws -> Void = {}) throws {
-        stage.steps.withLock { $0 = [] }
-        stage.timers.withLock { $0 = [] }
+        stage.clear()
         world.disk.crash(.kill)
         world.disk.restart()
         try meanwhile()

@@ -16,9 +16,9 @@ package final class ServiceStage: Sendable {
     package func equip(_ environment: inout BrokerEnvironment) {
         environment.clock = { self.now }
         environment.serviceWork = { step in self.steps.withLock { $0.append(step) } }
-        environment.network = { [network = environment.network] first, timer in
+        environment.network = { [network = environment.network] name, timer in
             self.timers.withLock { $0.append(timer) }
-            return try network(first, timer)
+            return network(name, timer)
         }
     }
 

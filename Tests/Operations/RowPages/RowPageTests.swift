@@ -1,0 +1,97 @@
+import Arrow
+import Bytes
+import Fields
+import KafkaProtocol
+import LakeColumns
+import Parquet
+import RowPages
+import SchemaFormats
+import Testing
+
+@Suite struct RowPageTests {
+    private final class NoSchemas: TableSupplier {
+        func schema(_: SchemaIdentifier, mustBelong: Bool) -> SchemaLookup { .missing(reason: "") }
+        func belongsToTopic(_: SchemaIdentifier, recordName: String?) -> Bool { false }
+        func lineage(of: SchemaIdentifier, recordName: String?) -> Lineage? { nil }
+        func versions() -> [SubjectVersion] { [] }
+    }
+
+    private let modes = ColumnModes(key: .bytes, value: .json)
+    private var table = TableColumns(mapping: 2)
+
+    init() { table.evolve(for: modes) }
+
+    private func column(_ name: ColumnName) throws -> PlacedField {
+        let found = PlacedField.all(of: table.fields + RowPage.ownFields).first {
+            $0.field.name == name.description
+        }
+        return try #require(found)
+    }
+
+    /// The page of these values, of which number N has the offset N, and is caused by the offset 10 + N.
+    private func page(_ values: [String?], reserve: @escaping (Int) -> Void = { _ in }) throws
+        -> RowPage
+    {
+        let page = RowPage(table, modes: modes, { _ in NoSchemas() }, reserve: reserve)
+        var builder = RecordBatchBuilder()
+        for value in values {
+            builder.append(timestamp: 0, key: nil, value: value.map { Array($0.utf8) })
+        }
+        let buffer = builder.finish()
+        func place(_ offset: Int64) -> RowPlace {
+            RowPlace(partition: 3, leaderEpoch: 0, offset: offset, timestamp: 0)
+        }
+        try RecordBatch(atFrontOf: buffer.bytes).forEachRecord { record in
+            let offset = Int64(record.offsetDelta)
+            do {
+                let deletes: Bool = try page.deletes(record, at: place(offset))
+                try page.add(
+                    record, at: place(offset), as: deletes ? .delete : .insert,
+                    causedBy: place(10 + offset))
+            } catch {
+                Issue.record(error)
+            }
+            return true
+        }
+        return page
+    }
+
+    static let cases: [(String, [Int64])] = [
+        ("", [0, 2, 3]), ("value = '2'", [3]), ("value is null", [2]), ("__change = '-D'", [2]),
+        ("__change_offset < 13", [0, 2]),
+    ]
+
+    @Test(arguments: cases)
+    func `a stream has the good rows that meet the filter`(text: String, offsets: [Int64]) throws {
+        let page: RowPage = try page(["1", "{", nil, "2"])
+        let offset: PlacedField = try column(ColumnName("__offset"))
+        var rows = RowGroup(fields: [offset.field])
+        for number in offsets {
+            rows.append(number, to: 0)
+            rows.endRow()
+        }
+        let wanted: [UInt8] = ArrowWriter.stream(
+            of: PlacedField.all(of: [offset.field]), in: rows, where: offsets.map { _ in true })
+        let found: [UInt8] = try page.stream(
+            of: [offset], where: ColumnFilter(text, find: column),
+            without: page.badRows(in: [table[.value][0].id]))
+        #expect(found == wanted)
+    }
+
+    @Test(arguments: [("value", [1]), ("__offset", [])] as [(String, [Int64])])
+    func `a row is bad only for those who read its damaged part`(name: String, offsets: [Int64])
+        throws
+    {
+        let bad = try page(["1", "{", nil]).badRows(in: [column(ColumnName(name)).field.id])
+        #expect(bad.map(\.offset) == offsets)
+    }
+
+    @Test(arguments: [3, 4])
+    func `a page reserves memory as it grows, and is full at 4 MiB`(count: Int) throws {
+        var reserved: Int = 0
+        let value: String = "\"\(String(repeating: "x", count: 1 << 20))\""
+        let page: RowPage = try page(Array(repeating: value, count: count)) { reserved = $0 }
+        #expect(page.isFull == (count == 4))
+        #expect(reserved > count << 20)
+    }
+}

@@ -1,0 +1,83 @@
+import BrokerSimulation
+import Bytes
+import ClusterBroker
+import ClusterController
+import ClusterMetadata
+import ClusterReplication
+import Configuration
+import Diskless
+import KafkaProtocol
+import LogTier
+import StorageSimulation
+import Testing
+import Tiering
+
+/// Each test begins with the diskless topic `t`, whose record "a" is in object 0 of the broker's WAL.
+@Suite struct DisklessServiceTests {
+    private let store = SimulatedStore()
+    private let stage = ServiceStage()
+    private let world: BrokerWorld
+    private let folder: WalFolder
+    private let wal: Uuid
+
+    init() throws {
+        let services = [TieringService.factory(store), DisklessService.factory(store)]
+        world = try BrokerWorld(services: services, { $0.tierQuickly() }, equip: stage.equip)
+        let topic: TopicImage = try world.create("t", configs: [("diskless.enable", "true")])
+        folder = WalFolder(of: world.broker.image.tierName ?? "")
+        wal = topic.partitions[0].diskless?.wal ?? .zero
+        pass()
+        try produce("a")
+    }
+
+    /// Lets three seconds pass, which is more than the longest pause between two attempts.
+    private func pass() {
+        for _ in 0..<30 {
+            world.wall += 100
+            stage.tick(100, on: world.broker, wallTime: world.now)
+            while stage.takeStep(orElse: world.settle) {}
+        }
+    }
+
+    private func produce(_ values: String...) throws {
+        for value in values { try world.append([value], to: world.replica("t")) }
+        pass()
+    }
+
+    private func consumed() throws -> [String] { try world.values(in: world.replica("t")) }
+
+    @Test func `batches share an object, and an idle broker uploads none`() throws {
+        try produce("b", "c")
+        pass()
+        let numbers: [Int64] = store.objects.keys.compactMap { folder.object(at: $0)?.number }
+        #expect(numbers.sorted() == [0, 1])
+    }
+
+    @Test func `a record is committed only when the store has it`() throws {
+        store.faults.isGone = true
+        try produce("b")
+        #expect(try consumed() == ["a"])
+        store.faults.isGone = false
+        pass()
+        #expect(try consumed() == ["a", "b"])
+    }
+
+    @Test func `a fenced writer commits nothing, and the next leader replays its objects`() throws {
+        let fenced: Replica = try world.replica("t")
+        store.objects[folder.fence(of: wal)] = Array("strom\n".utf8)
+        try produce("b")
+        pass()
+        #expect(fenced.status.highWatermark.rawValue < 2)
+        #expect(try consumed() == ["a", "b"])
+    }
+
+    @Test(arguments: [false, true])
+    func `a failover finds a leader unless a confirmed object is lost`(isLost: Bool) throws {
+        try produce("b")
+        if isLost { store.objects[folder.key(0, of: wal)] = nil }
+        try world.broker.controller.closeWal(wal, now: world.now)
+        pass()
+        let partition: PartitionImage? = world.broker.image.topics["t"]?.partitions[0]
+        #expect(partition?.hasLeader == !isLost)
+    }
+}
