@@ -1,10 +1,11 @@
 """What is measured: a Strom of ours, the twin, or a broker that somebody else has started."""
 import contextlib, os, shutil, signal, subprocess, sys, tempfile, time
 
-from . import clusters, proc, tools
+from . import proc, tools
 
 sys.path.insert(0, os.path.join(tools.ROOT, "compat-tests"))
 from lib.strom import Broker as Started, NotReady, binary
+from . import clusters
 
 
 class Single:
@@ -45,7 +46,7 @@ class Stroms:
     lanes = Strom.lanes
 
     def __init__(self, count, path, place):
-        self.stack = contextlib.ExitStack()
+        self.stack, self.program = contextlib.ExitStack(), path
         self.cluster = self.stack.enter_context(clusters.started(count, path, place))
         self.addresses, self.pids = [node.bootstrap for node in self.cluster.nodes], [node.pid for node in self.cluster.nodes]
 
@@ -77,7 +78,7 @@ class Running:
     can_restart = False
 
     def __init__(self, name, addresses, pids, strom):
-        self.name, self.addresses, self.pids, self.strom = name, addresses, pids, strom
+        self.name, self.addresses, self.pids, self.program = name, addresses, pids, strom
         self.address, self.pid = addresses[0], pids[0]
         self.lanes = Strom.lanes if name.startswith("strom") else {"P": "", "F": "flush.messages=1", "H": ""}
 
@@ -99,7 +100,18 @@ class Running:
 
     def ask(self, *words):
         """Has a Strom's command line ask it."""
-        return subprocess.run([self.strom, *words, "-b", self.address], check=True, capture_output=True, text=True).stdout
+        return subprocess.run([self.program, *words, "-b", self.address], check=True, capture_output=True, text=True).stdout
+
+
+class Unmanaged:
+    """What the runner neither starts nor stops: a build whose workload starts it, or a running registry as HOST:PORT/PID."""
+
+    def __init__(self, program="", registry="/0"):
+        self.admin, pid = registry.rsplit("/", 1)
+        self.program, self.pid = program, int(pid)
+
+    def stop(self):
+        pass
 
 
 class Known:
@@ -109,6 +121,7 @@ class Known:
         self.place = tempfile.mkdtemp(prefix="data-", dir=options.place)
         self.stroms = dict(text.split("=", 1) if "=" in text else ("strom", text) for text in options.strom or [binary()])
         self.running = {}
+        self.registries = dict(text.split("=", 1) for text in options.registry)
         for text in options.broker or []:
             name, _, rest = text.partition("=")
             addresses, pids = zip(*(each.rsplit("/", 1) for each in rest.split(",")))
@@ -123,12 +136,18 @@ class Known:
 
     def names_for(self, case):
         """Those that take part in a case."""
+        if case.key == "registry":
+            return [*self.stroms, *self.registries]
         return [*self.stroms, *(name for name, sizes in self.running.items() if case.brokers in sizes and not case.own)]
 
     def get(self, name, case, pinned):
         cpu = 0 if pinned else None
         if name == "twin":
             return Twin(case, self.place, cpu)
+        if case.key == "registry" and name in self.registries:
+            return Unmanaged(registry=self.registries[name])
+        if not case.brokers:
+            return Unmanaged(self.stroms[name])
         if name in self.running:
             return Running(name, *self.running[name][case.brokers], next(iter(self.stroms.values())))
         if case.brokers > 1:

@@ -1,16 +1,19 @@
 """Clusters under measurement, and topics whose leaders are chosen."""
 
 # The libraries of the benchmarks and tests are not typed.
-# mypy: disable-error-code="import-not-found"
+# mypy: disable-error-code="import-not-found,misc"
 import contextlib
-import os
-import sys
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../compat-tests"))
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, until
+from lib.strom import Broker
+
+
+class SameSessionBroker(Broker):
+    """Linux gives each session an equal share of the processors, whatever the priorities in it (autogroup)."""
+    has_own_session = False
 
 
 @contextlib.contextmanager

@@ -19,8 +19,8 @@ _numbers = itertools.count(1)
 class Measuring:
     """How long, where the load runs, and against which broker, in one round of a case."""
 
-    def __init__(self, broker, case, pace, load_cpu):
-        self.broker, self.case, self.pace, self.load_cpu = broker, case, pace, load_cpu
+    def __init__(self, broker, case, pace, load_cpu, place):
+        self.broker, self.case, self.pace, self.load_cpu, self.place = broker, case, pace, load_cpu, place
         # A broker that runs already has the topics of the rounds before.
         self.topic = f"{case.key}-{os.getpid()}-{next(_numbers)}"
 

@@ -1,4 +1,4 @@
-"""Orders of eight fields in each format. The folder compat-tests/lake must be in the path."""
+"""Orders of eight fields in each format."""
 # The libraries of the tests are not typed.
 # mypy: disable-error-code="import-not-found"
 import json
@@ -7,7 +7,7 @@ import struct
 from collections.abc import Callable
 from typing import NamedTuple
 
-from column_cases.table import varint, zigzag
+from lake.column_cases.table import varint, zigzag
 
 NOW = 1_790_000_000_000
 STATUSES = ["NEW", "PAID", "SHIPPED", "DELIVERED"]

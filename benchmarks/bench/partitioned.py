@@ -61,9 +61,8 @@ def write_each(address: str, topic: str, partitions: int) -> None:
 
 
 def clients(run: Any) -> Figures:
-    addresses = run.broker.addresses
-    words = [*run.case.words, ",".join(addresses), "--topic", run.topic, "--replicas", len(addresses), *run.duration]
-    return dict(run.measure(tools.Run(sys.executable, f"{tools.HERE}/clients", *words, limit=run.pace.seconds + 180)))
+    words = [*run.case.words, ",".join(run.broker.addresses), run.topic, run.pace.warm_up, run.pace.seconds]
+    return dict(run.measure(tools.Run(sys.executable, "-I", f"{tools.HERE}/bench/clients.py", *words, limit=run.pace.seconds + 180)))
 
 
 def restart(run: Any) -> Figures:
@@ -85,9 +84,8 @@ def restart(run: Any) -> Figures:
 def failover(run: Any) -> Figures:
     """How long a librdkafka producer gets no acknowledgement after kill -9 of its leader."""
     # Only this workload needs the clients of the tests.
-    sys.path.append(f"{tools.ROOT}/compat-tests/faults")
-    import measure
     from confluent_kafka.admin import AdminClient
+    from faults import measure
 
     (kills,) = run.case.words
     cluster = run.broker.cluster

@@ -1,4 +1,4 @@
-"""What a Produce costs a broker. The caller has compat-tests in its path."""
+"""What a Produce costs a broker."""
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,no-untyped-call"
 import struct

@@ -1,7 +1,7 @@
 """The page: goals, ceilings, the start, a table for each kind of workload, and two drawings."""
 import os
 
-from . import comparison, goals, plots, regressions
+from . import comparison, features, goals, plots, regressions
 from .figures import believed, number
 from .page import table
 from .tables import TABLES, Row
@@ -28,7 +28,8 @@ class Report:
     def text(self):
         tables = {name: one.text(self.rows) for name, one in TABLES.items()}
         costs = tables.pop("costs")
-        parts = [self.head() + self.legend(), regressions.text(self.result), self.goals(), comparison.text(self.result), self.machine(), self.start(), self.drawings(), *tables.values(), costs, self.notes()]
+        parts = [self.head() + self.legend(), regressions.text(self.result), self.goals(), comparison.text(self.result), self.machine(), self.start(), self.drawings(), *tables.values(), costs,
+                 *features.tables(self.result), self.notes()]
         return "\n\n".join(part for part in parts if part)
 
     def summary(self):

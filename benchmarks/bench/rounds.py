@@ -71,7 +71,7 @@ def run_round(case, pace, known, name, pinned):
     if pace.spare:
         drop_caches()
     with serving(known.get(name, case, pinned)) as broker:
-        run = Measuring(broker, case, paced(case, pace), 1 if pinned else None)
+        run = Measuring(broker, case, paced(case, pace), 1 if pinned else None, os.path.abspath(known.place))
         return case.work(run)
 
 

@@ -9,6 +9,8 @@ AROUND = 1
 LOOK = 10
 # Bytes that a disk takes in a second, of a load that goes as fast as it can; only to reckon with.
 RATE = 1 << 30
+# Seconds that all the usual rounds of a feature's workload take, roughly.
+FEATURE = 60
 
 
 def wanted(case, pace):
@@ -32,6 +34,8 @@ def lasts(case, pace, names):
         one = 3 * pace.idle + 5
     elif case.work is steps.idle_connections:
         one = 1.5 * pace.idle + 3
+    elif case.given:
+        one = FEATURE / case.short
     elif case.varies:
         one = pace.warm_up + min(pace.seconds, pace.bytes / RATE) + 2 * AROUND
     else:

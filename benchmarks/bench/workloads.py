@@ -15,7 +15,7 @@ class Case:
     short: rounds in the short pass; 0 leaves it out. `twin`: the C twin takes its turn. `pinned`: broker on CPU 0, load on CPU 1.
     varies: the broker's CPU is another in each round by nature, and more rounds do not help. once: one round is enough, however many there are
     of others. `small`: the words where only the tools are tried. `brokers`: the size of the cluster. own: only for a Strom that the runner
-    starts itself.
+    starts itself. A case with 0 brokers starts its own. `given`: the parameters of a feature's workload.
     """
     key: str
     id: str
@@ -33,6 +33,7 @@ class Case:
     small: tuple = ()
     brokers: int = 1
     own: bool = False
+    given: dict = dataclasses.field(default_factory=dict)
 
     def __post_init__(self):
         assert self.lane in ("P", "F", "H"), self.lane

@@ -1,24 +1,20 @@
-#!/usr/bin/env python3
 """Loads of librdkafka for benchmarks/run. Like `load`, it prints `begin`, `end` and one line of JSON.
 
-    benchmarks/clients transactions HOST:PORT      one after the other, each with a record for every partition
-    benchmarks/clients commits HOST:PORT           commits of a group's offsets, one after the other
-    benchmarks/clients queue HOST:PORT             100 jobs at a time, until a share consumer has acknowledged them
-    benchmarks/clients defaults HOST:PORT          1,000 records at a time, between clients with their default settings
+    transactions      one after the other, each with a record for every partition
+    commits           commits of a group's offsets, one after the other
+    queue             100 jobs at a time, until a share consumer has acknowledged them
+    defaults          1,000 records at a time, between clients with their default settings
 """
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,no-untyped-call"
-import argparse
 import contextlib
 import itertools
 import json
-import pathlib
 import sys
 import time
 from collections.abc import Callable, Generator, Iterator
 from typing import Any
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "compat-tests"))
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from lib.clients import PATIENCE, insist
@@ -89,25 +85,17 @@ def timed(load: Load, seconds: float) -> Iterator[float]:
         yield last - before
 
 
-def main() -> None:
+def main(name: str, address: str, topic: str, warm_up: str, seconds: str) -> None:
     loads = {load.__name__: load for load in (transactions, commits, queue, defaults)}
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("load", choices=loads)
-    parser.add_argument("address")
-    parser.add_argument("--topic", default="clients")
-    parser.add_argument("--replicas", type=int, default=1)
-    parser.add_argument("--warm-up", type=float, default=1)
-    parser.add_argument("--seconds", type=float, default=3)
-    options = parser.parse_args()
-    settings = {"bootstrap.servers": options.address, "log_level": 0}
+    settings = {"bootstrap.servers": address, "log_level": 0}
     with AdminClient(settings) as admin:
-        admin.create_topics([NewTopic(options.topic, PARTITIONS, options.replicas)])[options.topic].result(PATIENCE)
-    with contextlib.closing(loads[options.load](settings, options.topic)) as load:
+        admin.create_topics([NewTopic(topic, PARTITIONS, len(address.split(",")))])[topic].result(PATIENCE)
+    with contextlib.closing(loads[name](settings, topic)) as load:
         next(load)
-        list(timed(load, options.warm_up))
+        list(timed(load, float(warm_up)))
         print("begin", flush=True)
         cpu = time.process_time()
-        times = sorted(timed(load, options.seconds))
+        times = sorted(timed(load, float(seconds)))
         print("end", flush=True)
         print(json.dumps({
             "seconds": sum(times), "requests": len(times), "per_second": len(times) / sum(times),
@@ -117,4 +105,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    main(*sys.argv[1:])

@@ -1,36 +1,26 @@
-#!/usr/bin/env python3
 """How many megabytes of Avro one core decodes in a second, beside fastavro.
 
-    compat-tests/.venv/bin/python3 benchmarks/avro              builds the release SchemaProbe, or uses $SCHEMA_PROBE
-    compat-tests/.venv/bin/python3 benchmarks/avro --rounds 1 --shape orders
-
 Both get the same 2,000 payloads of each shape, one at a time and in turns. Strom makes JSON text of them. fastavro is
-measured twice: to Python's objects, and on to text with `json.dumps`. The figures count the bytes of Avro, and are
-medians of the rounds. A run takes about 20 s, without the build.
+measured twice: to Python's objects, and on to text with `json.dumps`. The figures count the bytes of Avro.
 """
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found"
-import argparse
 import decimal
 import io
 import json
-import os
 import random
 import statistics
-import subprocess
-import sys
 import time
 import uuid
 from collections.abc import Callable
 from typing import Any
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[:0] = [f"{ROOT}/compat-tests/schemas"]
 import fastavro
-from probe import Probe
+from schemas.probe import Probe
+
+from . import Figures
 
 Record = dict[str, Any]
-MILLISECONDS = 300
 NOW = 1_790_000_000_000
 TIMESTAMP = {"type": "long", "logicalType": "timestamp-millis"}
 MONEY = {"type": "bytes", "logicalType": "decimal", "precision": 12, "scale": 2}
@@ -124,48 +114,28 @@ def payloads_of(shape: str) -> list[bytes]:
     return payloads
 
 
-def rate(decode: Callable[[bytes], object], payloads: list[bytes]) -> float:
+def rate(decode: Callable[[bytes], object], payloads: list[bytes], seconds: float) -> float:
     start, size = time.perf_counter(), 0
-    while time.perf_counter() - start < MILLISECONDS / 1000:
+    while time.perf_counter() - start < seconds:
         for payload in payloads:
             decode(payload)
         size += sum(map(len, payloads))
     return size / (time.perf_counter() - start)
 
 
-def measure(probe: Any, shape: str, rounds: int) -> str:
-    """One row of the table."""
+def measure(run: Any, given: Any) -> Figures:
+    shape = given.shape
     schema, payloads = json.dumps(SHAPES[shape][0]), payloads_of(shape)
     parsed, encoder = fastavro.parse_schema(SHAPES[shape][0]), json.JSONEncoder(default=str)
 
     def objects(payload: bytes) -> object:
         return fastavro.schemaless_reader(io.BytesIO(payload), parsed, None)
 
-    runs = [
-        (probe.ask(schema, decode=payloads, milliseconds=MILLISECONDS)["bytesPerSecond"], rate(objects, payloads),
-         rate(lambda payload: encoder.encode(objects(payload)), payloads)) for _ in range(rounds)]
-    strom, to_objects, to_text = (statistics.median(column) / 1e6 for column in zip(*runs))
-    size = statistics.mean(map(len, payloads))
-    printed = statistics.mean(len(item["json"].encode()) for item in probe.ask(schema, decode=payloads)["decoded"])
-    return f"| {shape} | {size:.0f} | {printed:.0f} | {strom:.0f} | {to_objects:.1f} | {to_text:.1f} |"
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--shape", choices=SHAPES, action="append")
-    options = parser.parse_args()
-    if "SCHEMA_PROBE" not in os.environ:
-        build = ["swift", "build", "-c", "release", "--product", "SchemaProbe"]
-        subprocess.run(build, cwd=ROOT, check=True, stdout=sys.stderr)
-        os.environ["SCHEMA_PROBE"] = f"{ROOT}/.build/release/SchemaProbe"
-    print(f"MB/s of Avro on one core; fastavro {fastavro.__version__}\n")
-    print("| shape | bytes of Avro | bytes of JSON | Strom to JSON | fastavro to objects | fastavro to JSON |")
-    print("|---|---|---|---|---|---|")
     with Probe("AVRO") as probe:
-        for shape in options.shape or SHAPES:
-            print(measure(probe, shape, options.rounds), flush=True)
-
-
-if __name__ == "__main__":
-    main()
+        decoded = probe.ask(schema, decode=payloads)["decoded"]
+        timed = probe.ask(schema, decode=payloads, milliseconds=round(1000 * given.seconds))
+    yield "bytes of Avro", statistics.mean(map(len, payloads))
+    yield "bytes of JSON", statistics.mean(len(item["json"].encode()) for item in decoded)
+    yield "Strom to JSON, MB/s", timed["bytesPerSecond"] / 1e6
+    for name, decode in ("objects", objects), ("JSON", lambda payload: encoder.encode(objects(payload))):
+        yield f"fastavro {fastavro.__version__} to {name}, MB/s", rate(decode, payloads, given.seconds) / 1e6

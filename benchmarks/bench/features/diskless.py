@@ -1,22 +1,16 @@
-#!/usr/bin/env python3
 """The latency, the recovery and the requests of diskless topics, with a store that takes 100 ms for a PUT and 25 ms otherwise.
 
-    benchmarks/diskless                     against $STROM or the release build
-    benchmarks/diskless --only failover,wipe --mebibytes 64 --partitions 50
-
 Each case has a new cluster with a separate controller, whose metadata is in the store. Records have 1 KiB. The client is
-librdkafka, which retries after 100 ms. The store has its objects in memory, which takes twice --mebibytes.
+librdkafka, which retries after 100 ms. The store has its objects in memory, which takes twice `mebibytes`.
 """
 # The libraries of the benchmarks and tests are not typed.
-# mypy: disable-error-code="import-not-found, misc"
-import argparse
+# mypy: disable-error-code="import-not-found,no-untyped-call, misc"
 import contextlib
 import itertools
 import json
 import os
 import shutil
 import signal
-import subprocess
 import sys
 import threading
 import time
@@ -24,19 +18,16 @@ import urllib.request
 from collections import Counter
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-TESTS = f"{os.path.dirname(HERE)}/compat-tests"
-if os.path.realpath(sys.prefix) != os.path.realpath(f"{TESTS}/.venv"):
-    subprocess.run([f"{TESTS}/setup"], check=True)
-    os.execv(f"{TESTS}/.venv/bin/python3", [f"{TESTS}/.venv/bin/python3", *sys.argv])
-sys.path[:0] = [TESTS, f"{TESTS}/tier"]
-from bench import proc
-from bench.origin import machine, today, version
 from confluent_kafka import Consumer, Message, Producer, TopicPartition
 from lib.cluster import Cluster, Node, free_ports, until
-from records import status, strom
-from servers import Server
+from lib.commands import strom
+from lib.stores import Server
+from tier.records import status
+
+from .. import proc, tools
+from . import Figures
 
 MIB, PATIENCE, RECORD = 1 << 20, 180, os.urandom(1024)
 KINDS = ("PUT", "LIST", "GET/HEAD", "DELETE")
@@ -45,7 +36,7 @@ CLIENT = {"retry.backoff.max.ms": 100, "reconnect.backoff.max.ms": 100, "log_lev
 
 class Store(Server):
     def start(self) -> None:
-        self.run("store", sys.executable, "-I", f"{HERE}/bench/store.py", str(self.port))
+        self.run("store", sys.executable, "-I", f"{tools.HERE}/bench/store.py", str(self.port))
         self.wait(PATIENCE)
 
     def counts(self) -> Counter[str]:
@@ -76,6 +67,7 @@ class Diskless(Cluster):
 
 @contextlib.contextmanager
 def running(brokers: int, is_in_tier: bool = True) -> Iterator[Diskless]:
+    os.environ["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
     with Store() as store, Diskless(store, is_in_tier) as cluster:
         for _ in range(brokers):
             cluster.add()
@@ -136,60 +128,45 @@ class Topic:
         return sum(each.leader == node for each in partitions.values())
 
 
-def report(what: str, figure: str, goal: str = "") -> None:
-    print(f"| {what} | {figure} | {goal} |", flush=True)
+def percentile(seconds: list[float], rank: int) -> float:
+    return sorted(seconds)[len(seconds) * rank // 100] * 1000
 
 
-def percentiles(seconds: list[float], *ranks: int) -> str:
-    return ", ".join(f"{sorted(seconds)[len(seconds) * rank // 100] * 1000:.0f}" for rank in ranks) + " ms"
+def requests(what: str, counts: Counter[str], factor: float) -> Figures:
+    return ((f"{what}: {kind}", counts[kind] * factor) for kind in KINDS)
 
 
-@contextlib.contextmanager
-def timed(what: str, goal: str = "") -> Iterator[None]:
-    begun = time.monotonic()
-    yield
-    report(what, f"{time.monotonic() - begun:.1f} s", goal)
-
-
-@contextlib.contextmanager
-def counted(what: str, store: Store, factor: float) -> Iterator[None]:
-    before = store.counts()
-    yield
-    counts = store.counts() - before
-    report(f"requests {what}", ", ".join(f"{counts[kind] * factor:.0f} {kind}" for kind in KINDS))
-
-
-def latency(given: argparse.Namespace) -> None:
+def latency(run: Any, given: Any) -> Figures:
     classic = ["--replicas", "3", "--config", "diskless.enable=false"]
     for options, is_idempotent in itertools.product(([], classic), (False, True)):
         name = ("three replicas" if options else "diskless") + ", idempotent" * is_idempotent
-        goals = ("", "") if options else ("300, 500 ms", "550 ms")
         with running(3) as cluster:
             topic, ages = Topic(cluster, 6, *options, is_idempotent=is_idempotent), []
             with contextlib.closing(Consumer(topic.client | {"group.id": "g", "enable.auto.commit": False})) as reader:
                 reader.assign([TopicPartition("t", number, 0) for number in range(6)])
                 assert len(reader.consume(6, PATIENCE)) == 6
                 with topic.loaded(given.rate):
-                    for _ in range(given.rate * given.seconds):
+                    for _ in range(int(given.rate * given.seconds)):
                         message = reader.poll(PATIENCE)
                         assert message and not message.error()
                         ages.append(time.time() - message.timestamp()[1] / 1000)
-            report(f"{name}, {given.rate:,} records/s: produce p50, p99", percentiles(topic.latencies, 50, 99), goals[0])
-            report(f"{name}: end to end p99", percentiles(ages, 99), goals[1])
+            for what, times, rank, goal in (("produce", topic.latencies, 50, 300), ("produce", topic.latencies, 99, 500),
+                                            ("end to end", ages, 99, 550)):
+                yield f"{name}: {what} p{rank}, ms" + ("" if options else f" (goal: {goal})"), percentile(times, rank)
 
 
-def producer(given: argparse.Namespace) -> None:
+def producer(run: Any, given: Any) -> Figures:
     # With idempotence, librdkafka has five batches of a partition in flight only if each is one record.
     for size in 990_000, 1024:
         with running(1) as cluster:
-            topic, count = Topic(cluster, 1, linger=100), given.seconds * 12_000_000 // size
+            topic, count = Topic(cluster, 1, linger=100), int(given.seconds * 12_000_000 / size)
             topic.record, begun = os.urandom(size), time.monotonic()
             topic.write(count)
             rate = count * size / 1e6 / (time.monotonic() - begun)
-            report(f"one idempotent producer, 1 MB batches, records of {size:,} bytes", f"{rate:.1f} MB/s", "12 MB/s")
+            yield f"records of {size:,} bytes, MB/s (goal: 12)", rate
 
 
-def move(given: argparse.Namespace) -> None:
+def move(run: Any, given: Any) -> Figures:
     with running(2) as cluster:
         topic = Topic(cluster, 1, is_pinned=True)
         with topic.loaded(given.rate):
@@ -197,33 +174,34 @@ def move(given: argparse.Namespace) -> None:
             strom(cluster, "topic", "reassign", "t", "--to", "2")
             until(lambda: topic.led_by(2), "the move", PATIENCE, 0.1)
         gap = max(later - earlier for earlier, later in itertools.pairwise(topic.times))
-        report(f"planned move after {given.seconds} s of load: longest gap of acknowledgements", f"{gap:.1f} s", "2 s")
+        yield "longest gap of acknowledgements, s (goal: 2)", gap
 
 
-def failover(given: argparse.Namespace) -> None:
+def failover(run: Any, given: Any) -> Figures:
     with running(3) as cluster:
         # No segment fills up, so the records stay out of the tier.
         topic = Topic(cluster, 32, is_pinned=True, linger=100)
         topic.write(given.mebibytes * 1024)
-        before = cluster.store.counts()
-        with timed(f"from a kill with {given.mebibytes:,} MiB until all 32 partitions take records", "10 s for 1 GiB"):
-            cluster.node(1).end(signal.SIGKILL)
-            topic.write(32)
-        report("read by the two other brokers meanwhile", f"{(cluster.store.counts() - before)['bytes'] / MIB:.0f} MiB")
+        before, begun = cluster.store.counts(), time.monotonic()
+        cluster.node(1).end(signal.SIGKILL)
+        topic.write(32)
+        yield "until all partitions take records, s (goal: 10 for 1 GiB)", time.monotonic() - begun
+        yield "read by the two other brokers meanwhile, MiB", (cluster.store.counts() - before)["bytes"] / MIB
 
 
-def wipe(given: argparse.Namespace) -> None:
+def wipe(run: Any, given: Any) -> Figures:
     with running(3) as cluster:
         topic = Topic(cluster, given.partitions)
         for node in cluster.nodes:
             node.end(signal.SIGKILL)
             shutil.rmtree(node.data)
-        with timed(f"from a start with wiped disks until {given.partitions:,} partitions take records", "30 s for 1,000"):
-            cluster.start()
-            topic.write(given.partitions)
+        begun = time.monotonic()
+        cluster.start()
+        topic.write(given.partitions)
+        yield "until all partitions take records, s (goal: 30 for 1,000)", time.monotonic() - begun
 
 
-def transaction(given: argparse.Namespace) -> None:
+def transaction(run: Any, given: Any) -> Figures:
     with running(3) as cluster:
         writer = Producer(Topic(cluster, 3).client | {"transactional.id": "t"})
         writer.init_transactions(PATIENCE)
@@ -235,58 +213,39 @@ def transaction(given: argparse.Namespace) -> None:
             writer.commit_transaction(PATIENCE)
             ends.append(time.monotonic())
         times = [later - earlier for earlier, later in itertools.pairwise(ends)]
-        report("one transaction after the other, on three brokers: p50", percentiles(times, 50))
+        yield "p50, ms", percentile(times, 50)
 
 
-def join(given: argparse.Namespace) -> None:
+def join(run: Any, given: Any) -> Figures:
     with running(3) as cluster:
         topic = Topic(cluster, given.partitions)
-        with timed(f"from the start of a fourth broker until it serves its share of {given.partitions:,} partitions"):
-            cluster.add()
-            until(lambda: topic.led_by(4) >= given.partitions // 4, "the moves", PATIENCE, 0.1)
-            topic.write(given.partitions)
+        begun = time.monotonic()
+        cluster.add()
+        until(lambda: topic.led_by(4) >= given.partitions // 4, "the moves", PATIENCE, 0.1)
+        topic.write(given.partitions)
+        yield "until it serves its share of the partitions, s", time.monotonic() - begun
 
 
-def cost(given: argparse.Namespace) -> None:
+def cost(run: Any, given: Any) -> Figures:
     with running(1) as cluster:
         topic = Topic(cluster, 4, linger=100, is_idempotent=False)
         broker, factor = cluster.node(1), 1024 / given.mebibytes
-        before = proc.cpu_seconds(broker.pid)[0]
-        with counted("for a GiB at full speed, until its full segments are in the tier", cluster.store, factor):
-            topic.write(given.mebibytes * 1024)
-            until(lambda: all(row["waitingRecords"] <= 64 * 1024 for row in status(cluster)), "the tier", PATIENCE, 1)
-        report("CPU of that broker", f"{(proc.cpu_seconds(broker.pid)[0] - before) * factor:.1f} s/GiB")
-        report("its peak RSS", f"{broker.memory()[1]:.0f} MiB")
+        before, counts = proc.cpu_seconds(broker.pid)[0], cluster.store.counts()
+        topic.write(given.mebibytes * 1024)
+        until(lambda: all(row["waitingRecords"] <= 64 * 1024 for row in status(cluster)), "the tier", PATIENCE, 1)
+        yield from requests("requests for a GiB", cluster.store.counts() - counts, factor)
+        yield "CPU-s/GiB", (proc.cpu_seconds(broker.pid)[0] - before) * factor
+        yield "peak RSS, MiB", broker.memory()[1]
 
 
-def hours(given: argparse.Namespace) -> None:
+def hours(run: Any, given: Any) -> Figures:
+    """`--seconds 900` includes a roll of the segments."""
     for place, rate in itertools.product(("in the store", "on a disk"), (20, 0)):
         with running(1, place == "in the store") as cluster:
             topic = Topic(cluster, 6)
             # Otherwise the requests of the first periodic tasks would be scaled up too.
-            time.sleep(min(given.idle_seconds, 70))
-            what = f"in an hour of one broker with {rate} records/s, metadata {place}"
-            with topic.loaded(rate), counted(what, cluster.store, 3600 / given.idle_seconds):
-                time.sleep(given.idle_seconds)
-
-
-def main() -> None:
-    cases = {case.__name__: case for case in (latency, producer, move, failover, wipe, transaction, join, cost, hours)}
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--only", default=",".join(cases), help="some of %(default)s")
-    options.add_argument("--mebibytes", type=int, default=1024, help="of failover and cost")
-    options.add_argument("--partitions", type=int, default=1000, help="of wipe and join")
-    options.add_argument("--rate", type=int, default=2000, help="the records a second of latency and move")
-    options.add_argument("--seconds", type=int, default=30, help="of latency, producer, move and transaction")
-    options.add_argument("--idle-seconds", type=int, default=60, help="of hours; 900 include a roll of the segments")
-    given = options.parse_args()
-    if unknown := set(given.only.split(",")) - cases.keys():
-        options.error(f"there is no case {min(unknown)!r}")
-    os.environ["CLUSTER_ID"] = "4L6g3nShT-eMCtK--X86sw"
-    print(f"Strom {version()}, {today()}, {machine()}.\n\n| what | measured | goal |\n|---|--:|--:|")
-    for name in given.only.split(","):
-        cases[name](given)
-
-
-if __name__ == "__main__":
-    main()
+            time.sleep(min(given.seconds, 70))
+            with topic.loaded(rate):
+                before = cluster.store.counts()
+                time.sleep(given.seconds)
+                yield from requests(f"{rate} records/s, metadata {place}", cluster.store.counts() - before, 3600 / given.seconds)

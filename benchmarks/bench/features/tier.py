@@ -1,49 +1,41 @@
-#!/usr/bin/env python3
 """What tiered storage costs: uploads and cold reads beside curl, and the latency of producers beside cold readers.
-
-    benchmarks/tier                     against $STROM or the release build, with Ceph's S3 gateway, which it installs
-    benchmarks/tier --mebibytes 256
 
 The S3 server has the lowest priority, because it would have other machines.
 """
 # The libraries of the benchmarks and tests are not typed.
-# mypy: disable-error-code="import-not-found"
-import argparse
+# mypy: disable-error-code="import-not-found,no-untyped-call"
 import os
 import resource
-import statistics
 import subprocess
-import sys
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-TESTS = f"{os.path.dirname(HERE)}/compat-tests"
-if os.path.realpath(sys.prefix) != os.path.realpath(f"{TESTS}/.venv"):
-    subprocess.run([f"{TESTS}/setup"], check=True)
-    os.execv(f"{TESTS}/.venv/bin/python3", [f"{TESTS}/.venv/bin/python3", *sys.argv])
-sys.path[:0] = [TESTS, f"{TESTS}/tier"]
-from bench import proc, tools
-from bench.origin import machine, today, version
 from lib.cluster import until
+from lib.commands import strom
+from lib.stores import BUCKET, Ceph
 from lib.strom import Broker
-from records import status, strom
-from servers import BUCKET, Ceph
+from tier.records import status
 
-MIB, PARTITIONS, ROUNDS = 1 << 20, 4, 15
+from .. import proc, tools
+from ..clusters import SameSessionBroker
+from . import Figures
+
+MIB, PARTITIONS = 1 << 20, 4
 SEGMENT = 32 * MIB
 SETTINGS = ["remote.log.manager.task.interval.ms=100", "log.retention.check.interval.ms=500",
             "log.initial.task.delay.ms=500", f"remote.log.index.file.cache.total.size.bytes={64 * MIB}"]
 READ = ("--topic", "old", "--partitions", PARTITIONS, "--connections", PARTITIONS, "--alike")
 
 
-def report(name: str, cpu: Callable[[], float], work: Callable[[], int]) -> None:
-    """Prints a row for work that returns its bytes."""
+def report(name: str, cpu: Callable[[], float], work: Callable[[], int]) -> Figures:
+    """The figures of work that returns its bytes."""
     begun, before = time.monotonic(), cpu()
     count = work()
     rate, cost = count / 1e6 / (time.monotonic() - begun), (cpu() - before) / count * 1024 * MIB
-    print(f"| {name} | {rate:.0f} | {cost:.2f} |", flush=True)
+    yield f"{name}, MB/s", rate
+    yield f"{name}, CPU-s/GiB", cost
 
 
 def upload(broker: Broker) -> int:
@@ -82,34 +74,27 @@ def tail(broker: Broker, size: int) -> tuple[float, float]:
         return float(producer.result()["latency_us"]["p99"]) / 1000, float(read.get("megabytes_per_second", 0))
 
 
-def measure(server: Ceph, broker: Broker, size: int) -> None:
+def compare(server: Ceph, broker: Broker, size: int, samples: int) -> Figures:
     def own() -> float:
         return float(proc.cpu_seconds(broker.pid)[0])
 
     def children() -> float:
         return float(sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]))
 
-    print("| | MB/s | CPU-s/GiB |\n|---|--:|--:|")
-    report("upload", own, lambda: upload(broker))
-    report("upload by curl", children, lambda: curl(server, "put_object", size // SEGMENT))
+    yield from report("upload", own, lambda: upload(broker))
+    yield from report("upload by curl", children, lambda: curl(server, "put_object", size // SEGMENT))
     until(lambda: all(row["localStartOffset"] == row["pendingOffset"] for row in status(broker)), "an empty disk")
     words = ("load", "fetch", broker.bootstrap, *READ, "--seconds", 600, "--bytes", size - PARTITIONS * SEGMENT)
-    report("cold read", own, lambda: int(tools.figures(*words)["bytes"]))
-    report("read by curl", children, lambda: curl(server, "get_object", size // SEGMENT))
-    rounds = [(tail(broker, 0)[0], *tail(broker, size - PARTITIONS * SEGMENT)) for _ in range(ROUNDS)]
-    alone, beside, rate = map(statistics.median, zip(*rounds))
-    print(f"\np99 of a producer: {alone:.2f} ms alone, {beside:.2f} ms beside {PARTITIONS} cold readers with {rate:.0f} MB/s")
+    yield from report("cold read", own, lambda: int(tools.figures(*words)["bytes"]))
+    yield from report("read by curl", children, lambda: curl(server, "get_object", size // SEGMENT))
+    for _ in range(samples):
+        yield "a producer's p99 alone, ms", tail(broker, 0)[0]
+        yield from zip((f"beside {PARTITIONS} cold readers, ms", "their MB/s"), tail(broker, size - PARTITIONS * SEGMENT))
 
 
-def main() -> None:
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--mebibytes", type=int, default=1024)
-    size = options.parse_args().mebibytes * MIB
-    tools.build()
-    print(f"Strom {version()}, {today()}, {machine()}: {size // MIB} MiB.\n")
-    # Linux gives each session an equal share of the processors, whatever the priorities in it (autogroup).
-    Broker.has_own_session = False
-    with Ceph() as server, Broker([*server.settings(), *SETTINGS]) as broker:
+def measure(run: Any, given: Any) -> Figures:
+    size = given.segments * SEGMENT
+    with Ceph() as server, SameSessionBroker([*server.settings(), *SETTINGS]) as broker:
         for process in server.processes:
             give_way(process.pid)
         with open(f"{server.home}/body", "wb") as file:
@@ -117,8 +102,4 @@ def main() -> None:
         tools.figures("load", "produce", broker.bootstrap, "--topic", "old", "--partitions", PARTITIONS, "--depth", 8,
                       "--record", 1024, "--batch", 256 << 10, "--bytes", size, "--seconds", 600,
                       "--config", f"segment.bytes={SEGMENT},local.retention.bytes=1,retention.ms=-1")
-        measure(server, broker, size)
-
-
-if __name__ == "__main__":
-    main()
+        yield from compare(server, broker, size, given.samples)

@@ -1,46 +1,36 @@
-#!/usr/bin/env python3
 """What TLS costs beside a twin in C on the same OpenSSL: CPU for records, handshakes, and memory of stalled ones.
 
-    benchmarks/tls                             against $STROM or the release build
-    benchmarks/tls --rounds 1 --mebibytes 64
-
-Both get the same requests on one connection, and acknowledge from the page cache. CPU for records is that of the
-cheapest round, since new pages cost more than used ones; other figures are medians. The client limits the handshakes
+Both get the same requests on one connection, and acknowledge from the page cache. Compare the CPU for records by the
+cheapest round, since new pages cost more than used ones. The client limits the handshakes
 per second, but not those per CPU second. The twin needs a C compiler and OpenSSL's headers (libssl-dev).
 """
 # The libraries of the benchmarks and tests are not typed.
-# mypy: disable-error-code="import-not-found"
-import argparse
+# mypy: disable-error-code="import-not-found,no-untyped-call"
 import os
-import resource
 import socket
 import ssl
-import statistics
 import struct
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
+from typing import Any
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-ROOT = os.path.dirname(HERE)
-sys.path[:0] = [f"{ROOT}/compat-tests"]
-from bench import proc
-from bench.origin import machine, today, version
 from conformance.lib import wire
 from conformance.lib.broker import connect
 from lib.certificates import Certificates
 from lib.strom import Broker
+
+from .. import proc, tools
+from . import Figures
 
 GIB = 1 << 30
 HOST, TOPIC = "127.0.0.1", "t"
 # Records of about 1 KiB in a batch, and requests in flight.
 BATCHES, DEPTH = (16, 256), 8
 STALLS = {"no bytes": 0, "half a ClientHello": 0.5, "a whole ClientHello": 1}
-Figures = dict[str, float]
 
 
 @dataclass
@@ -67,7 +57,7 @@ class Server:
 
 
 def build_twin(home: str) -> None:
-    sources = f"{HERE}/Sources"
+    sources = f"{tools.HERE}/Sources"
     headers = [f"-I{sources}/{name}/include" for name in ("CWire", "CShims")]
     files = [f"{sources}/tls-twin/main.c", f"{sources}/CShims/crc32c.c"]
     compiler = os.environ.get("CC", "clang")
@@ -111,7 +101,7 @@ def exchange(server: Server, requests: list[bytes], depth: int) -> Iterator[byte
                 connection.sendall(requests[number])
 
 
-def records(server: Server, count: int, mebibytes: int) -> Figures:
+def records(server: Server, count: int, mebibytes: int) -> dict[str, float]:
     """Produces batches of `count` records, and fetches them again, about 1 MiB at a time."""
     batch = wire.batch([os.urandom(1000) for _ in range(count)])
     together = 1024 // count
@@ -136,7 +126,7 @@ def records(server: Server, count: int, mebibytes: int) -> Figures:
     }
 
 
-def handshakes(server: Server, seconds: float) -> Figures:
+def handshakes(server: Server, seconds: float) -> dict[str, float]:
     """Full handshakes, one after the other."""
     count, used, begun = 0, server.cpu(), time.monotonic()
     while (passed := time.monotonic() - begun) < seconds:
@@ -165,34 +155,19 @@ def stalled(server: Server, share: float, number: int) -> float:
                 assert share < 1 or client.recv(1)
             time.sleep(0.2)
             memory.append(server.memory())
-        assert len(os.listdir(f"/proc/{server.pid}/fd")) > number * 3 // 2, "handshakes timed out: lower --stalled"
+        assert len(os.listdir(f"/proc/{server.pid}/fd")) > number * 3 // 2, "handshakes timed out: lower `stalled`"
     return (memory[1] - memory[0]) / number
 
 
-def row(name: str, *servers: list[Figures]) -> str:
-    values = ([figures[name] for figures in rounds] for rounds in servers)
-    own, other = (min(each) if name.startswith("CPU") else statistics.median(each) for each in values)
-    digits = 0 if other >= 100 else 2
-    return f"| {name} | {own:,.{digits}f} | {other:,.{digits}f} | {own / other:.2f} |"
-
-
-def main() -> None:
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--rounds", type=int, default=3)
-    options.add_argument("--mebibytes", type=int, default=512, help="of records, for each size of batches")
-    options.add_argument("--seconds", type=float, default=2, help="of handshakes")
-    options.add_argument("--stalled", type=int, default=1000, help="handshakes")
-    given = options.parse_args()
-    _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-    found: tuple[list[Figures], list[Figures]] = ([], [])
+def measure(run: Any, given: Any) -> Figures:
+    own: dict[str, float] = {}
+    other: dict[str, float] = {}
     ciphers = set()
     with tempfile.TemporaryDirectory() as home:
         build_twin(home)
         Certificates(home).broker("localhost")
         trust = ssl.create_default_context(cafile=f"{home}/ca.pem")
-        for start, rounds in [(strom, found[0]), (twin, found[1])] * given.rounds:
-            figures: Figures = {}
+        for start, figures in (strom, own), (twin, other):
             for count in BATCHES:
                 with start(home, trust) as server:
                     figures |= records(server, count, given.mebibytes)
@@ -203,14 +178,10 @@ def main() -> None:
             for name, share in STALLS.items():
                 with start(home, trust) as server:
                     figures[f"KiB/handshake, stalled after {name}"] = stalled(server, share, given.stalled)
-            rounds.append(figures)
     cipher = ciphers.pop()
     assert cipher and not ciphers, "Strom and the twin choose different ciphers"
-    print(f"Strom {version()}, {today()}, {machine()}: {given.rounds} rounds with {cipher[0]}.\n")
-    print("| | Strom | twin | ratio |\n|---|--:|--:|--:|")
-    for name in found[0][0]:
-        print(row(name, *found))
-
-
-if __name__ == "__main__":
-    main()
+    yield f"bits of {cipher[0]}", cipher[2]
+    for name in own:
+        yield name, own[name]
+        yield f"{name}: the twin", other[name]
+        yield f"{name}: × twin", own[name] / other[name]

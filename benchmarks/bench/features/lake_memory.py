@@ -1,32 +1,24 @@
-#!/usr/bin/env python3
 """The memory that a broker takes for a table of large rows, beside the ledger's account `lake`.
 
-    compat-tests/.venv/bin/python3 benchmarks/lake-memory              against $STROM or the release build, in about a minute
-    compat-tests/.venv/bin/python3 benchmarks/lake-memory 1000000      only rows of this size
-
-Random text is produced in nine parts, each of which is then committed, so that files merge too. The broker restarts
+Random text is produced in parts, each of which is then committed, so that files merge too. The broker restarts
 between producing and committing: its peak of resident memory, above that of the start, is the table's alone.
 """
 # The libraries of the benchmarks and tests are not typed.
 # mypy: disable-error-code="import-not-found,import-untyped"
-import argparse
 import base64
 import os
 import re
-import subprocess
-import sys
 import time
 import urllib.request
+from typing import Any
 
-sys.path[:0] = [f"{os.path.dirname(os.path.dirname(os.path.abspath(__file__)))}/compat-tests"]
 from confluent_kafka import Producer
-from lib.strom import Broker, binary
+from lib.commands import strom
+from lib.strom import Broker
+
+from . import Figures
 
 PART_BYTES = 20_000_000
-
-
-def strom(broker: Broker, *words: str) -> None:
-    subprocess.run([binary(), *words, "-b", broker.bootstrap], check=True, stdout=subprocess.DEVNULL)
 
 
 def number(name: str, text: str) -> float:
@@ -59,22 +51,11 @@ def commit(broker: Broker) -> tuple[float, float]:
     return broker.memory()[1] - before, most / (1 << 20)
 
 
-def main() -> None:
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("sizes", type=int, nargs="*", default=[1_600, 1_000_000, 10_000_000])
-    sizes = options.parse_args().sizes
-    print("| bytes of a row | more resident memory, MiB | in the ledger, MiB |\n|--:|--:|--:|")
-    for size in sizes:
-        with Broker(["strom.admin.listener=HTTP://127.0.0.1:0"]) as broker:
-            strom(broker, "topic", "create", "rows", "--partitions", "1", "--config", f"max.message.bytes={2 * PART_BYTES}")
-            peaks = []
-            for _ in range(9):
-                produce(broker, size)
-                broker.restart()
-                peaks.append(commit(broker))
-            resident, held = (max(column) for column in zip(*peaks))
-            print(f"| {size:,} | {resident:.0f} | {held:.0f} |", flush=True)
-
-
-if __name__ == "__main__":
-    main()
+def measure(run: Any, given: Any) -> Figures:
+    strom(run.broker, "topic", "create", "rows", "--partitions", "1", "--config", f"max.message.bytes={2 * PART_BYTES}")
+    peaks = []
+    for _ in range(given.commits):
+        produce(run.broker, given.row_bytes)
+        run.broker.restart()
+        peaks.append(commit(run.broker))
+    yield from zip(("more resident memory, MiB", "in the ledger, MiB"), map(max, zip(*peaks)))

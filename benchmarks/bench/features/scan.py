@@ -1,31 +1,24 @@
-#!/usr/bin/env python3
 """How fast the HTTP API filters JSON, and what a scan does to a producer's latency.
 
-    benchmarks/scan                      against $STROM or the release build; about 40 s
-    benchmarks/scan --megabytes 4 --rounds 1
-
 The rate counts all of the broker's CPU, with its side of the fetches. The producer sends 1,000 records a second with
-acks=1, one at a time; rounds without and with a scan take turns. The figures are medians of the rounds.
+acks=1, one at a time, first without a scan and then beside one.
 """
 # The libraries of the benchmarks and tests are not typed.
-# mypy: disable-error-code="import-not-found"
-import argparse
+# mypy: disable-error-code="import-not-found,no-untyped-call"
 import json
-import os
 import statistics
 import struct
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))) + "/compat-tests")
-from bench import proc
 from conformance.lib import wire
 from conformance.lib.broker import Connection
-from lib.api import SERVED, Api
+from lib.api import Api
 from lib.commands import strom
-from lib.strom import Broker
+
+from .. import proc
+from . import Figures
 
 FILTER = {"filter": "amount > 100 and customer.country = 'XX'"}
 QUERIES = [FILTER, FILTER | {"direction": "backward"}, {"filter": "items[*].sku matches '^X'"}, {"search": "absent"}]
@@ -74,29 +67,21 @@ def p99(connection: Any, seconds: float) -> float:
     return statistics.quantiles(times, n=100)[98]
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--megabytes", type=int, default=200)
-    parser.add_argument("--rounds", type=int, default=5)
-    options = parser.parse_args()
-    with Broker(SERVED) as broker, Connection(broker.bootstrap) as connection, ThreadPoolExecutor() as pool:
+def measure(run: Any, given: Any) -> Figures:
+    broker = run.broker
+    with Connection(broker.bootstrap) as connection, ThreadPoolExecutor() as pool:
         strom("topic", "create", "orders", "live", "--partitions", str(PARTITIONS), "-b", broker.bootstrap)
         frames = [request("orders", n % PARTITIONS, [order(50 * n + k) for k in range(50)]) for n in range(40)]
-        for n in range(options.megabytes * 10**6 // len(frames[0])):
+        for n in range((given.mebibytes << 20) // len(frames[0])):
             produce(connection, "orders", frames[n % len(frames)])
-        print(f"| scan of records of {len(frames[0]) // 50} B | MB for a second of CPU (goal: 200) |\n|---|--:|")
+        yield "bytes of a record", len(frames[0]) // 50
         for query in QUERIES:
-            rate = statistics.median(scan(broker, query, 0.3) for _ in range(options.rounds))
-            print(f"| {', '.join(f'{name}={text}' for name, text in query.items())} | {rate:.0f} |", flush=True)
-        alone, beside = [], []
-        for _ in range(options.rounds):
-            alone.append(p99(connection, 2))
-            running = pool.submit(scan, broker, FILTER, 2)
-            beside.append(p99(connection, 2))
-            running.result()
-        quiet, busy = statistics.median(alone), statistics.median(beside)
-        print(f"\nA producer's p99: {quiet:.3f} ms alone, {busy:.3f} ms beside a scan: {busy / quiet:.2f} × (goal: 1.5)")
-
-
-if __name__ == "__main__":
-    main()
+            title = ", ".join(f"{name}={text}" for name, text in query.items())
+            yield f"{title}: MB per CPU-s (goal: 200)", scan(broker, query, 0.3)
+        alone = p99(connection, given.seconds)
+        running = pool.submit(scan, broker, FILTER, given.seconds)
+        beside = p99(connection, given.seconds)
+        running.result()
+        yield "a producer's p99 alone, ms", alone
+        yield "beside a scan, ms", beside
+        yield "their ratio (goal: 1.5)", beside / alone

@@ -1,0 +1,136 @@
+"""The workloads of single features, which run only if --only names them.
+
+A workload is a function of the round and of its parameters. It yields figures by name, and may yield a name several times.
+"""
+# The library of the benchmarks is not typed.
+# mypy: disable-error-code="no-untyped-call"
+import dataclasses
+import os
+import pkgutil
+import resource
+from collections.abc import Iterator
+from types import SimpleNamespace
+from typing import Any
+from unittest.mock import patch
+
+from ..figures import spread
+from ..page import table
+from ..workloads import Case
+
+Figures = Iterator[tuple[str, float]]
+SERVED = ("strom.admin.listener=HTTP://127.0.0.1:0", "strom.admin.services=all")
+FORMATS = ("bytes", "avro", "protobuf", "json")
+# The most that a parameter is with --pace check.
+SMALL = {"seconds": 1, "samples": 1, "warm_up": 0, "mebibytes": 16, "segments": 6, "partitions": 8, "topics": 10,
+         "groups": 10, "schemas": 10, "stalled": 100, "commits": 1, "keys": 2000, "orders": 2000, "records": 20_000}
+
+
+def feature(key: str, function: str, title: str, given: dict[str, Any], rounds: int = 1, **more: Any) -> Case:
+    """The module of `function` is imported only for its rounds, since it may need large packages."""
+    def work(run: Any) -> dict[str, Any]:
+        files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+        figures: dict[str, list[float]] = {}
+        # The library of the tests takes the program and the place for data from these.
+        with patch.dict(os.environ, STROM=run.broker.program), patch("tempfile.tempdir", run.place):
+            for name, value in pkgutil.resolve_name(f"{__name__}.{function}")(run, SimpleNamespace(**run.case.given)):
+                figures.setdefault(name, []).append(value)
+        return {"given": run.case.given, "figures": figures}
+
+    return Case(key, "W19", title, "H", work, short=rounds, given=given, **{"brokers": 0, "own": True} | more)
+
+
+FEATURES = [
+    *(feature(f"avro-{shape}", "avro:measure", "decoding Avro to JSON, beside fastavro", dict(shape=shape, seconds=0.3), 5)
+      for shape in ("events", "orders", "readings")),
+    feature("console", "console:measure", "the console's size, first page and long lists", dict(topics=10_000, groups=1000, samples=7)),
+    *(feature(f"copies-{count}", "copies:measure", "four partitions with a copy on each broker", dict(seconds=4), 3, brokers=count)
+      for count in (1, 3)),
+    feature("copies-fdatasync", "copies:fdatasync", "the disk with several writers", dict(seconds=4)),
+    feature("copies-catch-up", "copies:catch_up", "a follower that catches up", dict(mebibytes=1024, samples=5), brokers=3),
+    feature("copies-join", "copies:join", "a node that joins a cluster with 100 topics", dict(partitions=1000)),
+    feature("diskless-latency", "diskless:latency", "latency beside three replicas", dict(rate=2000, seconds=30)),
+    feature("diskless-producer", "diskless:producer", "one idempotent producer with batches of 1 MB", dict(seconds=30)),
+    feature("diskless-move", "diskless:move", "a planned move under load", dict(rate=2000, seconds=30)),
+    feature("diskless-failover", "diskless:failover", "kill -9 of the leader of 32 partitions", dict(mebibytes=1024)),
+    feature("diskless-wipe", "diskless:wipe", "a start with wiped disks", dict(partitions=1000)),
+    feature("diskless-transaction", "diskless:transaction", "one transaction after the other, on three brokers", dict(seconds=30)),
+    feature("diskless-join", "diskless:join", "the start of a fourth broker", dict(partitions=1000)),
+    feature("diskless-cost", "diskless:cost", "writing at full speed, until full segments are in the tier", dict(mebibytes=1024)),
+    feature("diskless-hours", "diskless:hours", "the requests of one broker in an hour", dict(seconds=60)),
+    *(feature(f"fields-{name}", "fields:measure", "CPU seconds to read the fields of a million orders",
+              dict(format=name, orders=100_000), 5, brokers=1, settings=SERVED) for name in FORMATS),
+    feature("keys", "keys:measure", "building an index, and look-ups beside Redis",
+            dict(keys=1_000_000, value_bytes=100, partitions=4, seconds=2, index="key", redis="redis-server"), 3,
+            brokers=1, settings=(*SERVED, "strom.loops=1"), pinned=True),
+    feature("lake-producer", "lake:tails", "what writing a table costs a producer", dict(seconds=3), 5),
+    feature("lake-live", "lake:loads", "loading a table of `live`", dict(samples=10)),
+    *(feature(f"lake-columns-{name}", "lake_columns:measure", "a million orders from batches to Parquet, beside pyarrow",
+              dict(format=name, orders=1_000_000, samples=3)) for name in FORMATS),
+    *(feature(f"lake-memory-{size}", "lake_memory:measure", "the memory for writing a table", dict(row_bytes=size, commits=9),
+              brokers=1, settings=SERVED[:1]) for size in (1_600, 1_000_000, 10_000_000)),
+    feature("lake-requests", "lake_requests:measure", "requests to the store for a commit",
+            dict(commits=16, keys=3_000_000, partitions=4, config="")),
+    feature("queues-memory", "queues:memory", "many share groups", dict(groups=1000, records=3_000_000, batch=100), brokers=1, own=False),
+    feature("queues-rate", "queues:rates", "share consumers on one partition",
+            dict(consumers="1,16,256", records=3_000_000, batch=100, max_records=500, seconds=4, warm_up=60), 3,
+            brokers=1, own=False, settings=("group.share.max.size=1000",)),
+    feature("registry", "registry:measure", "look-ups of schemas by id", dict(schemas=10_000, connections=16, seconds=5), 3,
+            brokers=1, settings=SERVED),
+    feature("scan", "scan:measure", "filters over JSON in the HTTP API", dict(mebibytes=190, seconds=2), 5, brokers=1, settings=SERVED),
+    feature("tier", "tier:measure", "uploads and cold reads of segments of 32 MiB, beside curl", dict(segments=32, samples=15)),
+    feature("tls", "tls:measure", "records and handshakes over TLS, beside a twin", dict(mebibytes=512, seconds=2, stalled=1000), 3),
+    feature("unindexed", "unindexed:measure", "what a topic without an index pays", dict(keys=100_000, seconds=1), 7),
+    feature("validation", "validation:measure", "a Produce whose schema ids or payloads are validated", dict(seconds=0.3), 9,
+            brokers=1, settings=(*SERVED, "log.segment.delete.delay.ms=0")),
+]
+
+
+def group(name: str) -> list[str]:
+    """The workloads whose keys begin with these words."""
+    return [case.key for case in FEATURES if name == "features" or case.key.startswith(f"{name}-")]
+
+
+def chosen(options: Any) -> list[Case]:
+    """The workloads of --only, with the parameters that --pace, --seconds and --set give them."""
+    cases = [case for case in FEATURES if case.key in (options.only or "").split(",")]
+    changed = dict(text.partition("=")[::2] for text in options.set)
+    if unknown := set(changed).difference(*(case.given for case in cases)):
+        raise SystemExit(f"no workload of this run has the parameter {min(unknown)}; --list names them")
+
+    def value(name: str, usual: Any) -> Any:
+        if name in changed:
+            try:
+                return (float if name == "seconds" else type(usual))(changed[name])
+            except ValueError:
+                raise SystemExit(f"{name} must be a number such as {usual}, not {changed[name]!r}") from None
+        if name == "seconds" and options.seconds is not None:
+            return options.seconds
+        return min(usual, SMALL.get(name, usual)) if options.pace == "check" else usual
+
+    return [dataclasses.replace(case, given={name: value(name, usual) for name, usual in case.given.items()}) for case in cases]
+
+
+def described(title: str, given: dict[str, Any]) -> str:
+    return f"{title} ({' '.join(f'{name}={value}' for name, value in given.items())})" if given else title
+
+
+def cell(values: list[float]) -> str:
+    form = "{:,.0f}" if any(abs(value) >= 100 for value in values) else "{:.3g}"
+    return str(spread([{"value": value} for value in values], "value", form))
+
+
+def tables(result: dict[str, Any]) -> Iterator[str]:
+    """A table for each workload, with a column for each broker. Ratios compare with the first broker, round by round."""
+    for case in result["cases"].values():
+        brokers = {name: rounds for name, rounds in case["brokers"].items() if rounds and "figures" in rounds[0]}
+        if not brokers:
+            continue
+        first, *others = brokers
+        rows = []
+        for name in dict.fromkeys(name for rounds in brokers.values() for one in rounds for name in one["figures"]):
+            columns = [[value for one in rounds for value in one["figures"].get(name, [])] for rounds in brokers.values()]
+            ratios = [[own / base for own, base in zip(column, columns[0]) if base] for column in columns[1:]]
+            rows.append([name, *map(cell, columns + ratios)])
+        head = [f"rounds: {len(brokers[first])}", *brokers, *(f"{name} / {first}" for name in others)]
+        yield f"### `{case['key']}`: {described(case['title'], brokers[first][0]['given'])}\n\n{table(head, rows)}"
