@@ -5,7 +5,6 @@ import Syscalls
 extension Microbenchmarks {
     /// Requests of a user whose rights are checked, beside many ACLs that are for others.
     static func accessSteps(in directory: String) throws -> [Step] {
-        try FileSystem.makeDirectories(directory)
         let world = try World(in: directory, authorization: AuthorizationConfiguration())
         try world.create("async", partitions: 10, durability: "async")
         let topic = ResourcePattern(.topic, "async")

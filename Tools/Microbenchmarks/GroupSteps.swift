@@ -11,7 +11,6 @@ import Syscalls
 extension Microbenchmarks {
     /// What is asked of groups: one commit costs the same however many offsets and members there are.
     static func groupSteps(in directory: String) throws -> [Step] {
-        try FileSystem.makeDirectories(directory)
         let world = try GroupWorld(in: directory)
         try world.commit(10_000, by: "many")
         let member = try world.join(1_000, "crowd")

@@ -10,7 +10,6 @@ import Syscalls
 extension Microbenchmarks {
     /// A heartbeat costs the same beside many members, topics and groups as beside few.
     static func heartbeatSteps(in directory: String) throws -> [Step] {
-        try FileSystem.makeDirectories(directory)
         let world = try HeartbeatWorld(in: directory, topics: 500)
         return [
             try world.classic(members: 1), try world.classic(members: 1000),

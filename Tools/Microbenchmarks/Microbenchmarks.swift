@@ -11,22 +11,26 @@ import Syscalls
 
     static func main() throws {
         let directory = "/tmp/strom-microbenchmarks-\(Process.identifier)"
-        try FileSystem.makeDirectories(directory)
         defer { try? FileSystem.removeTree(directory) }
-        let steps =
-            try recordSteps(in: directory) + requestSteps(in: directory)
-            + partitionSteps(in: directory + "/partitions") + accessSteps(in: directory + "/access")
-            + groupSteps(in: directory + "/groups") + crowdSteps(in: directory + "/crowds")
-            + heartbeatSteps(in: directory + "/heartbeats")
+        // Allocations are counted on all threads, and the crowded broker's loop has timers. So it is started last.
+        let groups: [(String) throws -> [Step]] = [
+            recordSteps, requestSteps, partitionSteps, accessSteps, groupSteps, heartbeatSteps,
+            crowdSteps,
+        ]
         try tell(heading)
-        var isExceeded = false
+        var exceeded: [String] = []
         let wanted = CommandLine.arguments.dropFirst()
-        for step in steps where wanted.isEmpty || wanted.contains(where: step.name.hasPrefix) {
-            let figures = try step.figures(times: times)
-            isExceeded = isExceeded || step.isExceeded(by: figures)
-            try tell(row(of: step, figures))
+        for (number, steps) in groups.enumerated() {
+            try FileSystem.makeDirectories("\(directory)/\(number)")
+            for step in try steps("\(directory)/\(number)")
+            where wanted.isEmpty || wanted.contains(where: step.name.hasPrefix) {
+                let figures = try step.figures(times: times)
+                if step.isExceeded(by: figures) { exceeded.append(step.name) }
+                try tell(row(of: step, figures))
+            }
         }
-        guard isExceeded else { return }
+        guard !exceeded.isEmpty else { return }
+        try tell("too many in: \(exceeded.joined(separator: "; "))")
         try? FileSystem.removeTree(directory)
         Process.end(1)
     }

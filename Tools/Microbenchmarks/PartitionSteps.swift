@@ -12,7 +12,6 @@ extension Microbenchmarks {
     private static let partitionCount: Int32 = 100
 
     static func partitionSteps(in directory: String) throws -> [Step] {
-        try FileSystem.makeDirectories(directory)
         let world: World = try World(in: directory)
         try world.create("alone", partitions: partitionCount, durability: "sync")
         let epoch: Int64 = try world.addBroker()
