@@ -124,16 +124,18 @@ extension RecordBatch {
 }
 
 extension RecordBatchHeader {
-    /// Clears a LogAppendTime flag that the client has set, and corrects the maximum timestamp.
+    /// Clears the flags that only a broker may set, and corrects the maximum timestamp.
     ///
-    /// Nothing is done for a LogAppendTime topic, where the append overwrites both fields.
+    /// In a LogAppendTime topic the append overwrites the timestamp and its flag anyway.
     ///
     /// - Returns: whether anything was wrong.
     fileprivate mutating func repair(maxTimestamp: Int64, by rules: BatchRules) -> Bool {
-        guard rules.timestampType == .createTime else { return false }
+        let endedCopy: Bool = attributes.endsCopy
+        attributes.endsCopy = false
+        guard rules.timestampType == .createTime else { return endedCopy }
         let isRight = self.maxTimestamp == maxTimestamp && !attributes.usesLogAppendTime
         self.maxTimestamp = maxTimestamp
         attributes.usesLogAppendTime = false
-        return !isRight
+        return !isRight || endedCopy
     }
 }

@@ -49,6 +49,21 @@ import Testing
         #expect(try PlainRecord.all(in: stored) == PlainRecord.all(in: fixture.bytes))
     }
 
+    @Test(arguments: [false, true])
+    func `a client cannot make a log forget its producers`(isStamped: Bool) throws {
+        var builder = RecordBatchBuilder()
+        builder.header.attributes.endsCopy = true
+        builder.append(timestamp: BatchFixture.now, key: nil, value: [1])
+        let batch = builder.finish()
+        let span = batch.bytes
+        var rules = BatchRules()
+        if isStamped { rules.timestampType = .logAppendTime }
+        let (bytes, _, header) = try Self.admit(
+            unsafe span.withUnsafeBytes { unsafe Array($0) }, by: rules)
+        #expect(!header.attributes.endsCopy)
+        #expect(header == (unsafe RecordBatchHeader(bytes.span.bytes)))
+    }
+
     @Test func `a batch inside a larger frame is the one that is repaired`() throws {
         let fixture = try #require(BatchFixture.named("mended: the mark").first)
         var frame = [UInt8](repeating: 7, count: 33) + fixture.bytes + [9, 9, 9]
