@@ -51,6 +51,13 @@ def losses(broker: Broker, topic: str = TOPIC) -> set[int]:
     return {partition["partition"] for partition in described["partitions"] if partition["losses"]}
 
 
+def test_a_job_that_removes_empty_files_loses_nothing(broker) -> None:
+    values = lose_power(broker)
+    subprocess.run(["find", *glob.glob(f"{broker.data}/{TOPIC}-*"), "-type", "f", "-empty", "-delete"], check=True)
+    broker.start()
+    check_records(broker, values)
+
+
 def test_a_start_replays_the_journal(broker) -> None:
     """A start restores the records, and an orderly stop leaves format 1."""
     values = lose_power(broker)

@@ -4,7 +4,7 @@ import Syscalls
 
 /// A log's connection to the journal.
 ///
-/// Entries name their segment by a *key*, which is also the name of an empty file in the log's directory. Recovery
+/// Entries name their segment by a *key*, which is also the name of a file in the log's directory. Recovery
 /// replays only entries whose key file exists, so removing or renaming the file invalidates them.
 struct JournalLink {
     /// The key in the log's directory.
@@ -71,7 +71,9 @@ extension PartitionLog {
         if let old = link.key {
             try disk.rename(path(old.fileName), to: segment.keyPath)
         } else {
-            newFiles.append(try files.open(segment.keyPath, .create))
+            let file: any DiskFile = try files.open(segment.keyPath, .create)
+            try? file.write(JournalKey.notice, at: 0)
+            newFiles.append(file)
         }
         newNames.append(directory)
         link = JournalLink(key: segment.key, segment: segment)
