@@ -103,6 +103,15 @@ def test_cordoned_broker(three_voters) -> None:
     until(lambda: create(first, 3, tries=True)["ErrorCode"] == 0, "the end of the cordon")
 
 
+def test_cordons_leave_no_new_topic_with_one_replica(three_voters) -> None:
+    first, *others = three_voters().nodes
+    for node in others:
+        cordon(node, "*")
+    until(lambda: create(first, 2, tries=True)["ErrorCode"] == 38, "the reports of the cordons")
+    assert create(first, -1, tries=True)["ErrorCode"] == 38
+    assert create(first, 1, tries=True)["ErrorCode"] == 0
+
+
 def test_cordoned_early(cluster_of) -> None:
     """Below the level of Kafka 4.3 no cordon can be set, and that of the start's settings waits for the upgrade."""
     cluster = cluster_of(1, ["strom.feature.upgrade.enable=false", f"{SETTING}=*"])

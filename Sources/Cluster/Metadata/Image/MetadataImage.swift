@@ -90,8 +90,12 @@ package struct MetadataImage: Sendable {
     }
 
     /// How many replicas a new topic has if nothing says it.
+    ///
+    /// A topic outlives a cordon, so it is refused rather than left with a single replica because of one.
     package var automaticReplicationFactor: Int {
-        TopicCreationConfiguration.automaticReplicationFactor(brokers: stayingBrokerCount)
+        let remaining: Int = brokers.keys.count { mode(of: $0) != .leaving }
+        return TopicCreationConfiguration.automaticReplicationFactor(
+            brokers: max(stayingBrokerCount, min(remaining, 2)))
     }
 
     /// The lowest number of in-sync replicas with which a partition takes acks=all (P-4).
