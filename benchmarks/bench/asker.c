@@ -1,4 +1,4 @@
-// The load of benchmarks/keys: 50 connections to a port of loopback, each with one request at a time.
+// The load of features/keys.py: 50 connections to a port of loopback, each with one request at a time.
 //
 //     asker redis|kafka|http PORT KEYS SECONDS LEAST_BYTES < request
 //
