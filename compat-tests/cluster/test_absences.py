@@ -164,8 +164,8 @@ def test_catching_up(three_voters) -> None:
         until(lambda: safe() == [True] * 3, "all can restart")
         configure(connection, "leader.replication.throttled.rate", 1000, resource=str(first.node))
         third.end()
-        for _ in range(8):
-            assert connection.produce(name, [bytes(900_000)])["ErrorCode"] == 0
+        for batch in [wire.batch([bytes(900_000)])] * 8:
+            assert connection.produce(name, batch)["ErrorCode"] == 0
         third.start()
         until(lambda: probe(third, "/readyz") == 200, "it is ready")
         assert probe(third, "/insyncz") == probe(third, "/caughtupz") == probe(third, "/insyncz?caughtup") == 503

@@ -7,6 +7,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from conformance.lib import wire
 from conformance.lib.broker import connect
 from conformance.lib.cluster import configure
 from conformance.lib.logs import values
@@ -124,8 +125,8 @@ def test_throttled_copy(three_voters) -> None:
         name = next(NAMES)
         with connect(to=cluster.nodes[0].bootstrap, timeout=30) as connection:
             copied(connection, [first], name)
-            for _ in range(6):
-                assert connection.produce(name, [bytes(1_000_000)])["ErrorCode"] == 0
+            for batch in [wire.batch([bytes(1_000_000)])] * 6:
+                assert connection.produce(name, batch)["ErrorCode"] == 0
             configure(connection, f"{side}.replication.throttled.replicas", "*", 2, name)
             configure(connection, f"{side}.replication.throttled.rate", "2000000")
             begun = time.monotonic()

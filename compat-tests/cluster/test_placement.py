@@ -5,6 +5,7 @@ import subprocess
 import time
 
 from confluent_kafka import Consumer, TopicPartition
+from conformance.lib import wire
 from conformance.lib.broker import connect
 from lib.cluster import Cluster, until
 from lib.strom import binary
@@ -95,8 +96,8 @@ def test_throttled_moves(cluster_of) -> None:
     name, first = next(NAMES), cluster.nodes[0]
     with connect(to=first.bootstrap, timeout=30) as connection:
         assert create(connection, name, on=[1]) == 0
-        for _ in range(6):
-            assert connection.produce(name, [bytes(1_000_000)])["ErrorCode"] == 0
+        for batch in [wire.batch([bytes(1_000_000)])] * 6:
+            assert connection.produce(name, batch)["ErrorCode"] == 0
     begun = time.monotonic()
     strom(first, "cluster", "drain", "1", "--execute", "--throttle", "2MB")
     assert time.monotonic() - begun > 1.5 and copied(first, name, {2})
