@@ -115,6 +115,7 @@ def test_topics_are_listed_with_what_they_hold(broker):
 
 
 def test_the_cluster_shows_its_disks_versions_and_features(broker):
+    strom("produce", "stored", input=b"x\n", broker=broker)
     directory, = told("cluster", "log-dirs", broker=broker)
     assert directory["broker"] == 1 and directory["error"] is None and directory["totalBytes"] > 0
     assert os.path.samefile(directory["directory"], broker.data)
