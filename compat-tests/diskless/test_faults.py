@@ -110,7 +110,8 @@ class Wiper(Disturber):
 
 
 @pytest.mark.parametrize("usual_minutes", [
-    pytest.param(2, marks=pytest.mark.timeout(1800)), pytest.param(30, marks=[pytest.mark.long, pytest.mark.timeout(7200)]),
+    pytest.param(2, marks=[pytest.mark.occasional, pytest.mark.timeout(1800)]),
+    pytest.param(30, marks=[pytest.mark.long, pytest.mark.timeout(7200)]),
 ])
 def test_nodes_without_volumes_lose_nothing_under_faults(seed, minutes, usual_minutes):
     with Ceph() as server, Link(server.port) as link, cluster_id(CLUSTER_ID):

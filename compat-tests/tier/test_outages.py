@@ -9,6 +9,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from lib.cluster import until
 from lib.stores import Ceph, Moto
 
@@ -53,6 +54,7 @@ def on_disk(broker):
     return sum(file.stat().st_size for number in range(2) for file in os.scandir(f"{broker.data}/t-{number}"))
 
 
+@pytest.mark.occasional
 def test_outages(server, link, broker_with):
     """The topic keeps 64 MiB on the disk. kcat and confluent-kafka read all of it."""
     count = SIZE[type(server)]["mebibytes"] * MIB // 10240

@@ -12,6 +12,7 @@ from .judges import create, http, status, strom
 from .keyed import TEXTS, all_read, write
 
 
+@pytest.mark.occasional
 def test_strained_upserts_merge_files_amid_a_backlog(seed, broker_with):
     """Without merges, each of the 20 rounds would delete rows in the files of all rounds before it."""
     chance = random.Random(seed)
