@@ -16,6 +16,8 @@ package struct MetaProperties: Equatable, Sendable {
     package var hasJournal = false
     /// The length of a journal's file while it takes entries; 0 if its writer has promised none.
     var journalFileBytes: Int = 0
+    /// Whether the journal has made its second file, so that a start must find that too.
+    var hasSecondJournalFile: Bool = false
 
     package init(
         nodeID: Int32, clusterID: String, directoryID: Uuid, formerIDs: [Uuid] = []
@@ -35,12 +37,14 @@ package struct MetaProperties: Equatable, Sendable {
 
     private static let formerKey = "strom.former.directory.ids"
     private static let journalKey: String = "strom.journal.file.bytes"
+    private static let filesKey: String = "strom.journal.files"
 
     /// The text of the file.
     package var text: String {
         let former = formerIDs.map(\.description).joined(separator: ",")
         let journal: String =
-            journalFileBytes > 0 ? "\(Self.journalKey)=\(journalFileBytes)\n" : ""
+            (journalFileBytes > 0 ? "\(Self.journalKey)=\(journalFileBytes)\n" : "")
+            + (hasSecondJournalFile ? "\(Self.filesKey)=2\n" : "")
         return """
             cluster.id=\(clusterID)
             directory.id=\(directoryID)
@@ -67,6 +71,7 @@ package struct MetaProperties: Equatable, Sendable {
         guard format <= Self.formatWithJournal else { throw .newerFormat(format) }
         hasJournal = format == Self.formatWithJournal
         journalFileBytes = values[Self.journalKey[...]].flatMap { Int($0) } ?? 0
+        hasSecondJournalFile = values[Self.filesKey[...]] == "2"
         // Kafka before 3.7 gave directories no id.
         let directory = values["directory.id"].map { Uuid(String($0)) } ?? (isOfKafka ? .zero : nil)
         guard values["version"].map({ Int($0) == Self.version }) == true,
@@ -92,7 +97,9 @@ extension MetaProperties {
     }
 
     /// Raises the format of a directory before its journal begins, or lowers it when that is gone (`nil`).
-    static func note(journalFileBytes: Int?, on disk: any Disk) throws(Errno) {
+    static func note(journalFileBytes: Int?, hasSecondFile: Bool = false, on disk: any Disk)
+        throws(Errno)
+    {
         let hasJournal: Bool = journalFileBytes != nil
         guard var properties = try load(from: disk), hasJournal || properties.hasJournal else {
             return
@@ -102,6 +109,7 @@ extension MetaProperties {
         let before: MetaProperties = properties
         properties.hasJournal = hasJournal
         properties.journalFileBytes = journalFileBytes ?? 0
+        properties.hasSecondJournalFile = hasSecondFile
         guard properties != before else { return }
         try CheckpointFile.replace(fileName, with: Array(properties.text.utf8), on: disk)
     }

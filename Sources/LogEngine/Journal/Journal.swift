@@ -314,7 +314,9 @@ package final class Journal: Sendable {
     private func nextFile(_ writer: inout Writer) throws(Errno) -> JournalFile? {
         if !writer.hasRaisedFormat {
             try checkSpace()
-            try MetaProperties.note(journalFileBytes: limits.fileBytes, on: disk)
+            try MetaProperties.note(
+                journalFileBytes: limits.fileBytes,
+                hasSecondFile: !writer.names.contains(JournalFile.names[1]), on: disk)
             writer.hasRaisedFormat = true
         }
         var file = state.withLock { $0.free.takeCleared() }
@@ -322,6 +324,10 @@ package final class Journal: Sendable {
             state.withLock { $0.hasFiles = true }
             file = try JournalFile(
                 creating: name, lap: state.withLock { $0.random.next() }, on: disk)
+            if name == JournalFile.names[1] {
+                try MetaProperties.note(
+                    journalFileBytes: limits.fileBytes, hasSecondFile: true, on: disk)
+            }
             writer.names.removeFirst()
         }
         file?.begin(lap: state.withLock { $0.random.next() })

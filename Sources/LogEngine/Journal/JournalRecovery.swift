@@ -15,7 +15,7 @@ struct JournalRecovery {
     private(set) var unreplayed: [JournalKey: JournalReplay] = [:]
     private(set) var damage: JournalDamage?
     private(set) var moved: MovedEntries = MovedEntries()
-    /// Whether the directory should have a journal and its first file is missing, so that any entry may be lost.
+    /// Whether the directory should have a journal and one of its files is missing, so that any entry may be lost.
     private(set) var isLost: Bool = false
     /// How many bytes at the end of any segment may have had journal entries that were lost without a trace.
     private(set) var doubtedBytes = 0
@@ -59,7 +59,10 @@ struct JournalRecovery {
             try noteTears(in: contents, log: log)
             if contents.isDamaged { damaged.append((file, contents)) }
         }
-        if freeNames.first == JournalFile.names[0], properties?.hasJournal == true {
+        let count: Int = properties?.hasSecondJournalFile == true ? 2 : 1
+        if JournalFile.names.prefix(count).contains(where: freeNames.contains),
+            properties?.hasJournal == true
+        {
             isLost = true
             doubtedBytes = .max
         }

@@ -170,6 +170,14 @@ struct JournalTests {
         #expect(try test.reopen() == [4, 2])
     }
 
+    @Test(arguments: [false, true])
+    func `a start misses the second file once the journal has made it`(isRemoved: Bool) throws {
+        let test = try JournaledLogs(4)
+        try test.appendToAll(rounds: 40)
+        try test.crash(.kill) { if isRemoved { try test.disk.remove("strom.journal.1") } }
+        #expect(test.journal.isLost == isRemoved)
+    }
+
     @Test func `An idle journal has its segments synced`() throws {
         let test = try JournaledLogs(40)
         try test.appendToAll()
