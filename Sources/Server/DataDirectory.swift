@@ -48,7 +48,15 @@ package struct DataDirectory {
                     found: log.properties.clusterID, expected: cluster)
             }
         } catch {
-            throw .unusable(error, path)
+            guard case .withoutIdentity = error, cluster != nil else {
+                throw .unusable(error, path)
+            }
+            throw .refused(
+                Failure(
+                    "\(path) has data, but its file \(MetaProperties.fileName) is missing",
+                    advice:
+                        "Restore the file. If the disk is new, move the folders back, start once with the "
+                        + "directory empty, and then move them with `strom cluster move-dir`."))
         }
         self.files = files
     }
