@@ -8,6 +8,7 @@ import LakeColumns
 import Parquet
 import RowPages
 import SchemaFormats
+import Security
 
 /// The columns and the filter that a call asks for, among those that its table has at the moment.
 ///
@@ -20,17 +21,17 @@ final class RowSelection {
 
     /// The columns of the table or the fields of a struct, by their names and by those that schemas have given them.
     private struct Level {
-        private(set) var members: [String: (placed: PlacedField, parts: [Column])] = [:]
+        private(set) var members: [ExactName: (placed: PlacedField, parts: [Column])] = [:]
 
         init(_ fields: [PlacedField], _ known: [Column]) {
             let byID: [Int: Column] = known.byID
             for placed in fields.reversed() {
                 guard let column = byID[placed.field.id] else { continue }
-                for name in column.sourceNames { members[name] = (placed, column.parts) }
+                for name in column.sourceNames { members[ExactName(name)] = (placed, column.parts) }
             }
             // These come last, so a column's own name wins over another one's name in a schema.
             for placed in fields {
-                members[placed.field.name] = (placed, byID[placed.field.id]?.parts ?? [])
+                members[ExactName(placed.field.name)] = (placed, byID[placed.field.id]?.parts ?? [])
             }
         }
     }
@@ -102,14 +103,14 @@ final class RowSelection {
     }
 
     private func path(along steps: [String]) -> [PlacedField]? {
-        guard var found = top.members[steps[0]] else { return nil }
+        guard var found = top.members[ExactName(steps[0])] else { return nil }
         var path: [PlacedField] = [found.placed]
         for step in steps.dropFirst() {
             guard case .struct = found.placed.field.type else { return nil }
             let level: Level =
                 inner[found.placed.field.id] ?? Level(found.placed.children, found.parts)
             inner[found.placed.field.id] = level
-            guard let next = level.members[step] else { return nil }
+            guard let next = level.members[ExactName(step)] else { return nil }
             found = next
             path.append(next.placed)
         }
